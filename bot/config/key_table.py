@@ -165,6 +165,11 @@ SERVER_ONLY_KEYS: Keys = {
         "rights asks for it.",
         **_FLAG,
     },
+    "test_pull_requests": {
+        "description": "Only in the server's file: whether a runner tests each push to a pull request of somebody "
+        "with write rights, and ecos shows the result as `ecos / tests`.",
+        **_FLAG,
+    },
     "run_together": {
         "description": "Only in the server's file: whether the issues of a plan share one pull request in each "
         "repository, unless the person who approves the plan chooses otherwise.",

@@ -49,6 +49,7 @@ def parse_policy(document: Entry) -> Policy:
         trust_same_readers=bool(reader.parse_flag("trust_same_readers")),
         merge=bool(reader.parse_flag("merge")),
         run_together=bool(reader.parse_flag("run_together")),
+        test_pull_requests=bool(reader.parse_flag("test_pull_requests")),
         blocked_label=reader.parse_blocked_label(),
         language=reader.parse_language() or Language.ENGLISH,
         adopted=tuple(_parse_adopted_owners(reader, owners)),
@@ -119,6 +120,7 @@ _DEFAULTS_OMITTED_FROM_HASH = (
     b'"share_code":[]',
     b'"merge":false',
     b'"run_together":false',
+    b'"test_pull_requests":false',
     b'"agent_rules":' + codec.encode_document(AgentRules()),
 )
 """The keys that were added to the policy later, serialized with their defaults.

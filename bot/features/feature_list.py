@@ -10,6 +10,7 @@ from bot.features.agents.repairs.feature import REPAIRING
 from bot.features.agents.runs.comment.feature import RUN_COMMENT_FEATURE
 from bot.features.agents.runs.drops.feature import DROPPING
 from bot.features.agents.runs.feature import AGENT_RUNS_FEATURE
+from bot.features.agents.runs.head_tests.feature import HEAD_TESTS
 from bot.features.agents.runs.removals.feature import REMOVALS
 from bot.features.agents.runs.steering.feature import STEERING
 from bot.features.agents.runs.workflows.feature import WORKFLOW_APPROVAL
@@ -85,6 +86,7 @@ FEATURES: tuple[Feature, ...] = (
     STEERING,
     WORKFLOW_APPROVAL,
     PLAN_COMMENT,
+    HEAD_TESTS,
 )
 
 

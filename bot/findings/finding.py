@@ -1,12 +1,24 @@
 """Defines a finding, and the verdict that a list of them gives."""
 
 from collections.abc import Iterable
+from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, IssueId, RepoId
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind, Verdict
 from bot.record.proof import ReviewFinding, UnpublishedChange
+
+
+class HeadTestOutlook(StrEnum):
+    """Why the newest commit of a pull request has had no test."""
+
+    UNASKED = "unasked"
+    DUE = "due"
+    NO_RUNNER = "no-runner"
+    FAULT = "fault"
+    CONFLICT = "conflict"
+    UNTRUSTED = "untrusted"
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +54,8 @@ class Finding:
     # The next step
     act_on: tuple[IssueId, ...] = ()
     """The items that the command of the next step can name. One of them is enough."""
+    test_outlook: HeadTestOutlook | None = None
+    """For commits that no runner has tested, whether one will."""
     page_path: str = ""
     """The page on which the next step is done, below the address of the item's repository."""
 

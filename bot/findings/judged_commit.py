@@ -20,6 +20,8 @@ class JudgedCommit:
     """Whether its earlier tests fail, and no later commit has restored them."""
     precedes_foreign_commit: bool = False
     """Whether somebody other than a runner has added a commit since the issue's work began."""
+    is_foreign: bool = False
+    """Whether no runner pushed it. Its proof is then that of a test of the merge, and covers all such commits."""
 
     @property
     def check(self) -> EarlierTestsCheck | None:

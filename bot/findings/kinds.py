@@ -44,6 +44,7 @@ class FindingKind(StrEnum):
         return kind
 
     # About the commits of an issue
+    NEW_FAILURES = "new-failures", Weight.DOUBT
     EARLIER_TESTS_FAIL = "earlier-tests-fail", Weight.DOUBT
     FAILURES_IGNORED = "failures-ignored", Weight.DOUBT
     FEWER_TESTS = "fewer-tests", Weight.DOUBT

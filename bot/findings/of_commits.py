@@ -29,7 +29,12 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
     findings = [finding for finding in of_tests if not _is_needless_for_documents(finding, commits)]
     has_only_file_checks = len(findings) < len(of_tests)
     findings += _list_file_findings(commits)
-    if any(has_untested_commits or row.precedes_foreign_commit for row in commits):
+    if commits and commits[-1].proof and (failures := commits[-1].proof.new_failures):
+        names = (*failures.tests, *failures.commands)
+        findings.insert(
+            0, Finding(FindingKind.NEW_FAILURES, commit=commits[-1], names=names, name_count=failures.count)
+        )
+    elif any(has_untested_commits or row.precedes_foreign_commit for row in commits):
         findings.append(Finding(FindingKind.UNTESTED_COMMITS))
     if not findings and has_only_file_checks:
         findings.append(Finding(FindingKind.DOCUMENTS_HOLD))
@@ -61,7 +66,9 @@ def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[Judge
 
 def list_commits_to_restore(commits: Sequence[JudgedCommit]) -> list[str]:
     """List those of ``commits`` that broke or removed earlier tests, which a repair may bring back."""
-    return [*dict.fromkeys(row.commit for row in commits if row.weakens_tests or _lacks_tests(row, commits))]
+    # A runner would go back one commit, and a foreign one stands for several. The next test of the merge tells.
+    own = (row for row in commits if not row.is_foreign)
+    return [*dict.fromkeys(row.commit for row in own if row.weakens_tests or _lacks_tests(row, commits))]
 
 
 def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
@@ -212,7 +219,7 @@ def _list_review_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
     """Yield what the newest review says. Its doubts last until the next review, its consent for one commit."""
     asked = [row for row in commits if row.review]
     if not asked:
-        if commits:
+        if not all(row.is_foreign for row in commits):
             yield Finding(FindingKind.NO_REVIEWER)
         return
     reviewed = next(filter(_is_reviewed, reversed(asked)), None)

@@ -6,6 +6,13 @@ from collections.abc import Iterator, Sequence
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.findings.finding import Finding
+from bot.findings.foreign_commits import (
+    KINDS_THAT_STOP_ONCE,
+    add_tests_of_merge,
+    find_test_outlook,
+    list_heads_with_same_diff,
+    list_runner_commits,
+)
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind
 from bot.findings.of_commits import list_commit_findings
@@ -22,9 +29,21 @@ from bot.state.feature_tables.deliveries import (
     list_standing_deliveries,
     map_weakening_commits,
 )
+from bot.state.feature_tables.merge_tests import find_test_with_proof, list_finished_tests
 from bot.state.feature_tables.plan_reviews import PlanReview
-from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
+from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
+from bot.work.pulls import list_issues_worked_on
+
+KINDS_WITHOUT_TEST = (FindingKind.NO_RECORD, FindingKind.UNTESTED_COMMITS)
+"""The findings that a test of the pull request's head would replace."""
+
+
+def list_pull_findings(pull: IssueId, state: State, get_text: TextLookup, head: str | None = None) -> list[Finding]:
+    """List the findings about the work on all issues of ``pull``, or about the pull request itself if it has none."""
+    issues = sorted(list_issues_worked_on(pull, state, with_inferred=True)) or [pull]
+    return [finding for issue in issues for finding in list_issue_findings(issue, pull, state, get_text, head)]
 
 
 def list_issue_findings(
@@ -32,18 +51,31 @@ def list_issue_findings(
 ) -> list[Finding]:
     """List the findings about the work on ``issue`` in ``pull``, the most doubtful first.
 
-    ``head`` is the newest commit of ``pull``, if the caller knows it better than the state does.
+    A pull request without an issue is its own ``issue``. ``head`` is the newest commit of ``pull``, if the caller knows
+    it better than the state does.
     """
     head = state.head_commits.get(pull, "") if head is None else head
-    commits = list_judged_commits(issue, pull, state, get_text)
+    commits = list_judged_commits(issue, pull, state, get_text, head)
     findings = list_commit_findings(commits, has_untested_commits=has_untested_commits(pull, head, state))
     kinds = {finding.kind for finding in findings}
     without_proof = _list_warnings_of_erased_proofs(list_standing_deliveries(issue, pull, state), get_text)
     findings += (finding for finding in without_proof if finding.kind not in kinds)
     findings.sort(key=lambda finding: finding.kind.weight.verdict.rank)
     # A command about an issue finds its pull request only in the same repository.
-    target = issue if issue.repo == pull.repo else pull
-    return [replace(finding, item=pull, issue=issue, act_on=(target,)) for finding in findings]
+    target = issue if issue.repo == pull.repo and not is_persons_pull(pull, state) else pull
+    return [
+        replace(_add_state_of_test(finding, pull, head, state), item=pull, issue=issue, act_on=(target,))
+        for finding in findings
+    ]
+
+
+def _add_state_of_test(finding: Finding, pull: IssueId, head: str, state: State) -> Finding:
+    if finding.kind in KINDS_WITHOUT_TEST:
+        return replace(finding, test_outlook=find_test_outlook(pull, head, state))
+    # The same commit can have other doubts on another base.
+    if finding.kind in KINDS_THAT_STOP_ONCE and (test := find_test_with_proof(pull, head, state)):
+        return replace(finding, version=" ".join(test.doubts))
+    return finding
 
 
 def _list_warnings_of_erased_proofs(deliveries: Sequence[Delivery], get_text: TextLookup) -> Iterator[Finding]:
@@ -97,14 +129,27 @@ def read_judged_commit(issue: IssueId, delivery: Delivery, state: State, get_tex
     )
 
 
-def list_judged_commits(issue: IssueId, pull: IssueId, state: State, get_text: TextLookup) -> list[JudgedCommit]:
+def list_judged_commits(
+    issue: IssueId, pull: IssueId, state: State, get_text: TextLookup, head: str | None = None
+) -> list[JudgedCommit]:
     """List the commits that make up the work on ``issue`` in ``pull`` now, oldest first."""
+    commits = _list_pushed_commits(issue, pull, state, get_text)
+    if not any(test.judges_foreign_commits or test.doubts for test in list_finished_tests(pull, state)):
+        return commits
+    head = state.head_commits.get(pull, "") if head is None else head
+    proofs = read_pull_proofs(pull, state, get_text)
+    return add_tests_of_merge(commits, issue, pull, head, runner_proofs=proofs, state=state, get_text=get_text)
+
+
+def _list_pushed_commits(issue: IssueId, pull: IssueId, state: State, get_text: TextLookup) -> list[JudgedCommit]:
     weakening = map_weakening_commits(pull, state)
     # A weakening whose own issue has left the pull request counts for all others.
     leftovers = (row for row in list_leftover_repairs(pull, state) if row.commit in weakening)
+    # The repairs of a person's pull request are its own, and count for each issue that it closes.
+    of_pull = () if issue == pull else list_standing_deliveries(pull, pull, state)
     commits = (
         read_judged_commit(issue, delivery, state, get_text)
-        for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state))
+        for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state), *of_pull)
     )
     has_foreign_commit = _has_later_foreign_commit(issue, pull, state)
     return [
@@ -117,8 +162,7 @@ def list_judged_commits(issue: IssueId, pull: IssueId, state: State, get_text: T
 
 def _has_later_foreign_commit(issue: IssueId, pull: IssueId, state: State) -> bool:
     """Return whether a commit that no runner made follows the work on ``issue``."""
-    of_runners = {delivery.commit for _, delivery in list_pull_deliveries(pull, state)}
-    of_runners |= {row.commit for row in get_pull_tests(pull, state).results if row.moved_from}
+    of_runners = list_runner_commits(pull, state)
     return any(
         issue in row.earlier_issues and row.commit not in of_runners
         for row in get_branch_inspection(pull, state).unreported
@@ -131,11 +175,11 @@ def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
     A merge of the base that leaves the diff as it was counts as the commit before it.
     """
     delivered = {commit for commits in list_delivered_commits(pull, state) for commit in commits}
-    parents = dict(get_branch_inspection(pull, state).base_merges)
-    heads = [head]
-    while parent := parents.pop(heads[-1], ""):
-        heads.append(parent)
-    is_tested = any(commit in delivered or find_commit_result(pull, commit, state) for commit in heads)
+    delivered_or_judged = delivered | {
+        test.head for test in list_finished_tests(pull, state) if test.judges_foreign_commits
+    }
+    heads = list_heads_with_same_diff(pull, head, state)
+    is_tested = any(commit in delivered_or_judged or find_commit_result(pull, commit, state) for commit in heads)
     return bool(head and delivered) and not is_tested
 
 

@@ -124,8 +124,11 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         count=max(finding.name_count, len(finding.names)),
         login=finding.login,
     )
-    details = (*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language))
-    return WordedFinding(finding.kind, commit.commit if commit else None, str(words), details)
+    details = [*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language)]
+    is_unexplained = check and check.outcome is EarlierTestsOutcome.FAIL and not check.agent_reason
+    if is_unexplained and finding.kind in _KINDS_WITH_FILES and commit and not commit.is_foreign:
+        details.append(Remark(str(TEXTS[language].no_agent_reason())))
+    return WordedFinding(finding.kind, commit.commit if commit else None, str(words), tuple(details))
 
 
 def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]:
@@ -136,6 +139,8 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
         yield Remark(str(say.offer_search()))
     if finding.kind is FindingKind.BROKEN_FILES and finding.commit and finding.commit.files:
         yield from _word_broken_files(finding.commit.files, language)
+    if finding.test_outlook:
+        yield Remark(str(say.test_outlook(why=finding.test_outlook.value)))
     yield from word_unpublished(finding.unpublished, language)
     yield from word_objections(finding.objections, language)
     for words in finding.person_words:
@@ -190,8 +195,6 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
         yield _word_counts(check.before, check.after, language)
     if check.agent_reason:
         yield Remark(str(say.agent_reason()), quote=check.agent_reason)
-    elif check.outcome is EarlierTestsOutcome.FAIL:
-        yield Remark(str(say.no_agent_reason()))
 
 
 def _word_counts(before: SuiteCounts | None, after: SuiteCounts, language: Language) -> Remark:

@@ -201,6 +201,8 @@ class Policy:
     """Whether ecos merges pull requests when a person asks for it."""
     run_together: bool = False
     """Whether a plan gets a joint run unless a person chooses otherwise."""
+    test_pull_requests: bool = False
+    """Whether a runner tests each new head of a trusted pull request, and ecos shows the result on GitHub."""
 
 
 class FileKind(StrEnum):

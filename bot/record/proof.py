@@ -237,6 +237,17 @@ class UnpublishedChange:
 
 
 @dataclass(frozen=True, slots=True)
+class NewFailures:
+    """What fails with a pull request, and passes on its base. Each list has at most ``MAX_PROOF_ROWS`` names."""
+
+    tests: tuple[str, ...] = ()
+    commands: tuple[str, ...] = ()
+    """The failed commands that name no test."""
+    count: int = 0
+    """How many tests and commands there are."""
+
+
+@dataclass(frozen=True, slots=True)
 class CommitProof:
     """All that a runner found out about one commit. It travels whole from the tests to the verdict and the review."""
 
@@ -260,6 +271,10 @@ class CommitProof:
     """The digest of all that a merge of the commit would bring into the default branch, if that is known."""
     files: FileCheck | None = None
     """Its faults include those that remain of the issue's earlier commits. ``None`` if an older runner pushed it."""
+    parent: str = ""
+    """The branch's head before the push, if it had one. An older runner does not say."""
+    new_failures: NewFailures | None = None
+    """Only the test of a merge has any, since a runner pushes no commit with a new failure."""
 
     @property
     def ignores_failures(self) -> bool:

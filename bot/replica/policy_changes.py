@@ -69,5 +69,7 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
         yield "`share_code` has a new or changed group: its repositories may now show each other's code"
     if after.merge and not before.merge:
         yield "merging is on now: ecos merges pull requests when somebody with write rights asks"
+    if after.test_pull_requests and not before.test_pull_requests:
+        yield "`test_pull_requests` is on now: a runner runs the code that people with write rights push"
     if after.trust_same_readers and not before.trust_same_readers:
         yield "`trust_same_readers` is on now: private repositories may show each other's items"

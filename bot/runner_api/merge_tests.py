@@ -6,6 +6,7 @@ from msgspec import Meta, Struct, field
 
 from bot.api.arguments import Arguments, Item
 from bot.record.pins import PinRehearsal
+from bot.record.proof import CommitProof
 from bot.runner_api.pins import (
     MAX_SIBLINGS_PER_RESULT,
     CommandText,
@@ -52,6 +53,12 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     awaits_pins: bool = False
     """Whether the request waits for these pins."""
     tried_locks: LockPatches = LockPatches()
+    judges_foreign_commits: bool = False
+    """Whether it has commits that no runner made, for which the earlier tests must run."""
+    runner_commits: tuple[str, ...] = ()
+    """The commits that runners made, and that have their verdicts."""
+    expects_commands: bool = True
+    """Whether the repository is known to have a test command. Otherwise the job is only about its files."""
 
 
 class ReportedFiles(Struct, frozen=True):
@@ -81,6 +88,7 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
     rehearsal: PinRehearsal | None = field(default=None, name="trial")
     tried_locks: LockPatches = LockPatches()
+    proof: CommitProof | None = None
 
 
 class UserTestJob(PullJob, frozen=True, kw_only=True):

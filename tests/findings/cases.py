@@ -6,6 +6,7 @@ from dataclasses import replace
 from bot.basics.vocabulary import Language, Permission, RepoName
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
+from bot.features.agents.runs.head_tests.operations import AskForHeadTest
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -30,6 +31,7 @@ from bot.record.proof import (
 )
 from bot.runner_api.agent_tools import Ask
 from bot.work.manual_steps import MANUAL_STEP_LABEL
+from tests.features.agents.runs.head_tests.harness import FAILING, report, take_job
 from tests.features.agents.runs.joint_harness import API, WEB
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
@@ -89,6 +91,15 @@ def push_by_hand(night):
     night.push(SOUND)
     night.act_and_settle(acts.Push, "anna", night.pull, {"by_hand.py": "pass"})
     night.repair(SOUND)
+
+
+def break_test_by_hand(night):
+    night.push(SOUND)
+    night.act_and_settle(acts.Push, "anna", night.pull, {"by_hand.py": "pass"})
+    take_job(night)
+    assert night.ask(AskForHeadTest(night.pull))
+    report(night, take_job(night), FAILING)
+    night.settle()
 
 
 def repair_reviewed_work(night):
@@ -284,6 +295,7 @@ _SETTINGS = {
 }
 _UNSETTLED = CriterionAnswer("Rounds to cents", CriterionStatus.CANNOT_TELL, reason="No test has half_cents.")
 CASES = {
+    FindingKind.NEW_FAILURES: break_test_by_hand,
     FindingKind.EARLIER_TESTS_FAIL: push(WEAKENED),
     FindingKind.FAILURES_IGNORED: push(check_with(ignored_failures=("test_vat",))),
     FindingKind.FEWER_TESTS: push(

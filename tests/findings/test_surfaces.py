@@ -38,6 +38,8 @@ MERGE_LISTS = {Surface.MERGE_LIST, Surface.MERGE_JSON, Surface.MERGE_PAGE, Surfa
 OMITTED_ON = {
     # Only the listing of a merge asks GitHub for commands that ecos has not read.
     FindingKind.UNREAD_COMMAND: {Surface.WHOLE_PLAN, Surface.REVIEW_JSON, *SHORT_REVIEWS},
+    # A job of a runner renews the description, and this night has no such runner.
+    FindingKind.NEW_FAILURES: {Surface.DESCRIPTION},
     # The terminal lists these among the plan's issues, with what each waits for.
     FindingKind.MISSING: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},
     FindingKind.MANUAL_STEP: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},

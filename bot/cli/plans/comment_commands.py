@@ -23,6 +23,7 @@ from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.summary import build_all_option, is_read_by_person
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
+from bot.cli.plans.head_test import ask_for_test
 from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
@@ -168,7 +169,9 @@ def _show_answer(environment: Mapping[str, str], reply: CommandReply) -> None:
         show_review(reply["review"])
 
 
-def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply | None:
+def _answer_from_ledger(
+    environment: Mapping[str, str], words: Sequence[str], *, may_ask_for_test: bool = True
+) -> CommandReply | None:
     """Answer a read-only command from the ledger, without the running bot. Return None if the answer is printed."""
     with open_ledger_view_or_empty(environment) as ledger:
         app = get_app_or_default(ledger.state)
@@ -186,6 +189,8 @@ def _answer_from_ledger(environment: Mapping[str, str], words: Sequence[str]) ->
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
         review = None
         if isinstance(message, PlanShown):
+            if may_ask_for_test and ask_for_test(message.item, ledger.state, environment):
+                return _answer_from_ledger(environment, words, may_ask_for_test=False)
             report = fetch_bot_report(environment)
             review, prediction = fetch_current_review(message.item, audience, report, environment)
             message = PlanShown(message.item, prediction)

@@ -323,7 +323,7 @@ def _follow_merge(
 
 def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> AbstractContextManager[Callable[[], None]]:
     """Return what does the tests and pins of a request on this machine, if it may have any."""
-    if not any(row.pins or row.tester or row.tests_users for row in merge_list.pulls):
+    if not any(row.pins or row.tester or row.tests_users or row.checks_files for row in merge_list.pulls):
         return nullcontext(lambda: None)
     from bot.cli.agents.local_jobs import do_own_jobs  # noqa: PLC0415 the runner takes long to import
 

@@ -30,7 +30,7 @@ from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
-from bot.findings.kinds import Verdict
+from bot.findings.kinds import FindingKind, Verdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record.draft import DraftPurpose
@@ -130,7 +130,10 @@ class PlanSummary:
 
     def _describe_review_steps(self, merge: str) -> Iterator[str]:
         doubtful = [row for row in self._review.verdicts if row.verdict.result is Verdict.WORTH_A_LOOK]
-        if doubtful:
+        failing = (row for row in doubtful if row.verdict.reasons[0].cause is FindingKind.NEW_FAILURES)
+        if row := next(failing, None):
+            yield f"Next: mend what fails, or have that done with {quote_command('repair', row.pull_request.name)}"
+        elif doubtful:
             yield f"Next: ask for a change with {quote_command('repair', doubtful[0].item.name, 'TEXT')},"
             yield f"      or accept the work with {merge}"
         else:
@@ -142,7 +145,7 @@ class PlanSummary:
             name = f"{pull.item.name} (held)" if pull.stopped else pull.item.name
             yield from ((issue.item.name, name, issue.verdict.words, issue.item.title) for issue in pull.issues)
             if not pull.issues:
-                yield "", name, "", pull.item.title
+                yield "", name, pull.verdict.words if pull.verdict else "", pull.item.title
         for unchanged in self._review.unchanged:
             yield unchanged.item.name, "", "needs you", unchanged.item.title
         for missing in self._review.missing:
@@ -195,7 +198,7 @@ def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:
         yield f"  Checks: {describe_checks(checks)}"
     yield from describe_pull_state(pull)
     # Any other verdict gives the gap as a reason.
-    if pull.test_gap and all(issue.verdict.result is Verdict.NOTHING_FOUND for issue in pull.issues):
+    if pull.test_gap and all(verdict.result is Verdict.NOTHING_FOUND for verdict in pull.list_verdicts()):
         yield f"  {pull.test_gap}"
 
 

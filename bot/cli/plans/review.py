@@ -38,7 +38,7 @@ from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.remark import Remark
-from bot.findings.wording import word_finding
+from bot.findings.wording import WordedVerdict, word_finding
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
@@ -91,6 +91,8 @@ def show_review(document: object) -> None:
     review = from_plain(Review, document)
     for text in describe_doubts(review):
         print_safe_text(text)
+    for pull in dict.fromkeys(row.item for row in review.warnings if row.kind is FindingKind.NEW_FAILURES):
+        print_safe_text(f'\nTo have an agent mend what fails, run `ecos repair "{pull.name}"`.')
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
     for pull in pulls.values():
@@ -144,7 +146,8 @@ def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
     for group in group_verdicts(rows):
         for alike in group.issues:
             if len(alike) == 1:
-                yield f"  {_format_item(alike[0].item)}, in {alike[0].pull_request.name}"
+                where = "" if alike[0].item == alike[0].pull_request else f", in {alike[0].pull_request.name}"
+                yield f"  {_format_item(alike[0].item)}{where}"
             else:
                 yield f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}"
         yield "\n".join(format_reasons(group.verdict))
@@ -212,6 +215,8 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
     yield from _describe_checks_and_state(pull)
     for issue in pull.issues:
         yield from _describe_issue(issue)
+    if pull.verdict:
+        yield from _describe_verdict(pull.verdict, indent="  ")
     yield from _describe_later_tests(pull)
     if pull.test_gap:
         yield f"  {pull.test_gap}"
@@ -240,13 +245,17 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
         yield "  It has a conflict with its base branch."
 
 
+def _describe_verdict(verdict: WordedVerdict, indent: str) -> Iterator[str]:
+    if verdict.result is Verdict.NOTHING_FOUND:
+        yield f"{indent}Verdict: {verdict.words}"
+        yield from (f"{indent[2:]}{line}" for line in format_reasons(verdict))
+    else:
+        yield f"{indent}Verdict: {verdict.words} (see above)"
+
+
 def _describe_issue(issue: IssueReview) -> Iterator[str]:
     yield f"  {_format_item(issue.item)}"
-    if issue.verdict.result is Verdict.NOTHING_FOUND:
-        yield f"    Verdict: {issue.verdict.words}"
-        yield from (f"  {line}" for line in format_reasons(issue.verdict))
-    else:
-        yield f"    Verdict: {issue.verdict.words} (see above)"
+    yield from _describe_verdict(issue.verdict, indent="    ")
     for criterion in issue.criteria:
         yield f"    Criterion: {criterion}"
     for delivery in issue.deliveries:

@@ -16,6 +16,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
 from bot.config.folder import make_data_folder
+from bot.config.settings import read_settings
 from bot.config.variables import (
     AGENT_VARIABLE,
     NO_AGENT,
@@ -66,6 +67,11 @@ def prepare_start(
         name = NO_MODEL
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
+    if may_ask and name != NO_MODEL:
+        from bot.cli.up.pull_request_tests import offer_pull_request_tests  # noqa: PLC0415
+
+        settings = terminal.load_settings()
+        offer_pull_request_tests(read_settings(settings, complete=False).policy_file, name, settings)
     return StartChoices(None if name == NO_MODEL else name, tuple(accepted))
 
 

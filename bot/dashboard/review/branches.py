@@ -194,6 +194,9 @@ def _renew_verdicts(row: PullRow, pull: IssueId, head: str, viewer: Viewer) -> N
     for issue in row.issues:
         findings = list_issue_findings(find_named_item(issue.item, viewer), pull, audience.state, audience.words, head)
         issue.verdict = word_verdict(findings, audience.state.policy.language)
+    if row.verdict:
+        findings = list_issue_findings(pull, pull, audience.state, audience.words, head)
+        row.verdict = word_verdict(findings, audience.state.policy.language)
 
 
 def fill_commit_row(commit_row: CommitRow, commit: ComparedCommit) -> None:

@@ -15,6 +15,7 @@ from bot.features.pulls.merging.rehearsal_texts import (
 )
 from bot.findings.finding import Finding
 from bot.findings.remark import Remark
+from bot.findings.wording import WordedVerdict
 from bot.record.proof import clean_proof, clean_record
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 
@@ -48,8 +49,8 @@ async def fit_warnings(plan: IssueId, warnings: Sequence[Finding], viewer: Viewe
 def fit_proofs(row: PullRow) -> None:
     """Take what the viewer may not see out of ``row``, and reveal the hidden characters in the rest."""
     for issue in row.issues:
-        reasons = (replace(reason, details=_fit_remarks(reason.details, row)) for reason in issue.verdict.reasons)
-        issue.verdict = replace(issue.verdict, reasons=tuple(reasons))
+        issue.verdict = _fit_verdict(issue.verdict, row)
+    row.verdict = row.verdict and _fit_verdict(row.verdict, row)
     for delivery in row.list_deliveries():
         delivery.remarks = [*_fit_remarks(delivery.remarks, row)]
         proof = delivery.proof if row.may_read_code else None
@@ -67,6 +68,11 @@ async def fit_plan_review(review: PlanReviewReport, plan: IssueId, viewer: Viewe
         findings=clean_record(review.findings, reveal_hidden_characters) if may_read else (),
         dollars=review.dollars if may_see_cost else None,
     )
+
+
+def _fit_verdict(verdict: WordedVerdict, row: PullRow) -> WordedVerdict:
+    reasons = (replace(reason, details=_fit_remarks(reason.details, row)) for reason in verdict.reasons)
+    return replace(verdict, reasons=tuple(reasons))
 
 
 def _fit_remarks(remarks: Iterable[Remark], row: PullRow) -> tuple[Remark, ...]:

@@ -28,6 +28,8 @@ from bot.record.detail import CheckKept, Details
 
 DEPENDENCIES_CHECK_NAME = "ecos / dependencies"
 """The name of the check that a pull request may have to pass before it merges."""
+TESTS_CHECK_NAME = "ecos / tests"
+"""The name of the check with the result of ecos's own test of a pull request."""
 MAX_ANNOTATIONS_PER_REQUEST = 50
 """The greatest number of annotations that GitHub accepts in one request."""
 MAX_SUMMARY_BYTES = 65_535
@@ -88,11 +90,15 @@ class CheckRun:
     """Further details for the receipt."""
     status: CommitStatus | None = None
     """The commit status that is written in place of the check run, if any."""
+    is_running: bool = False
+    """Whether it has no ``conclusion`` yet."""
+    abandoned: "CheckRun | None" = None
+    """The end of the run on an earlier commit that GitHub still shows as running. It is written first."""
 
     def convert_to_commit_status(self, description: str, address: str) -> "CheckRun":
         """Return a copy that is written as a commit status, with ``description`` and a link to ``address``."""
-        fails = self.conclusion is Conclusion.FAILURE
-        return replace(self, status=CommitStatus.build(self.name, description, address, fails=fails))
+        status = CommitStatus.build(self.name, description, address, fails=self.conclusion is Conclusion.FAILURE)
+        return replace(self, status=replace(status, state="pending") if self.is_running else status)
 
     def compute_digest(self) -> str:
         """Return a digest of the check's whole content."""
@@ -139,6 +145,10 @@ async def write_check_run(task: WriteTask) -> WriteResult:
         cleared = await send_and_classify(task, _build_edit_call(task, older, {"output": output}))
         if isinstance(cleared, RetryLater):
             return postpone_or_give_up(task, cleared)
+    if run.abandoned:
+        ended = await _edit_or_create_run(replace(task, plan=run.abandoned))
+        if isinstance(ended, RetryLater):
+            return postpone_or_give_up(task, ended)
     if task.tries.uncertain:
         lookup = await _find_up_to_date_run(task)
         if not isinstance(lookup, CallSuccess):
@@ -210,7 +220,7 @@ async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal
     body: dict[str, Any] = {
         "name": run.name,
         "external_id": run.compute_digest(),
-        "conclusion": run.conclusion.value,
+        **({"status": "in_progress"} if run.is_running else {"conclusion": run.conclusion.value}),
         "output": output,
         "actions": [asdict(button) for button in run.buttons],
     }

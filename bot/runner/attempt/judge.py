@@ -177,6 +177,7 @@ class WorkJudge:
             review=review,
             files=files and self._round.add_answer(files),
             merged_onto=workspace.head_commit if is_clean_merge else "",
+            parent=workspace.head_commit if commit else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
         )
         return await self._deliver(

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import MAX_PROOF_ROWS, BaseComparison, CommitProof, EarlierTestsCheck, FileCheck
+from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -229,7 +229,7 @@ class WorkTester:
         proof = CommitProof(
             earlier_tests=check,
             test_output=judgement.run.output,
-            comparison=_summarize_for_review(judgement, start),
+            comparison=judgement.summarize_for_review(start),
             uncovered_folders=await self._find_uncovered_folders(extra_runs) if check else (),
         )
         return PassedWork(extra_runs.surroundings, judgement, only_in_workspace=only_in_workspace, proof=proof)
@@ -260,24 +260,6 @@ class WorkTester:
         is_tested = commit == workspace.commit  # Other issues may have joined since.
         report = report if is_tested or report.had_no_test else RunReport()
         return await WorkChecker(job, extra_runs, commit, run, report).check()
-
-
-def _summarize_for_review(judgement: Judgement, start: SuiteRun | None) -> BaseComparison | None:
-    """Return the bounded part of ``judgement`` that people see. ``start`` is the run before the work, if known."""
-    old_failures = judgement.comparison.old_failures
-    mended = compare_runs(start, judgement.run).mended if start else ()
-    summary = BaseComparison(
-        old_failures=old_failures[:MAX_PROOF_ROWS],
-        old_failure_count=len(old_failures),
-        mended=mended[:MAX_PROOF_ROWS],
-        mended_count=len(mended),
-        unsteady=judgement.run.unsteady[:MAX_PROOF_ROWS],
-        unchecked_commands=judgement.unchecked_commands,
-        failed_commands=tuple(run.label for run in judgement.run.failed_commands[:MAX_PROOF_ROWS]),
-        idle_commands=tuple(run.label for run in judgement.comparison.idle[:MAX_PROOF_ROWS]),
-        has_only_unproven_gaps=judgement.has_only_unproven_gaps,
-    )
-    return None if summary == BaseComparison() else summary
 
 
 def _blame_set_up(failure: SetUpFailure) -> AttemptResult:

@@ -67,6 +67,11 @@ class HeadMerger:
         self.files.append(ReportedFiles(base.remote.id, commits, tree.strip()))
         return merged
 
+    async def merge_dependencies(self, base: BaseCommit) -> str:
+        """Return ``base`` with all but the last of the heads that :meth:`merge_heads` has merged into it."""
+        heads = [head.commit for head in self._list_heads(base)[:-1]]
+        return await try_merge(self._parts.workspaces, base, heads) or base.commit
+
     async def _fetch_head(self, base: BaseCommit, head: PullHead) -> str:
         """Fetch the commit of ``head`` from a branch of its own repository, and never from a fork."""
         pull = IssueRef(RepoName(*base.repository.split("/")), head.number)

@@ -164,6 +164,7 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         review=proof.review or known.review,
         files=known.files or proof.files,
         merged_onto=proof.merged_onto or known.merged_onto,
+        parent=proof.parent or known.parent,
         uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
         unpublished=known.unpublished or proof.unpublished,
     )

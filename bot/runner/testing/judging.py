@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from bot.record.proof import MAX_COMMAND_CHARS
+from bot.record.proof import MAX_COMMAND_CHARS, MAX_PROOF_ROWS, BaseComparison
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -67,6 +67,23 @@ class Judgement:
         for failure in self.comparison.new_failures:
             names += [*map(failure.run.name_test, failure.tests)] or [failure.run.label]
         return names
+
+    def summarize_for_review(self, start: SuiteRun | None) -> BaseComparison | None:
+        """Return the bounded part that people see. ``start`` is the run before the work, if known."""
+        old_failures = self.comparison.old_failures
+        mended = compare_runs(start, self.run).mended if start else ()
+        summary = BaseComparison(
+            old_failures=old_failures[:MAX_PROOF_ROWS],
+            old_failure_count=len(old_failures),
+            mended=mended[:MAX_PROOF_ROWS],
+            mended_count=len(mended),
+            unsteady=self.run.unsteady[:MAX_PROOF_ROWS],
+            unchecked_commands=self.unchecked_commands,
+            failed_commands=tuple(run.label for run in self.run.failed_commands[:MAX_PROOF_ROWS]),
+            idle_commands=tuple(run.label for run in self.comparison.idle[:MAX_PROOF_ROWS]),
+            has_only_unproven_gaps=self.has_only_unproven_gaps,
+        )
+        return None if summary == BaseComparison() else summary
 
     def describe_pass(
         self, surroundings: Surroundings, commit: str, base: str, *, only_in_workspace: bool = False

@@ -1,4 +1,4 @@
-"""The tables of the tests that runners do right before a merge, and of the runners that offer them.
+"""The tables of the tests of what a merge would give, of the heads that await one, and of the runners that offer them.
 
 ``features/agents/runs`` writes them.
 """
@@ -7,7 +7,7 @@ from enum import StrEnum
 from types import MappingProxyType
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Index, IssueId, RepoId, TextId
+from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.pins import PinRehearsal
 from bot.state.model import State
@@ -103,14 +103,50 @@ class MergeTest:
     """The rehearsal's changes to lock files, from which the real move starts."""
     remote_agent: str = ""
     """The agent whose token has reported ``tried_locks``. It is empty for the operator's own runner."""
+    proof: TextId | None = None
+    """The ``CommitProof`` of the pull request's changes as JSON. An older runner sends none."""
+    judges_foreign_commits: bool = False
+    """Whether ``proof`` has all that a verdict needs about the commits that no runner made."""
+    doubts: tuple[str, ...] = ()
+    """A digest for each doubt of ``proof`` that the verdicts on earlier commits do not have."""
+    is_only_of_files: bool = False
+    """Whether no test command was expected, so that its lack is no gap."""
+    unrequested_at: Instant | None = None
+    """When it ended, if it was for a ``HeadTestOrder`` and not for a request to merge."""
+    lacks_runner: bool = False
+    """Whether its fault is that no runner took it."""
+
+    @property
+    def head(self) -> str:
+        """The pull request's own commit."""
+        return self.files[0].commits[-1] if self.files and self.files[0].commits else ""
 
     @property
     def gap(self) -> MergeTestGap | None:
+        if self.is_only_of_files:
+            return None
         if self.outcome in (MergeTestOutcome.BASE_FAILS, MergeTestOutcome.NO_COMMAND):
             return MergeTestGap(outcome=self.outcome)
         return MergeTestGap(self.unchecked_commands) if self.unchecked_commands else None
 
 
+@dataclass(frozen=True, slots=True)
+class HeadTestOrder:
+    """Says that the commit ``head`` of a trusted pull request is to be tested, although nobody merges it yet."""
+
+    head: str
+    at: Instant
+    is_asked: bool = False
+    """Whether a person has asked for the test. Otherwise a push has ordered it."""
+    has_check: bool = False
+    """Whether GitHub is to show the result."""
+    follows_push: bool = False
+    """Whether it came right after another push, so that more may follow."""
+    entry: Index = Index(0)
+
+
+HEAD_TEST_ORDERS = FeatureTable("head-test-orders", IssueId, HeadTestOrder)
+"""The last order for each pull request. It stays after its test."""
 MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
 """The last tests of the merge of each pull request, oldest first."""
 USER_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
@@ -135,9 +171,32 @@ def find_last_test_entry(pull: IssueId, state: State) -> Index:
 
 def has_fault_since(pull: IssueId, entry: Index, state: State) -> bool:
     """Return whether the last try to test the merge of ``pull`` came after ``entry``, and could not run."""
-    return any(
-        test.outcome is MergeTestOutcome.FAULT and test.entry > entry for test in list_merge_tests(pull, state)[-1:]
-    )
+    fault = find_fault_since(pull, entry, state)
+    return fault is not None and not fault.lacks_runner
+
+
+def find_fault_since(pull: IssueId, entry: Index, state: State) -> MergeTest | None:
+    """Return the last try to test ``pull``, if it came after ``entry``, and could not run or found no runner."""
+    last = list_merge_tests(pull, state)[-1:]
+    return next((test for test in last if test.outcome is MergeTestOutcome.FAULT and test.entry > entry), None)
+
+
+def list_tests_of_head(pull: IssueId, head: str, state: State) -> list[MergeTest]:
+    """List the finished tests of ``pull`` at the commit ``head``, newest first."""
+    return [test for test in reversed(list_finished_tests(pull, state)) if test.head == head]
+
+
+def find_test_with_proof(pull: IssueId, head: str, state: State) -> MergeTest | None:
+    """Return the test of ``pull`` at ``head`` whose findings a person is shown."""
+    return next((test for test in list_tests_of_head(pull, head, state) if test.proof), None)
+
+
+def find_head_order(pull: IssueId, state: State) -> HeadTestOrder | None:
+    """Return the order for the newest commit of ``pull``, if that is open. It may have had its test."""
+    order = HEAD_TEST_ORDERS.of(state).get(pull)
+    if order is None or order.head != state.head_commits.get(pull):
+        return None
+    return order if order.is_asked or state.policy.test_pull_requests else None
 
 
 def list_tests_of_user(user: RepoId, state: State) -> list[MergeTest]:

@@ -65,7 +65,7 @@ class MergeCause(StrEnum):
     QUEUED = "queued"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
-    """The test could not run, which is a wait. With a ``gap`` it could not compare, which is a stop."""
+    """The test could not run, which is a wait. With a ``gap`` or with ``has_doubts``, it is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
     """Its test has met a conflict. With an item, it conflicts with that pull request, in the files of the names."""
@@ -114,6 +114,14 @@ class MergeTestPlan:
     """What the last test has not compared. The request covers a test with this gap, and with no other."""
     commands_digest: str = ""
     """The digest of the commands of ``profile``, if it is known. A pass with other commands does not count."""
+    file_checker: str = ""
+    """Where there is no test command, the profile that checks the changed files if its runner is there."""
+    doubts: tuple[str, ...] = ()
+    """Those of the last test, which the list has shown. The request covers no others."""
+
+    @property
+    def job_owner(self) -> str:
+        return self.profile or self.file_checker
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,6 +187,8 @@ class MergeNote:
     """The users outside the merge whose tests have stopped it."""
     unstarted: UnstartedChecks | None = None
     """Those of the checks in ``names`` that never started."""
+    has_doubts: bool = False
+    """Whether the test of the head ``commit`` has found something worth a look that the list did not show."""
 
     @property
     def started_names(self) -> tuple[str, ...]:

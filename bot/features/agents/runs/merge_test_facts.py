@@ -86,7 +86,8 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((MergeTestRegistrationChanged(runner, registration), TerminalCommandAnswered(())))
         case MergeTestCalled(pull, test):
             facts: list[Fact] = [MergeTested(pull, test)]
-            if test.outcome is MergeTestOutcome.FAILED and is_agent_pull(pull, state):
+            has_stopped_merge = test.outcome is MergeTestOutcome.FAILED and test.unrequested_at is None
+            if has_stopped_merge and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
             return Decision((*facts, TerminalCommandAnswered(())))
         case UserTestCalled(pull, test):

@@ -31,6 +31,7 @@ from bot.features.oversight.review.issue_review import (
     describe_issue,
     describe_needless_issues,
     describe_test_result,
+    judge_pull_without_issue,
     list_verdicts,
     name_item,
     read_text,
@@ -101,6 +102,8 @@ def describe_review(
     explained = explain_order(plan, prediction, audience, language)
     steps = (*explained.order.free, *explained.order.stopped)
     pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
+    for step, row in zip(steps, pulls, strict=True):
+        row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
     heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
     warnings = list_warnings(scope, audience)
     left_out = (pull for pull in heads if pull not in prediction.listed)

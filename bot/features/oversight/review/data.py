@@ -153,6 +153,11 @@ class PullReview:
     needs_retest: bool
     repairable: bool
     issues: Sequence[IssueReview]
+    verdict: WordedVerdict | None = None
+    """The verdict on a pull request that has no issue."""
+
+    def list_verdicts(self) -> list[WordedVerdict]:
+        return [self.verdict] if self.verdict else [issue.verdict for issue in self.issues]
 
 
 @dataclass
@@ -184,6 +189,7 @@ class MissingIssue:
 @frozen.dataclass(frozen=True, slots=True)
 class VerdictRow:
     item: NamedItem
+    """The issue, or the pull request if that has none."""
     pull_request: NamedItem
     verdict: WordedVerdict
 

@@ -18,10 +18,11 @@ from bot.findings.command_results import split_checking_commands, word_command_r
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import add_commit
 from bot.findings.stored import list_issue_findings, read_judged_commit
-from bot.findings.wording import word_review, word_test_facts, word_verdict
+from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
 from bot.state.feature_tables.run_requests import find_script
 from bot.text.agent_reports import read_agent_report
@@ -49,9 +50,23 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
     )
 
 
+def judge_pull_without_issue(
+    pull: IssueId, asked_about: IssueId, audience: Audience, language: Language
+) -> WordedVerdict | None:
+    """Return the verdict on ``pull`` itself, if it has had a test or is the item that a person has ``asked_about``."""
+    state = audience.state
+    if pull != asked_about and not any(test.proof for test in list_finished_tests(pull, state)):
+        return None
+    return word_verdict(list_issue_findings(pull, pull, state, audience.words), language)
+
+
 def list_verdicts(pulls: Iterable[PullReview]) -> list[VerdictRow]:
     """List the verdict of each issue, the most doubtful first, and otherwise in merge order."""
-    rows = (VerdictRow(issue.item, pull.item, issue.verdict) for pull in pulls for issue in pull.issues)
+    rows: list[VerdictRow] = []
+    for pull in pulls:
+        rows += (VerdictRow(issue.item, pull.item, issue.verdict) for issue in pull.issues)
+        if pull.verdict:
+            rows.append(VerdictRow(pull.item, pull.item, pull.verdict))
     return sorted(rows, key=lambda row: row.verdict.result.rank)
 
 

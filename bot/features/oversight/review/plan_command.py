@@ -10,6 +10,7 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
 from bot.features.oversight.review.pin_review import foresee_pins
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.oversight.review.plan_comment.opening import find_shown_outlook, join_blocks, render_stage
@@ -20,7 +21,7 @@ from bot.features.pulls.checks.rendering import (
 )
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
 from bot.features.pulls.merging.check_waivers import find_requested_item
-from bot.features.pulls.merging.commands import make_read_round, make_thread_audience
+from bot.features.pulls.merging.commands import is_new_comment_by_person, make_read_round, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
 from bot.features.pulls.merging.listing import may_merge
@@ -40,8 +41,8 @@ from bot.orchestrator.inputs.decision_needs import (
     GatherRequest,
     GatherSources,
 )
-from bot.orchestrator.inputs.name_lookup import look_up_mention
-from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_mention
+from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
 from bot.orchestrator.say.wording import truncate_list
@@ -49,7 +50,10 @@ from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
+from bot.record.text import TextLookup
 from bot.state.cycles import ItemPath
+from bot.state.feature_tables.deliveries import list_pull_deliveries
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, list_finished_tests
 from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, find_merge_request
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention
@@ -108,11 +112,11 @@ def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> Comma
 
 
 async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    """Ask GitHub for the first ``/ecos plan`` of a comment, if its writer could ask for a merge there."""
+    """Ask GitHub for the first ``/ecos plan`` of a comment: what its writer's merge would do, and what to test."""
     written = asked.inbound
     state = asked.state
     command = next((command for command, _ in asked.commands if isinstance(command, Plan)), None)
-    if not (command and state.policy.merge and isinstance(written, CommentWritten) and written.item.id in state.items):
+    if not (command and isinstance(written, CommentWritten) and written.item.id in state.items):
         return (), ()
 
     item = written.item.id
@@ -120,13 +124,35 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     if command.target and (named := look_up_mention(command.target, audience.where, state)):
         item = named[1]
     reads = make_read_round(asked, asking)
+    details: list[FeatureDetail] = []
+    if item not in state.items or not audience.can_see_item(item):
+        return (), ()
     with suppress(Outage):
-        is_known = item in state.items and audience.can_see_item(item)
-        is_small = is_known and len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
-        if is_small and await may_merge(written.comment.author, [written.item.id], state, reads):
-            prediction = await fetch_thorough_prediction(item, audience, reads)
-            return (MergeForeseen(item, prediction),), ()
-    return (), ()
+        if await _may_order_test(written, item, asked, asking):
+            get_text = await _read_proofs(item, asked, asking)
+            details += filter(None, [await fetch_head_to_test(item, state, get_text, reads)])
+        is_small = len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
+        if state.policy.merge and is_small and await may_merge(written.comment.author, [written.item.id], state, reads):
+            details.append(MergeForeseen(item, await fetch_thorough_prediction(item, audience, reads)))
+    return tuple(details), ()
+
+
+async def _may_order_test(written: CommentWritten, item: IssueId, asked: GatherRequest, asking: GatherSources) -> bool:
+    """Return whether a person with write rights has just asked about a pull request that a runner might test."""
+    state = asked.state
+    if not (state.items[item].is_open_pull and MERGE_TEST_REGISTRATIONS.of(state)):
+        return False
+    if not await is_new_comment_by_person(written, asked, asking):
+        return False
+    return await may_merge(written.comment.author, [item], state, make_read_round(asked, asking))
+
+
+async def _read_proofs(pull: IssueId, asked: GatherRequest, asking: GatherSources) -> TextLookup:
+    state = asked.state
+    proofs = [test.proof for test in list_finished_tests(pull, state)]
+    proofs += (delivery.proof for _, delivery in list_pull_deliveries(pull, state))
+    request = TextRequest(tuple(filter(None, proofs)), (), get_thread_grammar(state, asked.app, None))
+    return (await asking.read_texts(request)).contents.get
 
 
 PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
@@ -138,7 +164,7 @@ def _render_plan(message: PlanShown, audience: Audience) -> str:
     if audience.where is None or message.item not in audience.state.items:
         return _render_merge_order(message, audience)
     evidence = PlanEvidence(message.item, audience)
-    sections = evidence.render_sections() if evidence.has_runner_work else ()
+    sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
     return join_blocks((render_stage(message.item, audience), *sections, _render_merge_order(message, audience)))
 
 

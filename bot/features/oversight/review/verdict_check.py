@@ -20,6 +20,7 @@ from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_head_unread
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
+from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.maintained_aspects import MaintainedAspect
@@ -63,6 +64,7 @@ def list_verdict_refreshes(inbound: Inbound, situation: Situation, changes: Deci
 def _list_pulls_with_changed_work(before: State, after: State) -> Iterator[IssueId]:
     yield from BRANCH_INSPECTIONS.find_changed_keys(before, after)
     yield from PULL_TESTS.find_changed_keys(before, after)
+    yield from (pull for pull in MERGE_TESTS.find_changed_keys(before, after) if pull in BRANCH_INSPECTIONS.of(after))
     for pull in find_changed_keys(before.head_commits, after.head_commits):
         if pull in BRANCH_INSPECTIONS.of(after):
             yield pull

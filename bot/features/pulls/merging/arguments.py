@@ -161,6 +161,8 @@ class MergeListRow:
     """Whether a runner tests a user outside the merge with it."""
     kind: str = ""
     """The kind of finding that a warning is."""
+    checks_files: bool = False
+    """Whether a runner that is there checks its files, since it has no test command."""
     details: tuple[Remark, ...] = ()
     """The evidence for a warning."""
     unawaited_checks: str = ""

@@ -9,10 +9,10 @@ from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.features.pulls.merging.remote_repository import RemoteRepository
 from bot.github import ci
 from bot.github.objects import to_instant
-from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
+from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME, TESTS_CHECK_NAME
 from bot.state.check_judge import CheckOutcome, CheckResult, classify_conclusion, make_check_key
 
-_DEPENDENCY_GATES = ("ecos", DEPENDENCIES_CHECK_NAME)
+_CHECKS_JUDGED_AFRESH = ("ecos", DEPENDENCIES_CHECK_NAME, TESTS_CHECK_NAME)
 _GREEN_OUTCOMES = (CheckOutcome.PASSED, CheckOutcome.SKIPPED)
 _RED_OUTCOMES = (CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
 
@@ -72,12 +72,11 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository, *, ignored_eve
 def _is_gate(result: CheckResult) -> bool:
     """Return whether ``result`` is one of ecos's own gates, and not a check that must pass before a merge.
 
-    ecos's own checks test no code, and dependencies are judged afresh. But a check that refused a
-    configuration counts.
+    A merge judges its dependencies and its own test afresh. But a check that refused a configuration counts.
     """
     if not ci.is_own_check(result.name):
         return False
-    return result.outcome in _GREEN_OUTCOMES or result.name in _DEPENDENCY_GATES
+    return result.outcome in _GREEN_OUTCOMES or result.name in _CHECKS_JUDGED_AFRESH
 
 
 def _must_read_jobs(run: ci.WorkflowRun, checks: Sequence[ci.Check]) -> bool:

@@ -1,4 +1,4 @@
-"""Turns merging on in the policy file, which ecos offers to do at the first merge on a laptop."""
+"""Sets a key in the policy file, as ecos offers to do on a laptop for merges and for tests of pull requests."""
 
 import re
 from pathlib import Path
@@ -7,17 +7,20 @@ from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text
 from bot.config.policy import read_policy
 
-_MERGE_SETTING = re.compile(r"^merge[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", re.MULTILINE)
-
 
 def turn_on_merging(file: Path) -> None:
-    """Set ``merge: true`` in ``file``, and keep the rest. The running bot follows the file. Raises Misconfigured."""
-    manual_hint = f"add `merge: true` to {file} yourself"
+    set_policy_flag(file, "merge", is_on=True)
+
+
+def set_policy_flag(file: Path, key: str, *, is_on: bool) -> None:
+    """Set ``key`` in ``file``, and keep the rest. The running bot follows the file. Raises Misconfigured."""
+    line = f"{key}: {str(is_on).lower()}"
+    manual_hint = f"add `{line}` to {file} yourself"
     try:
         original_bytes = file.read_bytes()
-        text, count = _MERGE_SETTING.subn("merge: true", decode_text(original_bytes))
+        text, count = re.subn(rf"(?m)^{key}[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", line, decode_text(original_bytes))
         if not count:
-            text = f"{text.rstrip()}\nmerge: true\n"
+            text = f"{text.rstrip()}\n{line}\n"
         file.write_text(text, "utf-8", newline="\r\n" if b"\r" in original_bytes else "\n")
         try:
             read_policy(file)

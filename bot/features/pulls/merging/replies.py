@@ -11,7 +11,7 @@ from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
 from bot.features.pulls.merging.findings.shown import (
     list_named_check_keys,
-    list_user_warning_keys,
+    list_stop_warning_keys,
     list_warning_keys,
     render_warning_mark,
 )
@@ -354,10 +354,10 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     )
     if stopped:
         rows = render_remarks_once(stopped, audience)
-        # The report names these users, so the next comment needs no further confirmation.
-        users = [user for pinned in pulls if pinned.note for user in pinned.note.users]
-        report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(users))
-        keys = list_user_warning_keys(users, audience) | _list_shown_check_keys(pulls)
+        # The report shows these warnings, so the next comment needs no further confirmation.
+        keys = list_stop_warning_keys((pinned for pinned in pulls if pinned.has_stopped), audience)
+        report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(keys))
+        keys |= _list_shown_check_keys(pulls)
         report += f"{say.how_to_go_on()}\n\n{render_warning_mark(keys)}"
     return report.strip()
 

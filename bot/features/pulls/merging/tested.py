@@ -7,19 +7,21 @@ from collections.abc import Iterator, Sequence
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import HOUR, IssueId, RepoId
 from bot.features.pulls.merging.before_plan import fetch_commits_before_plan
 from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.dependencies import select_prerequisites
 from bot.features.pulls.merging.pin_coverage import judge_new_rehearsal
 from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.testers import must_test_later
+from bot.findings.foreign_commits import has_foreign_commits
 from bot.github.pulls import Send
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
     MergeTestGap,
     MergeTestOutcome,
+    find_fault_since,
     find_last_test_entry,
     has_fault_since,
     list_finished_tests,
@@ -27,6 +29,9 @@ from bot.state.feature_tables.merge_tests import (
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, MergeTestPlan, PinnedPull
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.work.graph import find_reachable
+
+MAX_AGE_OF_EXCUSE = HOUR
+"""For how long a test that has run the base too, and found the same failures there, counts for a later request."""
 
 
 async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Halt | None:
@@ -38,7 +43,8 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     """
     pinned = candidate.pinned
     state = candidate.audience.state
-    if candidate.request.skips_tests(pinned) or not pinned.test_plan.profile:
+    plan = pinned.test_plan
+    if candidate.request.skips_tests(pinned) or not plan.job_owner:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
     if must_test_later(pinned, unmerged, state):
@@ -50,9 +56,12 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             return (
                 _judge_outcome(test)
-                or _judge_gap(test.gap, pinned.test_plan.gap)
+                or _judge_gap(test.gap, plan.gap)
+                or _judge_doubts(test, plan)
                 or judge_new_rehearsal(test.rehearsal, pinned, unmerged)
             )
+    if not plan.profile and await _may_skip_file_check(candidate, outlook):
+        return None
     order = MergeTestOrder(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
@@ -60,7 +69,26 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
-    return Halt(MergeStage.WAITING, MergeNote(cause, (pinned.test_plan.profile,), test=order))
+    return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=order))
+
+
+async def _may_skip_file_check(candidate: MergeCandidate, outlook: "FilesAfterMerges") -> bool:
+    """Return whether no runner is there to check the files, or one has checked these very files at its push."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    if find_fault_since(pinned.pull, candidate.request.entry, state):
+        return True
+    if has_foreign_commits(pinned.pull, pinned.head, state):
+        return False
+    own_files = MergedFiles(pinned.pull.repo, (pinned.head,))
+    return await outlook.matches(MergeTest(MergeTestOutcome.NO_COMMAND, (own_files,)))
+
+
+def _judge_doubts(test: MergeTest, plan: MergeTestPlan) -> Halt | None:
+    """Return the stop after a test with a doubt that the list did not show."""
+    if {*test.doubts} <= {*plan.doubts}:
+        return None
+    return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, commit=test.head, has_doubts=True))
 
 
 def _judge_outcome(test: MergeTest) -> Halt | None:
@@ -105,7 +133,9 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
     pinned = candidate.pinned
     state = candidate.audience.state
     for test in reversed(list_finished_tests(pinned.pull, state)):
-        if test.entry > candidate.request.entry or _is_lasting_pass(test, pinned.test_plan):
+        if test.is_only_of_files and pinned.test_plan.profile:
+            continue
+        if test.entry > candidate.request.entry or _is_lasting_pass(test, candidate):
             yield test
     result = find_commit_result(pinned.pull, pinned.head, state)
     if result and not result.only_in_workspace:
@@ -119,14 +149,21 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
             unchecked_commands=result.unchecked_commands,
             commands_digest=result.commands_digest,
         )
-        if _is_lasting_pass(test, pinned.test_plan):
+        if _is_lasting_pass(test, candidate):
             yield test
 
 
-def _is_lasting_pass(test: MergeTest, plan: MergeTestPlan) -> bool:
+def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     """Return whether ``test`` counts for a request that it did not run for."""
-    # The result of the base that excused a failure may be old.
-    if test.outcome is not MergeTestOutcome.PASSED or test.has_old_failures or test.unchecked_commands:
+    plan = candidate.pinned.test_plan
+    if not (test.outcome is MergeTestOutcome.PASSED or test.is_only_of_files):
+        return False
+    # A list shows only the doubts of the newest test.
+    if test.unchecked_commands or _judge_doubts(test, plan):
+        return False
+    # The result of the base that excused a failure may be old. A second request may follow a mended machine.
+    is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE
+    if test.has_old_failures and not is_excuse_new:
         return False
     if test.has_stand_ins and test.rehearsal is None:
         return False

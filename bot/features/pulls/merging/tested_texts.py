@@ -1,6 +1,10 @@
 """Words whether ecos tests the merge of a pull request and updates its branch."""
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import IssueId, Language
+from bot.findings.finding import Finding
+from bot.findings.foreign_commits import KINDS_THAT_STOP_ONCE
+from bot.findings.stored import list_pull_findings
+from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
@@ -9,6 +13,7 @@ from bot.text.templates import Markdown, MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)
 _MAX_NAME_CHARS = 200
+_MAX_NAMES_PER_DETAIL = 5
 
 
 def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
@@ -18,7 +23,8 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     """
     say = _TEXTS[language]
     if plan.untested:
-        return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
+        why = say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
+        return Markdown(" ").join((why, say.file_check_announced())) if plan.file_checker else why
     if not plan.profile:
         return Markdown("")
     announce = say.late_test_announced if plan.comes_late else say.test_announced
@@ -51,6 +57,24 @@ def describe_failures(failures: NamedFailures | None, audience: Audience, langua
     if not names:
         return Markdown("")
     return _TEXTS[language].new_failures(names=Markdown(", ").join(names), more=failures.count - len(names))
+
+
+def list_test_doubts(pull: IssueId, head: str, audience: Audience) -> list[Finding]:
+    """List the findings for which the test of ``pull`` at ``head`` stops a merge that did not know of them."""
+    findings = list_pull_findings(pull, audience.state, audience.words, head)
+    return [finding for finding in findings if finding.kind in KINDS_THAT_STOP_ONCE]
+
+
+def explain_doubts(pull: IssueId, head: str, audience: Audience, language: Language) -> Markdown:
+    """Say that the test has found what the list did not show, with the evidence if ``audience`` may read the code."""
+    sentences = []
+    for doubt in dict.fromkeys(word_finding(row, language) for row in list_test_doubts(pull, head, audience)):
+        sentences.append(Markdown(doubt.words))
+        for detail in doubt.details if audience.may_read_code(pull.repo) else ():
+            names = ", ".join(quote_as_code(name, _MAX_NAME_CHARS) for name in detail.names[:_MAX_NAMES_PER_DETAIL])
+            if names:
+                sentences.append(Markdown(f"{detail.words} {names}."))
+    return _TEXTS[language].doubts_unannounced(doubts=Markdown(" ").join(sentences))
 
 
 def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:

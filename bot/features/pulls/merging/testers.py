@@ -16,9 +16,20 @@ from bot.state.feature_tables.merge_tests import (
     MERGE_TEST_REGISTRATIONS,
     MergeTestGap,
     MergeTestOutcome,
+    find_last_test_entry,
+    find_test_with_proof,
     list_finished_tests,
 )
-from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull, UntestedReason, find_merge_request
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeRequest,
+    MergeStage,
+    MergeTestOrder,
+    MergeTestPlan,
+    PinnedPull,
+    UntestedReason,
+    find_merge_request,
+)
 from bot.state.feature_tables.pull_tests import find_commit_result, get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state, is_open_same_repo_pull
 from bot.state.model import State
@@ -51,11 +62,15 @@ def plan_merge_test(
             registration for registration in registrations if _is_registered_for(registration, pull, state)
         )
         profile = next((registration.profile for registration in registrations if registration.covers(repository)), "")
+    shown = find_test_with_proof(pull, head, state)
+    doubts = shown.doubts if shown else ()
+    if not profile and registrations:
+        return MergeTestPlan(untested=UntestedReason.NO_COMMAND, file_checker=registrations[0].profile, doubts=doubts)
     if not profile:
-        return MergeTestPlan(untested=UntestedReason.NO_COMMAND if registrations else UntestedReason.NO_RUNNER)
+        return MergeTestPlan(untested=UntestedReason.NO_RUNNER)
     # The command that asks has just read the profile. A stored registration may be of a runner that has crashed.
     digest = _join_digests(profile, repository, own_registrations) or _join_digests(profile, repository, registrations)
-    return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest)
+    return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest, doubts=doubts)
 
 
 def describe_test_job(pull: IssueId, profile: str, state: State, dependencies: Sequence[IssueId] = ()) -> Job:
@@ -167,3 +182,14 @@ def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
         case _:
             is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
             return plan_merge_test(pull, head, state, is_trusted=is_trusted)
+
+
+def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull, MergeTestOrder]]:
+    """Map the pull requests whose merges wait for a test to their requests and orders."""
+    return {
+        pinned.pull: (request, pinned, order)
+        for _, request in sorted(MERGE_REQUESTS.of(state).items())
+        for pinned in request.waiting_pulls
+        if pinned.note and (order := pinned.note.test) and order.after == find_last_test_entry(pinned.pull, state)
+        if pinned.pull in state.items
+    }

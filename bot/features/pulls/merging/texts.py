@@ -18,6 +18,7 @@ from bot.features.pulls.merging.selection import list_pulls_in_cycle
 from bot.features.pulls.merging.tested_texts import (
     describe_failures,
     describe_gap,
+    explain_doubts,
     explain_merged_gap,
 )
 from bot.orchestrator.say.audience import Audience
@@ -177,6 +178,8 @@ def explain_note(
     say = TEXTS[language]
     if note.users:
         return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
+    if note.has_doubts:
+        return explain_doubts(pull, note.commit, audience, language)
     visible = [*filter(audience.can_see_item, note.items)]
     if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
         return say.hidden_reason()

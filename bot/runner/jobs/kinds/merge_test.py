@@ -1,11 +1,15 @@
-"""Tests what the merge of a pull request would give, and tries its pins. No agent takes part, and nothing is pushed."""
+"""Tests what the merge of a pull request would give, checks its files, and tries its pins.
+
+No agent takes part, and nothing is pushed.
+"""
 
 import time
 from functools import partial
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.pins import PinRehearsal
-from bot.record.proof import MAX_COMMAND_CHARS
+from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
@@ -13,12 +17,14 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.jobs.head_merger import CommitsConflict, HeadMerger, JobOutdated
 from bot.runner.jobs.pull_head import use_pull_files
+from bot.runner.jobs.pull_proof import find_start_of_foreign_commits, prove_changes, summarize_new_failures
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
+from bot.runner.testing.changed_files import check_changed_files
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
@@ -34,7 +40,7 @@ _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
     "passed": "passes its tests",
     "failed": "fails its tests",
     "conflict": "has a conflict",
-    "no-command": "has no test command",
+    "no-command": "leaves its files readable, and has no test command",
     "fault": "cannot be tested for now",
 }
 
@@ -49,7 +55,7 @@ async def run_job(session: JobSession) -> None:
         except JobOutdated:
             return
     if await session.report(report):
-        is_green = report.outcome == "passed" and not report.has_old_failures
+        is_green = report.outcome in ("passed", "no-command") and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
         parts.report(
             RunnerEvent(event="notice", detail=f"The merge of {job.pull_request} {_describe_outcome(report)}{logs}.")
@@ -59,6 +65,8 @@ async def run_job(session: JobSession) -> None:
 def _describe_outcome(report: ReportMergeTest) -> str:
     if report.rehearsal and report.rehearsal.has_failed:
         return "fails once its pins have moved, that is, with the new versions of its libraries"
+    if report.outcome in ("passed", "no-command") and report.proof and report.proof.files and report.proof.files.broken:
+        return "leaves a new fault in a file"
     if report.unchecked_commands:
         return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
     return (
@@ -81,6 +89,7 @@ class _MergeTestRun:
         self._new_failures: list[str] = []
         self._rehearsal: PinRehearsal | None = None
         self._tried_locks = LockPatches()
+        self._proof: CommitProof | None = None
 
     async def run(self) -> ReportMergeTest:
         try:
@@ -108,6 +117,7 @@ class _MergeTestRun:
             new_failure_count=len(self._new_failures),
             rehearsal=self._rehearsal,
             tried_locks=self._tried_locks,
+            proof=self._proof and clean_proof(self._proof, self._parts.gather_secrets().mask),
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:
@@ -115,7 +125,10 @@ class _MergeTestRun:
         job = self._job
         base = await self._fetch_base()
         commit = await self._merger.merge_heads(base)
+        start = await self._merger.merge_dependencies(base)
+        files = await check_changed_files(parts.workspaces.get_clone(base.remote).git, start, commit)
         if not parts.profile.test_commands_for(job.repository):
+            self._proof = CommitProof(files=files)
             return "no-command"
         with_stand_ins = len(job.heads) > 1 or job.has_unmoved_pins
         fetcher = SiblingFetcher(parts, job.repository, is_quiet=True)
@@ -143,6 +156,8 @@ class _MergeTestRun:
         # A registry that is down says nothing about the base, and must not let an untested merge through.
         if base_run and base_run.set_up_failure:
             return "fault"
+        proof = await self._prove_foreign_commits(judge, judgement, start)
+        self._proof = replace(proof, files=files, new_failures=summarize_new_failures(judgement))
         if judgement.run.set_up_failure or judgement.comparison.new_failures:
             self._new_failures = judgement.name_new_failures()
             return "failed"
@@ -154,6 +169,16 @@ class _MergeTestRun:
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"
+
+    async def _prove_foreign_commits(self, judge: CommitJudge, judgement: Judgement, start: str) -> CommitProof:
+        job = self._job
+        if not job.judges_foreign_commits:
+            return CommitProof()
+        head = job.heads[-1].commit
+        start = await find_start_of_foreign_commits(
+            self._parts.workspaces, judge.target, start, head, job.runner_commits
+        )
+        return await prove_changes(judge, judgement, start)
 
     async def _fetch_base(self) -> BaseCommit:
         job = self._job

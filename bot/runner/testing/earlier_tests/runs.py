@@ -17,18 +17,13 @@ from bot.runner.testing.second_try import combine_tries
 
 
 @dataclass(frozen=True, slots=True)
-class ExtraRuns:
+class CommitRuns:
     """Runs tests whose result holds nothing up. A run that is not possible is logged, and gives ``None``."""
 
     tester: CommitTester
     target: CheckoutTarget
     """The checkout of the work."""
     surroundings: Surroundings
-    workspace: Workspace
-    workspace_job: LaunchJob | None = None
-    """The job that runs commands in the workspace, if the tests pass only there."""
-    is_built: bool = True
-    """Whether ``target`` was built for a push. If not, GitHub has the work already."""
 
     async def run_earlier_tests(self, commit: str) -> SuiteRun | None:
         return await self._try("the earlier tests", self._run(commit))
@@ -48,23 +43,14 @@ class ExtraRuns:
         return known.run if known else None
 
     async def _try_again(self, commit: str, first: SuiteRun) -> SuiteRun:
-        if self.workspace_job:
-            return combine_tries(first, await self._run(commit))
         return await self.tester.try_again(replace(self.target, commit=commit), self.surroundings, first)
 
     async def _run_base(self) -> SuiteRun:
-        base = self.target.base
-        if self.workspace_job:
-            return await self._run(base.commit)
-        baseline = await prepare_base(self.tester.parts, base, self.tester.log)
+        baseline = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
         return await baseline.run_for_work(self.surroundings.files, time.time() - RESULT_LIFETIME_SECONDS)
 
     async def _run(self, commit: str) -> SuiteRun:
-        target = replace(self.target, commit=commit)
-        if self.workspace_job:
-            async with self.workspace.discard_test_writes(commit):
-                return await self.tester.run_in_workspace(target, self.workspace_job)
-        return await self.tester.run_unless_passed(target, self.surroundings)
+        return await self.tester.run_unless_passed(replace(self.target, commit=commit), self.surroundings)
 
     async def _try(self, name: str, run: Awaitable[SuiteRun]) -> SuiteRun | None:
         add_to_log(self.tester.log, f"=== {name}, only for comparison")
@@ -77,3 +63,28 @@ class ExtraRuns:
     def log_error(self, error: Exception) -> None:
         reason = self.tester.parts.gather_secrets().mask(str(error))
         add_to_log(self.tester.log, f"=== no comparison with the earlier tests: {reason}")
+
+
+@dataclass(frozen=True)
+class ExtraRuns(CommitRuns):
+    """The runs of an attempt, whose tests may pass only in its workspace."""
+
+    workspace: Workspace
+    workspace_job: LaunchJob | None = None
+    """The job that runs commands in the workspace, if the tests pass only there."""
+    is_built: bool = True
+    """Whether ``target`` was built for a push. If not, GitHub has the work already."""
+
+    async def _try_again(self, commit: str, first: SuiteRun) -> SuiteRun:
+        if self.workspace_job:
+            return combine_tries(first, await self._run(commit))
+        return await super()._try_again(commit, first)
+
+    async def _run_base(self) -> SuiteRun:
+        return await (self._run(self.target.base.commit) if self.workspace_job else super()._run_base())
+
+    async def _run(self, commit: str) -> SuiteRun:
+        if self.workspace_job is None:
+            return await super()._run(commit)
+        async with self.workspace.discard_test_writes(commit):
+            return await self.tester.run_in_workspace(replace(self.target, commit=commit), self.workspace_job)

@@ -61,3 +61,9 @@ async def replace_entries(git: Git, commit: str, entries: Mapping[str, TreeEntry
         tree = (await index_git("write-tree")).strip()
     options = ("--no-gpg-sign", "-p", commit, "-m", "The earlier tests")
     return (await git.with_settings(_SCRATCH_AUTHOR)("commit-tree", *options, tree)).strip()
+
+
+async def squash_commits(git: Git, start: str, commit: str) -> str:
+    """Return a child of ``start`` that has the files of ``commit``."""
+    options = ("--no-gpg-sign", "-p", start, "-m", "The whole change")
+    return (await git.with_settings(_SCRATCH_AUTHOR)("commit-tree", *options, f"{commit}^{{tree}}")).strip()

@@ -11,7 +11,7 @@ from bot.runner.git.program import GitFailed
 from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
 from bot.runner.testing.earlier_tests.places import read_changed_places
-from bot.runner.testing.earlier_tests.runs import ExtraRuns
+from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.results import SuiteRun
 from bot.runner_api.runs import RunnerJob
@@ -19,12 +19,14 @@ from bot.toolchains.suites.conventions import RunReport
 
 
 class WorkChecker:
-    """Runs the earlier tests for one commit of ``job``, whose own tests have no new failure.
+    """Runs the earlier tests for one commit of ``job``, or without a job for the commits of a person.
 
     ``own_run`` is the run of the work, and ``own_report`` what is known about the tests of ``commit`` itself.
     """
 
-    def __init__(self, job: RunnerJob, runs: ExtraRuns, commit: str, own_run: SuiteRun, own_report: RunReport) -> None:
+    def __init__(
+        self, job: RunnerJob | None, runs: CommitRuns, commit: str, own_run: SuiteRun, own_report: RunReport
+    ) -> None:
         parts = runs.tester.parts
         self._job = job
         self._runs = runs
@@ -33,7 +35,7 @@ class WorkChecker:
         self._starts = StartFinder(parts.workspaces, runs.target)
         self._checker = EarlierTestsChecker(
             git=parts.workspaces.get_clone(runs.target.base.remote).git,
-            commands=parts.profile.test_commands_for(job.repository),
+            commands=parts.profile.test_commands_for(runs.target.base.repository),
             run_suite=runs.run_earlier_tests,
             try_again=runs.try_again,
             own_run=own_run,
@@ -55,7 +57,7 @@ class WorkChecker:
                 ignored_failures=self._own_report.failing,
                 had_no_test=self._own_report.had_no_test,
             )
-        for weakening in self._job.weakening_commits:
+        for weakening in self._job.weakening_commits if self._job else ():
             # After a forced push the clone may lack that commit. Its warning then stays.
             with suppress(GitFailed, OSError):
                 check = await self._credit_restoration(check, weakening)
@@ -63,13 +65,13 @@ class WorkChecker:
 
     async def _check_own_change(self) -> EarlierTestsCheck:
         starts = await self._starts.find_starts(self._commit)
-        if dropped_issue := self._job.issue_to_revert:
+        if self._job and (dropped_issue := self._job.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
         checks = [await self._checker.check(start, self._commit, self._own_report) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
         lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
-        if (self._job.turn or self._job.joint) and has_passed(check):
+        if self._job and (self._job.turn or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
         on_new_code = check.before
         on_old_code = await self._count_tests_before(start, check)

@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import add_result
-from bot.features.pulls.merging.tested import judge_merge_test
+from bot.features.pulls.merging.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
 from bot.features.pulls.merging.testers import must_test_later, plan_merge_test
 from bot.record.pins import KeptPin, PinRehearsal
 from bot.state.feature_tables.merge_tests import (
@@ -29,11 +29,11 @@ from bot.state.feature_tables.pull_tests import (
     may_fail_for_old_pins,
 )
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
-from tests.features.pulls.merging.judge_harness import APP, LIB, REQUEST_ENTRY, list_rows
+from tests.features.pulls.merging.judge_harness import APP, ASKED_AT, LIB, REQUEST_ENTRY, list_rows
 
 FILES = MergedFiles(LIB.repo, (TIP, HEAD))
 LINT, TYPES = (UncheckedCommand(name, name) for name in ("lint", "types"))
-PLAN = MergeTestPlan("coder", commands_digest="now")
+PLAN = MergeTestPlan("coder", commands_digest="now", doubts=("shown",))
 RESULT = CommitResult(HEAD, TIP, "coder", commands_digest="now")
 EARLIER = REQUEST_ENTRY - 1
 
@@ -66,6 +66,16 @@ TESTS = {
     "earlier pass": ([make_test(entry=EARLIER)], None),
     "earlier failure": ([make_test("failed", entry=EARLIER)], "test-due"),
     "earlier, with old failures": ([make_test(entry=EARLIER, has_old_failures=True)], "test-due"),
+    "of a push, with old failures": ([make_test(entry=EARLIER, has_old_failures=True, unrequested_at=ASKED_AT)], None),
+    "of an old push, with old failures": (
+        [make_test(entry=EARLIER, has_old_failures=True, unrequested_at=ASKED_AT - MAX_AGE_OF_EXCUSE)],
+        "test-due",
+    ),
+    "only of the files": ([make_test("no-command", is_only_of_files=True)], "test-due"),
+    "with a new doubt": ([make_test(doubts=("link",))], "test-fault"),
+    "with a doubt of the list": ([make_test(doubts=("shown",))], None),
+    "earlier, with another doubt": ([make_test(entry=EARLIER, doubts=("link",))], "test-due"),
+    "found no runner": ([make_test("fault", lacks_runner=True)], "test-due"),
     "earlier, with a gap": ([make_test(entry=EARLIER, unchecked_commands=(LINT,))], "test-due"),
     "earlier, with other commands": ([make_test(entry=EARLIER, commands_digest="old")], "test-due"),
 }
@@ -74,6 +84,19 @@ TESTS = {
 @pytest.mark.parametrize(("tests", "cause"), **list_rows(TESTS))
 def test_merge_goes_on_only_after_a_pass_with_the_same_files(tests, cause):
     assert find_cause(tests) == cause
+
+
+FILE_CHECKS = {
+    "none": ([], "test-due"),
+    "sound": ([make_test("no-command", is_only_of_files=True, entry=EARLIER)], None),
+    "with a new doubt": ([make_test("no-command", is_only_of_files=True, doubts=("link",))], "test-fault"),
+    "found no runner": ([make_test("fault", lacks_runner=True)], None),
+}
+
+
+@pytest.mark.parametrize(("tests", "cause"), **list_rows(FILE_CHECKS))
+def test_merge_without_a_test_command_waits_for_the_check_of_its_files_only_while_a_runner_is_there(tests, cause):
+    assert find_cause(tests, plan=MergeTestPlan(untested=UntestedReason.NO_COMMAND, file_checker="coder")) == cause
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,13 @@ from bot.features.agents.runs.plan_review.report import describe_plan_review
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.review.data import IssueReview
 from bot.features.oversight.review.groups import find_equal_diffs, keep_doubts, make_verdict_key
-from bot.features.oversight.review.issue_review import describe_issue, describe_needless_issues, read_text
+from bot.features.oversight.review.issue_review import (
+    describe_issue,
+    describe_needless_issues,
+    judge_pull_without_issue,
+    name_item,
+    read_text,
+)
 from bot.features.pulls.checks.rendering import find_head_commit
 from bot.features.pulls.merging.harms import is_visible
 from bot.features.pulls.merging.selection import find_open_pulls, sort_for_merging
@@ -22,6 +28,8 @@ from bot.findings.wording import word_objections
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
 from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.merge_tests import list_finished_tests
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.disarm import quote_disarmed
 from bot.text.equal_diffs import group_repeated
@@ -72,8 +80,11 @@ class PlanEvidence:
         self._plan_review = describe_plan_review(item, audience, self._language)
 
     @property
-    def has_runner_work(self) -> bool:
-        return any(work.review.deliveries for work in self._works)
+    def has_verdicts_to_show(self) -> bool:
+        """Whether a runner has made or tested any of the work, or the item is itself a pull request."""
+        state = self._audience.state
+        has_test = any(test.proof for pull in self._pulls for test in list_finished_tests(pull, state))
+        return has_test or self._item in self._pulls or any(work.review.deliveries for work in self._works)
 
     def summarize_doubts(self) -> Markdown:
         """Return the sentences that count what deserves a look."""
@@ -81,6 +92,7 @@ class PlanEvidence:
             doubtful=len(self._list_with(Verdict.WORTH_A_LOOK)),
             unchecked=len(self._list_with(Verdict.NOT_CHECKED)),
             has_findings=bool(self._plan_review and self._plan_review.findings),
+            is_pull=[work.issue for work in self._works] == self._pulls[:1],
         )
 
     def render_sections(self) -> Iterator[str]:
@@ -90,7 +102,9 @@ class PlanEvidence:
         has_findings = bool(self._plan_review and self._plan_review.findings)
         yield self._render_verdicts(Verdict.WORTH_A_LOOK)
         if doubtful := self._list_with(Verdict.WORTH_A_LOOK):
-            yield say.remedies(name=str(audience.render_short_name(doubtful[0].issue)), is_one=len(doubtful) == 1)
+            can_drop = not is_persons_pull(doubtful[0].pull, audience.state)
+            name = str(audience.render_short_name(doubtful[0].issue if can_drop else doubtful[0].pull))
+            yield say.remedies(name=name, is_one=len(doubtful) == 1, can_drop=can_drop)
         yield self._render_plan_review() if has_findings else ""
         yield self._render_verdicts(Verdict.NOT_CHECKED)
         yield render_section(say.diffs(), [*self._list_diffs()], audience, MAX_LONG_SECTION_CHARS)
@@ -104,10 +118,14 @@ class PlanEvidence:
     def _list_works(self, pull: IssueId) -> Iterator[_Work]:
         audience = self._audience
         state = audience.state
-        for issue in sorted(list_issues_worked_on(pull, state, with_inferred=True)):
-            if is_visible(issue, audience) and issue not in DROPS.of(state):
-                review = describe_issue(issue, pull, audience, self._language)
-                yield _Work(issue, pull, review)
+        issues = sorted(list_issues_worked_on(pull, state, with_inferred=True))
+        issues = [issue for issue in issues if is_visible(issue, audience)]
+        for issue in issues:
+            if issue not in DROPS.of(state):
+                yield _Work(issue, pull, describe_issue(issue, pull, audience, self._language))
+        if not issues and (verdict := judge_pull_without_issue(pull, self._item, audience, self._language)):
+            review = IssueReview(item=name_item(pull, audience), verdict=verdict, criteria=[], deliveries=())
+            yield _Work(pull, pull, review)
 
     def _list_with(self, result: Verdict) -> list[_Work]:
         return [work for work in self._works if work.review.verdict.result is result]
@@ -154,7 +172,8 @@ class PlanEvidence:
             has_one_title = len({other.review.item.title for other in works}) == 1
             names = render_item_names([other.issue for other in works], self._audience)
             return str(self._say.works(count=len(works), title=title if has_one_title else "", names=names))
-        return str(self._say.work(issue=link(work.issue), title=title, pull=link(work.pull)))
+        pull = "" if work.issue == work.pull else link(work.pull)
+        return str(self._say.work(issue=link(work.issue), title=title, pull=pull))
 
     def _render_reasons(self, work: _Work, length: int) -> str:
         if not self._may_show_code(work.issue, work.pull):

@@ -150,7 +150,7 @@ def find_rerun_by_hand(pull: IssueId, state: State) -> Finding | None:
 
 
 def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
-    for issue in filter(audience.can_see_item, issues):
+    for issue in [*filter(audience.can_see_item, issues)] or [pinned.pull]:
         yield from list_issue_findings(issue, pinned.pull, audience.state, audience.words, pinned.head)
 
 

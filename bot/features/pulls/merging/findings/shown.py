@@ -12,6 +12,7 @@ from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.pulls.merging.outside.announcing import list_finding_keys
 from bot.features.pulls.merging.pin_choice import digest_findings
 from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.tested_texts import list_test_doubts
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.github.changes import ChangedComment, ListEndpoint
@@ -51,7 +52,7 @@ def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], 
     """Return a key for each warning of a list. One about a pull request is new again with each commit."""
     heads = {pinned.pull: pinned.head for pinned in pulls}
     warnings = [
-        (finding.item, f"{finding.kind} {finding.version}")
+        (finding.item, _identify(finding))
         for finding in findings
         if finding.item and finding.kind not in _KINDS_WITHOUT_OWN_KEY
     ]
@@ -96,6 +97,24 @@ def list_named_check_keys(pulls: Iterable[PinnedPull]) -> set[str]:
         )
         keys |= {_make_item_key(pinned.pull, pinned.head, warning) for warning in warnings}
     return keys
+
+
+def list_stop_warning_keys(pulls: Iterable[PinnedPull], audience: Audience) -> set[str]:
+    """Return the keys of the warnings that the report on the stops of ``pulls`` shows."""
+    keys = set[str]()
+    for pinned in pulls:
+        if (note := pinned.note) is None:
+            continue
+        findings = list_test_doubts(pinned.pull, note.commit, audience) if note.has_doubts else []
+        if note.cause is MergeCause.TEST_FAILED:
+            findings.append(Finding(FindingKind.NEW_FAILURES))
+        keys.update(_make_item_key(pinned.pull, pinned.head, _identify(finding)) for finding in findings)
+        keys |= list_user_warning_keys(note.users, audience)
+    return keys
+
+
+def _identify(finding: Finding) -> str:
+    return f"{finding.kind} {finding.version}"
 
 
 def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:

@@ -216,6 +216,7 @@ def describe_merge(
         replace(
             _make_row(pinned, audience, note=halts.get(pinned.pull, "")),
             tests_users=any(user.tester for user in pinned.outside_users),
+            checks_files=bool(pinned.test_plan.file_checker),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
             pin_findings=list_pin_findings(pinned, reader),
@@ -330,7 +331,9 @@ def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
     own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
     # A list from before ecos had read the changed files has announced the tests of these users.
     spared_keys = ("followers-spared",) if pinned.spares_followers else ()
-    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(own_keys, spared_keys)
+    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(
+        own_keys, spared_keys, pinned.test_plan.doubts
+    )
 
 
 def _list_promised_tests(pulls: Sequence[ShownPull]) -> Iterator[MergeTestRegistration]:

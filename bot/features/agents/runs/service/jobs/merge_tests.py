@@ -13,22 +13,27 @@ from bot.features.agents.runs.service.commit_results import build_unchecked_comm
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.rehearsal_results import add_rehearsal, read_tried_locks
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.testers import MERGE_TEST_KIND, describe_test_job
+from bot.features.pulls.merging.testers import MERGE_TEST_KIND, describe_test_job, map_due_tests
+from bot.findings.foreign_commits import build_foreign_commit, digest_doubts, has_foreign_commits, list_runner_commits
+from bot.findings.of_commits import list_commit_findings
+from bot.findings.stored import list_pull_findings
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, TestedCommands
+from bot.record.codec import encode_document
 from bot.record.merge_tests import find_pattern
+from bot.record.proof import CommitProof, clean_proof
+from bot.record.text import Text
 from bot.runner_api import merge_tests as types
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
     MergeTestOutcome,
     NamedFailures,
-    find_last_test_entry,
     has_fault_since,
+    list_tests_of_head,
 )
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
-from bot.state.model import State
 
 
 class MergeTestJobs(JobKind[types.ReportMergeTest]):
@@ -37,25 +42,26 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
 
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
-        due_tests = _map_due_tests(state)
+        due_tests = map_due_tests(state)
         for pull, (request, pinned, order) in due_tests.items():
             plan = pinned.test_plan
             dependencies = [other for other, _ in order.heads[:-1]]
-            job = describe_test_job(pull, plan.profile, state, dependencies)
+            job = describe_test_job(pull, plan.job_owner, state, dependencies)
             repository = str(state.repositories[pull.repo].snapshot.name)
             yield replace(
                 job,
                 commands=job.commands or TestedCommands(repository, plan.commands_digest),
                 version=repr((request.entry, order)),
-                awaited_since=request.at,
+                # Without a runner, a merge goes on without the check of its files.
+                awaited_since=request.at if plan.profile else None,
             )
         for request, pinned in list_moving_pulls(state, view.now):
-            profile = pinned.test_plan.profile
+            profile = pinned.test_plan.job_owner
             if profile and pinned.pull not in due_tests and not request.skips_tests(pinned):
                 yield replace(describe_test_job(pinned.pull, profile, state), readiness=Readiness.COMING)
 
     async def build_order(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
-        due = _map_due_tests(caller.state).get(lease.item)
+        due = map_due_tests(caller.state).get(lease.item)
         if due is None:
             return None
         request, pinned, order = due
@@ -65,22 +71,17 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         if result.files.repository_id != lease.item.repo:
             raise UserMistake(f"`files` must be those of the repository of {lease.job.subject}")
         job = await self.build_order(caller, lease)
-        if job is None or job.order != result.order:
+        if job is None or job.order != result.order or result.files.commits[-1] != job.heads[-1].commit:
             return False
         if result.outcome == "fault" and has_fault_since(lease.item, Index(job.order), caller.state):
             return False  # A runner reports it again after each try.
-        await _record_test(self.calls, caller, lease, job, result)
+        test, texts = _build_test(self.calls, caller, lease, job, result)
+        await self.calls.submit_and_await_decision(MergeTestCalled(lease.item, self.mark_test(test, caller)), *texts)
         return True
 
-
-def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull, MergeTestOrder]]:
-    return {
-        pinned.pull: (request, pinned, order)
-        for _, request in sorted(MERGE_REQUESTS.of(state).items())
-        for pinned in request.waiting_pulls
-        if pinned.note and (order := pinned.note.test) and order.after == find_last_test_entry(pinned.pull, state)
-        if pinned.pull in state.items
-    }
+    def mark_test(self, test: MergeTest, caller: Caller) -> MergeTest:
+        """Return ``test`` with what is special about this kind of job."""
+        return test
 
 
 def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, caller: Caller) -> types.MergeTestJob:
@@ -95,7 +96,7 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
         number=pull.number,
-        profile=pinned.test_plan.profile,
+        profile=pinned.test_plan.job_owner,
         base=pinned.base,
         heads=tuple(
             types.PullHead(other.repo, other.number, head) for other, head in order.heads if other.repo in caller.sees
@@ -108,6 +109,9 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
+        judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
+        runner_commits=tuple(sorted(list_runner_commits(pull, state))),
+        expects_commands=bool(pinned.test_plan.profile),
     )
 
 
@@ -120,9 +124,10 @@ def _find_commands_digest(lease: Lease) -> str:
     return find_pattern(lease.taker.patterns, expected.repository).commands_digest
 
 
-async def _record_test(
+def _build_test(
     calls: Calls, caller: Caller, lease: Lease, job: types.MergeTestJob, report: types.ReportMergeTest
-) -> None:
+) -> tuple[MergeTest, list[Text]]:
+    """Convert ``report`` to the form in which it is stored, and the texts that it needs."""
     pull = lease.item
     outcome = MergeTestOutcome(report.outcome)
     files = tuple(
@@ -148,6 +153,23 @@ async def _record_test(
             (RepoId(repo), commit) for repo, commit in job.commits_before_plan if outcome is MergeTestOutcome.FAILED
         ),
         failures=failures if names else None,
+        is_only_of_files=outcome is MergeTestOutcome.NO_COMMAND and not job.expects_commands,
     )
+    if report.proof and outcome is not MergeTestOutcome.FAULT:
+        proof = clean_proof(report.proof)
+        texts.append(calls.build_text(encode_document(proof).decode(), pull))
+        test = replace(test, proof=texts[-1].id, judges_foreign_commits=job.judges_foreign_commits)
+        test = replace(test, doubts=_list_new_doubts(pull, test, proof, caller))
     test, locks = add_rehearsal(test, report, calls, caller, pull)
-    await calls.submit_and_await_decision(MergeTestCalled(pull, test), *texts, *names, *locks)
+    return test, [*texts, *names, *locks]
+
+
+def _list_new_doubts(pull: IssueId, test: MergeTest, proof: CommitProof, caller: Caller) -> tuple[str, ...]:
+    """List the doubts of ``test`` that the verdicts on ``pull`` would lack without the tests of the same head."""
+    state = caller.state
+    of_same_head = {other.proof for other in list_tests_of_head(pull, test.head, state)}
+    known = list_pull_findings(
+        pull, state, lambda text: None if text in of_same_head else caller.ports.history.get_text(text), test.head
+    )
+    found = list_commit_findings([build_foreign_commit(pull, test, proof)])
+    return tuple(sorted(digest_doubts(found) - digest_doubts(known)))

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from bot.features.agents.runs.service.jobs.head_tests import HeadTestJobs
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.jobs.pin_rehearsals import PinRehearsalJobs
@@ -19,4 +20,5 @@ JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
     UserTestJobs,
     PinRehearsalJobs,
     PlanReviewJobs,
+    HeadTestJobs,
 )

@@ -20,6 +20,7 @@ from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.verdicts import VerdictJob
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.merge_tests import find_test_with_proof
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.repairs import is_agent_pull, name_pull_maker
@@ -58,7 +59,8 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
     is_untested = has_untested_commits(pull, state.head_commits[pull], state)
     # Runners ask every few seconds, so the proofs are not read for a branch that only they have changed.
     has_news = is_untested or get_branch_inspection(pull, state).unreported or list_standing_replies(pull, state)
-    if not (has_news or _says_untested(description, language)):
+    test = find_test_with_proof(pull, state.head_commits[pull], state)
+    if not (has_news or (test and test.doubts) or _says_untested(description, language)):
         return None
     outdated: dict[int, list[JudgedCommit]] = {}
     for issue in sorted(list_issues_worked_on(pull, state, with_inferred=True)):
@@ -77,9 +79,14 @@ def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
         head=state.head_commits[pull],
         issues=tuple(outdated),
         judged_commits=tuple(commit for commits in outdated.values() for commit in commits),
-        has_untested_commits=is_untested,
+        # An older runner knows no commit with a new failure, and must not call it sound.
+        has_untested_commits=is_untested or any(map(_ends_with_failure, outdated.values())),
         language=language.value,
     )
+
+
+def _ends_with_failure(commits: Sequence[JudgedCommit]) -> bool:
+    return any(commit.proof and commit.proof.new_failures for commit in commits[-1:])
 
 
 def _shows_verdict(text: str, findings: Sequence[Finding], language: Language) -> bool:

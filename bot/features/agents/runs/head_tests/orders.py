@@ -1,0 +1,119 @@
+"""Records which head of a pull request is to be tested. An order says that GitHub has vouched for its author."""
+
+from collections.abc import Iterator
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Duration, Index, Instant, IssueId
+from bot.features.pulls.merging.commands import make_read_round
+from bot.features.pulls.merging.listing import may_merge
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
+from bot.orchestrator.inputs.situation import Situation
+from bot.orchestrator.say.log_text import LogDescription
+from bot.record.detail import FeatureDetail
+from bot.record.fact import PullHeadObserved, TerminalCommandAnswered
+from bot.record.inbound import FeatureInbound, Inbound, ItemWritten
+from bot.record.kind import Fact, kind
+from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, HeadTestOrder
+from bot.state.fold.facts import FactFold
+from bot.state.keys import make_item_key
+from bot.state.model import State
+
+QUIET_TIME = Duration(30_000)
+"""A push that follows another within this time is tested only after this time without a further one."""
+
+
+@kind("trusted-head-seen")
+class TrustedHeadSeen(FeatureDetail):
+    """Says that ``item`` is at ``head``, comes from a branch of its own repository, and has an author who may write."""
+
+    item: IssueId
+    head: str
+    asked_at: Instant | None = None
+    """If a person has asked for its test, GitHub's time of the pull request's last change."""
+
+
+@kind("head-test-asked")
+class HeadTestAsked(FeatureInbound):
+    """The operator asks for a test of the pull request ``item``."""
+
+    item: IssueId
+    seen: TrustedHeadSeen
+
+
+@kind("head-test-ordered")
+class HeadTestOrdered(Fact):
+    """The pull request ``item`` has this order now, in place of any earlier one."""
+
+    item: IssueId
+    order: HeadTestOrder
+
+
+def is_push_to_test(written: ItemWritten, state: State) -> bool:
+    """Return whether ``written`` brings a head that gets a test, provided that its author has write rights."""
+    pull = written.item.id
+    if not (state.policy.test_pull_requests and written.item.is_open_pull and written.head) or written.imported:
+        return False
+    if not (written.branches and written.branches.head):  # It comes from a fork.
+        return False
+    order = HEAD_TEST_ORDERS.of(state).get(pull)
+    if order and order.has_check:
+        return order.head != written.head
+    # A run of CI may have named the commit first, and gives it no time.
+    return state.head_commits.get(pull) != written.head or not state.head_reported_at.get(pull)
+
+
+async def _gather_trust(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    written = asked.inbound
+    if not (isinstance(written, ItemWritten) and written.head and is_push_to_test(written, asked.state)):
+        return (), ()
+    pull = written.item.id
+    is_trusted = await may_merge(written.item.author, [pull], asked.state, make_read_round(asked, asking))
+    return ((TrustedHeadSeen(pull, written.head),) if is_trusted else ()), ()
+
+
+def order_head_test(inbound: Inbound, situation: Situation) -> Decision:
+    if isinstance(inbound, HeadTestAsked):
+        return Decision((*_list_order_facts(inbound.seen, situation), TerminalCommandAnswered(())))
+    seen = situation.observed.details.get(TrustedHeadSeen)
+    return Decision((*_list_order_facts(seen, situation),)) if seen else EMPTY_DECISION
+
+
+def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[Fact]:
+    state = situation.known
+    pull = seen.item
+    if pull not in state.items or not state.items[pull].is_open_pull:
+        return
+    head = state.head_commits.get(pull, "")  # A newer push may have overtaken ``seen``.
+    if seen.asked_at is not None and head != seen.head and seen.asked_at >= state.head_reported_at.get(pull, 0):
+        head = seen.head
+        yield PullHeadObserved(pull, head, seen.asked_at)
+    earlier = HEAD_TEST_ORDERS.of(state).get(pull)
+    is_asked = seen.asked_at is not None
+    if not head or (earlier and earlier.head == head and not is_asked):
+        return
+    order = HeadTestOrder(
+        head=head,
+        at=situation.now,
+        is_asked=is_asked,
+        has_check=state.policy.test_pull_requests,
+        follows_push=not is_asked and earlier is not None and situation.now - earlier.at < QUIET_TIME,
+    )
+    yield HeadTestOrdered(pull, order)
+
+
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    if isinstance(inbound, HeadTestAsked):
+        yield make_item_key(inbound.item)
+
+
+def _store_order(branch: State, fact: HeadTestOrdered, index: Index, now: Instant) -> None:
+    HEAD_TEST_ORDERS.put(branch, fact.item, replace(fact.order, entry=index), index)
+
+
+NEEDS = DecisionNeeds(_list_read_keys, ask=_gather_trust)
+FOLD = FactFold(HeadTestOrdered, _store_order)
+LOG_DESCRIPTIONS = (
+    LogDescription(HeadTestAsked, lambda call, log: f"the operator asked for a test of {log.format_item(call.item)}"),
+    LogDescription(HeadTestOrdered, lambda fact, log: f"the head of {log.format_item(fact.item)} is to be tested"),
+)

@@ -1,0 +1,82 @@
+"""Says what the tests of one head have given, as far as all readers of its repository may know. Pure."""
+
+import re
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
+from bot.findings.foreign_commits import list_runner_commits, read_test_proof
+from bot.findings.kinds import FindingKind
+from bot.findings.stored import list_pull_findings
+from bot.record.text import TextLookup
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_merge_tests, list_tests_of_head
+from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.model import State
+
+_START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)
+"""Matches where a path outside the repository, or an address, may begin."""
+
+
+class HeadOutcome(StrEnum):
+    PENDING = "pending"
+    PASSED = "passed"
+    OLD_FAILURES = "old-failures"
+    PARTLY_COMPARED = "partly-compared"
+    ONLY_FILES = "only-files"
+    FAILED = "failed"
+    BROKEN_FILES = "broken-files"
+    CONFLICT = "conflict"
+    FAULT = "fault"
+    NO_RUNNER = "no-runner"
+    ABANDONED = "abandoned"
+
+
+@dataclass(frozen=True, slots=True)
+class HeadResult:
+    outcome: HeadOutcome
+    names: tuple[str, ...] = ()
+    """The first of the tests that newly fail, or of the broken files. A command is never named."""
+    count: int = 0
+    """How many there are."""
+
+
+def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> HeadResult:
+    test = next(iter(list_tests_of_head(pull, head, state)), None)
+    result = find_commit_result(pull, head, state)
+    if not (test or result or head in list_runner_commits(pull, state)):
+        fault = next((other for other in list_merge_tests(pull, state) if other.head == head), None)
+        if fault is None:
+            return HeadResult(HeadOutcome.PENDING)
+        return HeadResult(HeadOutcome.NO_RUNNER if fault.lacks_runner else HeadOutcome.FAULT)
+    if test and test.outcome is MergeTestOutcome.CONFLICT:
+        return HeadResult(HeadOutcome.CONFLICT)
+    if test and test.outcome is MergeTestOutcome.FAILED:
+        proof = read_test_proof(pull, test, state, get_text)
+        failures = proof.new_failures if proof else None
+        names = tuple(dict.fromkeys(filter(None, map(cut_before_path, failures.tests)))) if failures else ()
+        return HeadResult(HeadOutcome.FAILED, names, failures.count if failures else 0)
+    if paths := _list_broken_paths(pull, head, state, get_text):
+        return HeadResult(HeadOutcome.BROKEN_FILES, paths, len(paths))
+    return HeadResult(_judge_pass(test or result))
+
+
+def _list_broken_paths(pull: IssueId, head: str, state: State, get_text: TextLookup) -> tuple[str, ...]:
+    findings = list_pull_findings(pull, state, get_text, head)
+    checks = (row.commit.files for row in findings if row.kind is FindingKind.BROKEN_FILES and row.commit)
+    return tuple(dict.fromkeys(file.path for check in checks if check for file in check.broken))
+
+
+def _judge_pass(passed: MergeTest | CommitResult | None) -> HeadOutcome:
+    if passed is None or (isinstance(passed, MergeTest) and passed.outcome is MergeTestOutcome.NO_COMMAND):
+        return HeadOutcome.ONLY_FILES
+    if passed.unchecked_commands or (isinstance(passed, MergeTest) and passed.gap):
+        return HeadOutcome.PARTLY_COMPARED
+    return HeadOutcome.OLD_FAILURES if passed.has_old_failures else HeadOutcome.PASSED
+
+
+def cut_before_path(name: str) -> str:
+    """Return the name of a test up to the first path in it. Nothing tells where a path with spaces ends."""
+    start = _START_OF_PATH.search(name)
+    if start is None:
+        return name
+    return f"{name[: start.start()]}…" if name[: start.start()].strip() else ""

@@ -1,0 +1,74 @@
+"""Lists the tests of pull requests that a push or a person has ordered, and takes a person's order."""
+
+from collections.abc import Iterator
+
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.basics.frozen import replace
+from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
+from bot.features.agents.runs.head_tests.operations import AskForHeadTest
+from bot.features.agents.runs.head_tests.orders import HeadTestAsked
+from bot.features.agents.runs.head_tests.scheduling import (
+    HEAD_TEST_KIND,
+    describe_head_job,
+    find_readiness,
+    list_due_pulls,
+)
+from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
+from bot.features.pulls.merging.testers import plan_merge_test
+from bot.findings.foreign_commits import is_head_test_due
+from bot.orchestrator.jobs.board import Lease
+from bot.orchestrator.jobs.job import Job, JobView
+from bot.runner_api.merge_tests import MergeTestJob
+from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MergeTest, find_head_order
+from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
+from bot.state.feature_tables.pin_rehearsals import list_tried_heads
+from bot.state.feature_tables.standing_back import is_standing_back
+
+
+class HeadTestJobs(MergeTestJobs):
+    """The tests of merges for a ``HeadTestOrder``. An older runner, which gives no verdict, gets none."""
+
+    name = HEAD_TEST_KIND
+
+    def list_jobs(self, view: JobView) -> Iterator[Job]:
+        state = view.state
+        for pull in list_due_pulls(state):
+            order = HEAD_TEST_ORDERS.of(state)[pull]
+            readiness = find_readiness(pull, order, state, view.now)
+            if readiness and (job := describe_head_job(pull, order.head, state)):
+                yield replace(job, readiness=readiness)
+
+    async def build_order(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
+        state = caller.state
+        pull = lease.item
+        order = find_head_order(pull, state)
+        if order is None or not self.is_wanted(caller, lease):
+            return None
+        plan = plan_merge_test(pull, order.head, state, is_trusted=True)
+        test_order = MergeTestOrder(list_tried_heads(pull, order.head, state), order.entry)
+        return build_test_job(PinnedPull(pull, order.head, "", test_plan=plan), test_order, order.entry, caller)
+
+    def mark_test(self, test: MergeTest, caller: Caller) -> MergeTest:
+        return replace(test, unrequested_at=caller.ports.now())
+
+    def is_wanted(self, caller: Caller, lease: Lease) -> bool:
+        is_newest = lease.job.version == caller.state.head_commits.get(lease.item)
+        return is_newest and is_head_test_due(lease.item, caller.state)
+
+
+async def ask_for_head_test(calls: Calls, caller: Caller, arguments: AskForHeadTest) -> bool:
+    """Order the test that a pull request's verdict lacks if a runner is there, and return whether one will come.
+
+    Raises Outage and UserMistake.
+    """
+    pull = caller.resolve_item(arguments.item)
+    ports = caller.ports
+    if pull not in caller.state.items or is_standing_back(caller.state):
+        return False
+    job = describe_head_job(pull, caller.state.head_commits.get(pull, ""), caller.state)
+    if job is None or ports.job_board.explain_wait(job):
+        return False
+    if seen := await fetch_head_to_test(pull, caller.state, ports.history.get_text, ports.github.send):
+        await calls.submit_and_await_decision(HeadTestAsked(pull, seen))
+    return is_head_test_due(pull, calls.replica.state)

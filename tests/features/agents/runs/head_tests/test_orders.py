@@ -1,0 +1,205 @@
+"""Which heads get a test, what GitHub shows of it, and what a merge makes of it."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import HOUR, Permission
+from bot.config.policy import compute_policy_hash
+from bot.features.agents.runs.head_tests.operations import AskForHeadTest
+from bot.features.pulls.merging.arguments import ListMerge
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.journal import Requested
+from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
+from bot.record.payload import PolicyAdopted
+from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
+from bot.state.feature_tables.repairs import list_repair_causes
+from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.runs.head_tests.harness import (
+    FAILING,
+    NUMBER,
+    POLICY,
+    PULL,
+    SOUND,
+    OwnPullHarness,
+    report,
+    take_job,
+)
+from tests.features.agents.runs.run_harness import WAZAA
+from tests.features.agents.runs.waits_harness import open_tested_pull
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
+from tests.replica.virtual import SimulationSettings
+
+pytestmark = pytest.mark.slow
+DEAD_LINK = FileCheck(1, (BrokenFile("README.md", FileFault.DEAD_LINK, 3, "rye.md"),), 1)
+BY_TOKEN = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
+
+
+def adopt(harness, policy):
+    harness.policy = policy
+    harness.propose(PolicyAdopted(compute_policy_hash(policy), policy), f"policy:{harness.now}")
+    harness.wait(4_000)
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("who", ["fork", "reader", "nobody asks"])
+def test_code_of_a_fork_or_an_outsider_never_runs_and_nothing_runs_unasked_without_the_key(who):
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY if who == "nobody asks" else POLICY)
+    harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.TRIAGE))
+    take_job(harness)
+    if who == "reader":
+        harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
+        harness.act(acts.OpenPull("tom", WAZAA, "By hand", number=NUMBER, files={"a.py": "0"}))
+        harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.TRIAGE))
+        harness.wait(4_000)
+    else:
+        harness.open_pull(fork=who == "fork")
+
+    harness.tell("/ecos plan", by="tom" if who == "nobody asks" else "anna")
+    take_job(harness)
+    assert who == "nobody asks" or not harness.ask(AskForHeadTest(PULL))
+
+    assert take_job(harness) is None
+    assert harness.shown == {}
+
+
+def test_ten_quick_pushes_cost_two_runs_and_leave_no_check_pending():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    runs = 0
+    for number in range(10):
+        if job := take_job(harness):
+            runs += report(harness, job)
+        harness.push(f"version {number}")
+    runs += report(harness, harness.wait_with_runner(40), FAILING)
+
+    assert runs == 2
+    assert harness.wait_with_runner(60) is None
+    assert harness.shown[harness.head] == ("failure", "Newly failing: test_vat")
+    assert "pending" not in {state for state, _ in harness.shown.values()}
+
+
+def test_result_of_a_replaced_head_does_not_count():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    job = take_job(harness)
+    harness.push()
+
+    assert not report(harness, job)
+    assert harness.shown[harness.head][0] == "pending"
+
+
+@pytest.mark.parametrize("end", ["no runner", "closed", "turned off", "fault", "conflict"])
+def test_check_says_that_nothing_was_tested(end):
+    harness = OwnPullHarness()
+    harness.open_pull()
+    if end == "no runner":
+        harness.wait(2 * MINUTE)
+    elif end == "closed":
+        harness.act(acts.CloseIssue("anna", WAZAA, NUMBER))
+    elif end == "turned off":
+        adopt(harness, MERGE_ENABLED_POLICY)
+    else:
+        report(harness, take_job(harness), outcome=end)
+    harness.wait(4_000)
+
+    [(state, words)] = harness.shown.values()
+    assert (state, words.partition(":")[0]) == ("failure", "Not tested")
+    if end == "no runner":
+        report(harness, take_job(harness))
+        assert harness.shown[harness.head][0] == "success"
+
+
+def test_turning_the_key_on_writes_nothing_and_costs_no_request_at_rest():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY, course=BY_TOKEN)
+    harness.open_pull()
+    harness.wait(HOUR)
+
+    def count_requests():
+        began = harness.now
+        harness.wait(HOUR)
+        requests = [row for row in harness.world.journal if isinstance(row, Requested) and row.at >= began]
+        return sum(request.status != 304 for request in requests)
+
+    without_key = count_requests()
+    adopt(harness, POLICY)
+    assert count_requests() <= without_key
+
+    harness.act(acts.AddLabel("anna", WAZAA, NUMBER, "later"))
+    harness.wait(3 * MINUTE)
+    assert (harness.shown, take_job(harness)) == ({}, None)
+    harness.push()
+    assert harness.wait_with_runner(200)
+
+
+def test_comment_has_the_pull_request_tested_once_without_a_check():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    assert "while `ecos up` or `ecos run` is running" in harness.tell("/ecos plan")
+    take_job(harness)
+
+    assert "A runner is about to test" in harness.tell("/ecos plan")
+    report(harness, take_job(harness), FAILING)
+    reply = harness.tell("/ecos plan")
+
+    assert "`test_vat`" in reply
+    assert f"/ecos repair {PULL}" in reply
+    assert (harness.shown, take_job(harness)) == ({}, None)
+
+
+def test_failed_check_of_ecos_is_no_ci_and_its_doubt_is_merged_after_a_second_comment():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    report(harness, take_job(harness), replace(SOUND, files=DEAD_LINK))
+    assert harness.shown[harness.head] == ("failure", "New faults in files: README.md")
+
+    assert "Nothing is merged yet" in harness.tell("/ecos merge")
+    harness.tell("/ecos merge")
+
+    assert harness.wait_with_runner(40) is None
+    assert harness.is_merged
+
+
+def test_doubt_that_the_list_did_not_show_stops_the_merge_once():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    take_job(harness, has_tests=False)
+    harness.comment("anna", PULL, "/ecos merge")
+    report(harness, harness.wait_with_runner(20, has_tests=False), CommitProof(files=DEAD_LINK), "no-command")
+    harness.wait(10_000)
+
+    assert "`README.md:3: rye.md`" in harness.list_reply_texts(PULL)[-1]
+    assert not harness.is_merged
+    harness.tell("/ecos merge")
+    harness.settle()
+    assert harness.is_merged
+
+
+def test_merge_without_a_test_command_goes_on_if_the_runner_has_gone():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    take_job(harness, has_tests=False)
+    harness.settle()
+
+    harness.tell("/ecos merge")
+    harness.wait(20_000)
+
+    assert harness.is_merged
+    assert not any("no runner is connected" in reply for reply in harness.list_reply_texts(PULL))
+
+
+def test_agents_push_passes_without_a_run_and_a_later_failure_of_a_person_starts_no_repair():
+    harness = OwnPullHarness(store=build_store())
+    job, passed = open_tested_pull(harness)
+    harness.wait(4_000)
+    assert take_job(harness) is None
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, passed=passed)
+    assert harness.wait_with_runner(40) is None
+    assert harness.shown[passed.commit][0] == "success"
+
+    harness.act(acts.Push("anna", WAZAA, 60, {"a.py": "by hand"}))
+    report(harness, harness.wait_with_runner(10), FAILING)
+
+    assert not list_repair_causes(harness.get_item_id("WAZAA#60"), harness.state)
+    assert "new-failures" in [row.kind for row in harness.ask(ListMerge("WAZAA#60")).warnings]

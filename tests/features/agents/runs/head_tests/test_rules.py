@@ -1,0 +1,103 @@
+"""The pure rules of the tests of heads: when one may begin, and what its check may say."""
+
+import pytest
+
+from bot.basics.frozen import replace
+from bot.features.agents.runs.head_tests.check import render_tests_check
+from bot.features.agents.runs.head_tests.orders import QUIET_TIME, is_push_to_test
+from bot.features.agents.runs.head_tests.result import HeadOutcome, cut_before_path, judge_head
+from bot.features.agents.runs.head_tests.scheduling import find_readiness
+from bot.findings.of_commits import list_commits_to_restore
+from bot.findings.stored import list_issue_findings, list_judged_commits
+from bot.orchestrator.jobs.job import Readiness
+from bot.orchestrator.say.audience import Audience
+from bot.record.codec import encode_document
+from bot.record.inbound import ItemChange, ItemWritten
+from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, NewFailures
+from bot.record.snapshots import Branches
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestOrder, MergedFiles, MergeTest, MergeTestOutcome
+from tests.state.harness import API, DOCS, ISSUE, NOW, PULL, WEB, build_state
+
+
+@pytest.mark.parametrize(
+    ("is_on", "change", "is_tested"),
+    [
+        (True, {}, True),
+        (False, {}, False),
+        (True, {"branches": Branches("", "")}, False),
+        (True, {"branches": None}, False),
+        (True, {"imported": True}, False),
+        (True, {"head": "old"}, False),
+    ],
+)
+def test_only_a_new_head_from_the_same_repository_is_tested_and_only_with_the_key(is_on, change, is_tested):
+    state = build_state(test_pull_requests=is_on)
+    state.head_commits = state.head_commits.set(PULL, "old")
+    state.head_reported_at = state.head_reported_at.set(PULL, NOW)
+    written = ItemWritten(None, state.items[PULL], ItemChange.OTHER, head="new", branches=Branches("", "work"))
+
+    assert is_push_to_test(replace(written, **change), state) == is_tested
+
+
+@pytest.mark.parametrize(
+    ("follows_push", "age", "readiness"),
+    [(False, 0, Readiness.READY), (True, 0, Readiness.BETTER_LATER), (True, QUIET_TIME, Readiness.READY)],
+)
+def test_push_that_follows_another_waits_for_a_quiet_time(follows_push, age, readiness):
+    order = HeadTestOrder("head", NOW - age, follows_push=follows_push)
+
+    assert find_readiness(PULL, order, build_state(), NOW) is readiness
+
+
+@pytest.mark.parametrize(
+    ("name", "shown"),
+    [
+        ("tests/test_a.py::test_b[1]", "tests/test_a.py::test_b[1]"),
+        ("TestSum/empty", "TestSum/empty"),
+        ("test_b[/home/noor/x]", "test_b[…"),
+        (r"test_b[C:\Users\Noor B\x]", "test_b[…"),
+        (r"reads \\laptop\share", "reads …"),
+        ("test_b[~/x]", "test_b[…"),
+        ("test_b[-I/home/noor]", "test_b[…"),
+        ("opens https://noor:key@host", "opens https:…"),
+        ("/home/noor/test_a.py::test_b", ""),
+        ("../../home/noor/test_a.py", ""),
+    ],
+)
+def test_name_of_a_test_is_cut_where_a_path_of_the_machine_may_begin(name, shown):
+    assert cut_before_path(name) == shown
+
+
+@pytest.mark.parametrize(("sibling", "names"), [(DOCS, ("test_vat",)), (WEB, ())])
+def test_check_names_no_command_and_no_test_that_ran_with_hidden_code(sibling, names):
+    proof = CommitProof(new_failures=NewFailures(("test_vat",), ("env KEY=hunter2 make",), 2), test_output="hunter2")
+    files = (MergedFiles(API, ("base", "head")), MergedFiles(sibling, ("tip",)))
+    state = build_state((MERGE_TESTS, PULL, (MergeTest(MergeTestOutcome.FAILED, files, proof="proof"),)))
+    get_text = {"proof": encode_document(proof).decode()}.get
+
+    result = judge_head(PULL, "head", state, get_text)
+
+    assert (result.outcome, result.names) == (HeadOutcome.FAILED, names)
+    assert "hunter2" not in repr(render_tests_check(PULL, "head", result, Audience(state, get_text, "", None, NOW)))
+
+
+@pytest.mark.parametrize(
+    ("parent", "causes"), [("by hand", ["earlier-tests-fail"]), ("a later one by hand", ["no-record"])]
+)
+def test_verdict_after_a_repair_covers_the_commits_of_the_person_as_far_as_they_were_tested(parent, causes):
+    weakened = EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_vat",), ("test_shop.py",))
+    proofs = {
+        "own": CommitProof(weakened, new_failures=NewFailures(("test_sum",), count=1)),
+        "repair": CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED), parent=parent),
+    }
+    files = (MergedFiles(API, ("base", "by hand")),)
+    test = MergeTest(MergeTestOutcome.FAILED, files, proof="own", judges_foreign_commits=True)
+    repair = Delivery(PULL, "mended", tests="tests", is_repair=True, proof="repair")
+    state = build_state((MERGE_TESTS, PULL, (test,)), (RUNNER_DELIVERIES, ISSUE, (repair,)))
+    get_text = {name: encode_document(proof).decode() for name, proof in proofs.items()}.get
+
+    findings = list_issue_findings(ISSUE, PULL, state, get_text, "mended")
+
+    assert [finding.kind for finding in findings] == [*causes, "no-reviewer"]
+    assert list_commits_to_restore(list_judged_commits(ISSUE, PULL, state, get_text, "mended")) == []
