@@ -280,3 +280,18 @@ def test_proposal_says_where_the_version_of_a_hook_comes_from(programs, sentence
     selection = select(write_hooks("{id: ruff}", "{id: mypy, stages: [manual]}"), programs=programs)
 
     assert [*describe_selection("a/shop", selection, ())] == [sentence]
+
+
+@pytest.mark.parametrize(
+    ("texts", "is_proposed"),
+    [
+        (write_lint("flake8"), False),
+        (write_lint("flake8 --exclude .nox,build --select E,W ."), False),
+        (write_lint("flake8 src tests"), True),
+        (write_lint("flake8 --exclude=.venv ."), True),
+        (write_lint("flake8") | {".flake8": "[flake8]\nexclude =\n  .*,build"}, True),
+        (write_hooks("{id: flake8}"), True),
+    ],
+)
+def test_linter_is_not_proposed_if_it_would_read_the_venv_of_the_tests(texts, is_proposed):
+    assert len(list_tests(SHOP | texts)) == 1 + is_proposed
