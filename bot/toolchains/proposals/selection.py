@@ -14,7 +14,7 @@ from bot.toolchains.proposals.projects import PYTHON_RUNNERS, Project, find_proj
 from bot.toolchains.proposals.rewriting_settings import is_set_to_rewrite
 from bot.toolchains.proposals.tool_runs import ToolRun, list_tool_runs
 from bot.toolchains.proposals.unrun_tests import list_unrun_tests
-from bot.toolchains.proposals.venv_readers import list_unfiltered_folders
+from bot.toolchains.proposals.venv_readers import exclude_venv
 from bot.toolchains.python.tox import TOX_FILES
 from bot.toolchains.suites.calls import Call
 from bot.toolchains.suites.change import CommitFiles
@@ -96,13 +96,15 @@ class _Branches:
         of_pre_commit = (call for call in calls if get_program(call) == "pre-commit")
         return [version for call in of_pre_commit for version in list_hook_versions(call, self._files[branch])]
 
-    def reads_venv(self, calls: Sequence[Call], projects: Sequence[Project], branch: int) -> bool:
-        """Return whether one of ``calls`` would lint the packages that are installed for a project's tests."""
+    def exclude_venv(
+        self, command: ProjectCommand, calls: Sequence[Call], projects: Sequence[Project], branch: int
+    ) -> ProjectCommand | None:
+        """Return ``command`` so that it lints no package that is installed for a project's tests, if that can be."""
         folders = {project.folder for project in projects if project.proposal.task_prefix and project.proposal.checks}
         files = self._files[branch]
-        reads_venv = not folders.isdisjoint(list_unfiltered_folders(calls, files))
+        narrowed = exclude_venv(command, calls, folders, files)
         self.unread_paths |= files.requested - files.contents.keys()
-        return reads_venv
+        return narrowed
 
     def is_harmless(self, command: ProjectCommand) -> bool:
         """Return whether all that ``command`` can lead to is known and harmless, on each branch."""
@@ -194,10 +196,10 @@ def _list_candidates(
         # tox and nox would run the tests without the stand-ins, and hide their names.
         if any(run.is_test for run in runs) and any(get_program(call) in ("tox", "nox") for call in calls):
             continue
-        if tracer.reads_venv(calls, projects, branch):
+        if not (runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command)):
             continue
-        if runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command):
-            yield _Candidate(check, command, calls, runs, tracer.list_hook_versions(calls, branch), project)
+        if narrowed := tracer.exclude_venv(command, calls, projects, branch):
+            yield _Candidate(check, narrowed, calls, runs, tracer.list_hook_versions(calls, branch), project)
 
 
 def _can_start(call: Call, has_program: Callable[[str], bool]) -> bool:

@@ -285,8 +285,9 @@ def test_proposal_says_where_the_version_of_a_hook_comes_from(programs, sentence
 @pytest.mark.parametrize(
     ("texts", "is_proposed"),
     [
-        (write_lint("flake8"), False),
-        (write_lint("flake8 --exclude .nox,build --select E,W ."), False),
+        (write_lint("flake8\n mypy"), False),
+        (write_lint("flake8") | {".flake8": "[flake8]\nextend-exclude = old"}, False),
+        (write_lint("pycodestyle --exclude .nox,build --select E,W ."), False),
         (write_lint("flake8 src tests"), True),
         (write_lint("flake8 --exclude=.venv ."), True),
         (write_lint("flake8") | {".flake8": "[flake8]\nexclude =\n  .*,build"}, True),
@@ -295,3 +296,9 @@ def test_proposal_says_where_the_version_of_a_hook_comes_from(programs, sentence
 )
 def test_linter_is_not_proposed_if_it_would_read_the_venv_of_the_tests(texts, is_proposed):
     assert len(list_tests(SHOP | texts)) == 1 + is_proposed
+
+
+def test_flake8_keeps_its_plugins_of_tox_and_leaves_out_the_venv():
+    tests = list_tests(SHOP | write_lint("flake8 --select E,W ."), programs="uv tox")
+
+    assert tests[1:] == ["tox exec -e lint -- flake8 --select E,W . --extend-exclude=.venv"]
