@@ -53,6 +53,8 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     awaits_pins: bool = False
     """Whether the request waits for these pins."""
     tried_locks: LockPatches = LockPatches()
+    takes_proof: bool = False
+    """Whether the report may have a proof. An older bot would refuse that."""
     judges_foreign_commits: bool = False
     """Whether it has commits that no runner made, for which the earlier tests must run."""
     runner_commits: tuple[str, ...] = ()

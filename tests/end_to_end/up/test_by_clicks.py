@@ -176,7 +176,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(ch
         laptop.act(acts.WriteFile, repository, "Makefile", "test:\n")
 
     async with (
-        laptop.up(answers=["", "", ""], PYTHONPATH=str(installed)) as up,
+        laptop.up(answers=["", "", "", ""], PYTHONPATH=str(installed)) as up,
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
         laptop.scripts.hold_agents(is_held=True)

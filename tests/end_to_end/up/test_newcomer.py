@@ -20,7 +20,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
     accepted = laptop.folder / "home/.config/ecos/tests.yml"
 
     async with (
-        laptop.up(answers=["", "", ""], ECOS_PLANNER="none", ECOS_REVIEWER="none") as up,
+        laptop.up(answers=["", "", "", ""], ECOS_PLANNER="none", ECOS_REVIEWER="none") as up,
         open_dashboard(up) as (browser, submit),
     ):
         assert "noor/core" in accepted.read_text()

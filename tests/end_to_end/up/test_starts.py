@@ -15,14 +15,14 @@ KEY = "a-key-that-is-in-no-file"
 
 
 @pytest.mark.long
-async def test_first_ecos_up_asks_three_questions_and_opens_a_tested_pull_request(laptop):
+async def test_first_ecos_up_asks_four_questions_and_opens_a_tested_pull_request(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
     laptop.act(acts.OpenIssue, "core", "Without a label", "")
     laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
     laptop.install("make", f"echo \"$@\" > '{laptop.folder}/made'")
     model = f"{laptop.box.url}/nothing house GATEWAY"
 
-    async with laptop.up(answers=["", "", model], GATEWAY=KEY) as up:
+    async with laptop.up(answers=["", "", model, ""], GATEWAY=KEY) as up:
         await up.says("noor/core passes on main")
         await up.says("opened noor/core#")
         assert "correct it with `ecos up --model" in await up.says("lists no models")
@@ -31,7 +31,7 @@ async def test_first_ecos_up_asks_three_questions_and_opens_a_tested_pull_reques
     assert "noor/core#1  Fix the frost warning" in before_choice
     assert "can read all your files" in before_choice
     assert "Without a label" not in up.output
-    assert len(re.findall(r"\? \[", up.output)) == 3
+    assert len(re.findall(r"\? \[", up.output)) == 4
     assert up.output.count("set `propose_updates: true`") == 1
     assert (laptop.folder / "made").read_text() == "test\n"
     files = [path for path in (laptop.folder / "home").rglob("*") if path.is_file()]

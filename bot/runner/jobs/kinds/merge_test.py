@@ -103,6 +103,7 @@ class _MergeTestRun:
         except (CannotStart, RehearsalInterrupted) as error:
             add_to_log(self._tester.log, str(error))
             outcome = "fault"
+        proof = self._proof if self._job.takes_proof else None
         return ReportMergeTest(
             profile=self._parts.profile.name,
             pull_request=self._job.pull_request,
@@ -117,7 +118,7 @@ class _MergeTestRun:
             new_failure_count=len(self._new_failures),
             rehearsal=self._rehearsal,
             tried_locks=self._tried_locks,
-            proof=self._proof and clean_proof(self._proof, self._parts.gather_secrets().mask),
+            proof=proof and clean_proof(proof, self._parts.gather_secrets().mask),
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:

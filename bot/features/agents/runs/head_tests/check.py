@@ -36,7 +36,7 @@ _CONCLUSIONS = {
     HeadOutcome.PASSED: Conclusion.SUCCESS,
     HeadOutcome.OLD_FAILURES: Conclusion.SUCCESS,
     HeadOutcome.ONLY_FILES: Conclusion.SUCCESS,
-    HeadOutcome.PARTLY_COMPARED: Conclusion.NEUTRAL,
+    HeadOutcome.PARTLY_TESTED: Conclusion.NEUTRAL,
     HeadOutcome.PENDING: Conclusion.NEUTRAL,
 }
 """Any other outcome is a failure, since a rule of the branch would let a neutral check through."""

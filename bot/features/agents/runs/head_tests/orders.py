@@ -6,6 +6,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.commands import make_read_round
 from bot.features.pulls.merging.listing import may_merge
+from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
@@ -92,12 +93,14 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
     is_asked = seen.asked_at is not None
     if not head or (earlier and earlier.head == head and not is_asked):
         return
+    is_hurried = earlier is not None and earlier.head == head and is_head_test_due(pull, state)
     order = HeadTestOrder(
         head=head,
         at=situation.now,
         is_asked=is_asked,
         has_check=state.policy.test_pull_requests,
         follows_push=not is_asked and earlier is not None and situation.now - earlier.at < QUIET_TIME,
+        entry=earlier.entry if earlier and is_hurried else Index(0),  # The test that is running for it still counts.
     )
     yield HeadTestOrdered(pull, order)
 
@@ -108,7 +111,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 def _store_order(branch: State, fact: HeadTestOrdered, index: Index, now: Instant) -> None:
-    HEAD_TEST_ORDERS.put(branch, fact.item, replace(fact.order, entry=index), index)
+    HEAD_TEST_ORDERS.put(branch, fact.item, replace(fact.order, entry=fact.order.entry or index), index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys, ask=_gather_trust)

@@ -1,10 +1,12 @@
 """Says what the tests of one head have given, as far as all readers of its repository may know. Pure."""
 
 import re
+from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
+from bot.findings.finding import Finding
 from bot.findings.foreign_commits import list_runner_commits, read_test_proof
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_pull_findings
@@ -15,13 +17,20 @@ from bot.state.model import State
 
 _START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)
 """Matches where a path outside the repository, or an address, may begin."""
+_KINDS_OF_PARTIAL_TEST = (
+    FindingKind.HAD_NO_TEST,
+    FindingKind.FAILURES_IGNORED,
+    FindingKind.UNCOVERED_FOLDERS,
+    FindingKind.UNCHECKED_FILES,
+    FindingKind.ONLY_IN_WORKSPACE,
+)
 
 
 class HeadOutcome(StrEnum):
     PENDING = "pending"
     PASSED = "passed"
     OLD_FAILURES = "old-failures"
-    PARTLY_COMPARED = "partly-compared"
+    PARTLY_TESTED = "partly-tested"
     ONLY_FILES = "only-files"
     FAILED = "failed"
     BROKEN_FILES = "broken-files"
@@ -55,13 +64,15 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
         failures = proof.new_failures if proof else None
         names = tuple(dict.fromkeys(filter(None, map(cut_before_path, failures.tests)))) if failures else ()
         return HeadResult(HeadOutcome.FAILED, names, failures.count if failures else 0)
-    if paths := _list_broken_paths(pull, head, state, get_text):
+    findings = list_pull_findings(pull, state, get_text, head)
+    if paths := _list_broken_paths(findings):
         return HeadResult(HeadOutcome.BROKEN_FILES, paths, len(paths))
+    if any(finding.kind in _KINDS_OF_PARTIAL_TEST for finding in findings):
+        return HeadResult(HeadOutcome.PARTLY_TESTED)
     return HeadResult(_judge_pass(test or result))
 
 
-def _list_broken_paths(pull: IssueId, head: str, state: State, get_text: TextLookup) -> tuple[str, ...]:
-    findings = list_pull_findings(pull, state, get_text, head)
+def _list_broken_paths(findings: Iterable[Finding]) -> tuple[str, ...]:
     checks = (row.commit.files for row in findings if row.kind is FindingKind.BROKEN_FILES and row.commit)
     return tuple(dict.fromkeys(file.path for check in checks if check for file in check.broken))
 
@@ -70,7 +81,7 @@ def _judge_pass(passed: MergeTest | CommitResult | None) -> HeadOutcome:
     if passed is None or (isinstance(passed, MergeTest) and passed.outcome is MergeTestOutcome.NO_COMMAND):
         return HeadOutcome.ONLY_FILES
     if passed.unchecked_commands or (isinstance(passed, MergeTest) and passed.gap):
-        return HeadOutcome.PARTLY_COMPARED
+        return HeadOutcome.PARTLY_TESTED
     return HeadOutcome.OLD_FAILURES if passed.has_old_failures else HeadOutcome.PASSED
 
 

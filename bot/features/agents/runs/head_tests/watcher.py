@@ -68,6 +68,7 @@ class UntakenTestWatcher(FeatureWorker):
         context.watch_state(MERGE_REQUESTS.of, changed)
         context.watch_state(MERGE_TESTS.of, changed)
         context.watch_state(lambda state: state.policy, changed)
+        context.watch_state(lambda state: state.head_commits, changed)
         was_on = True
         misses = Counter[tuple[IssueId, Instant]]()
         next_check = context.now

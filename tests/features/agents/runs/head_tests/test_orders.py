@@ -1,16 +1,15 @@
 """Which heads get a test, what GitHub shows of it, and what a merge makes of it."""
 
+import json
 from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import HOUR, Permission
+from bot.basics.vocabulary import Permission, RepoName
 from bot.config.policy import compute_policy_hash
 from bot.features.agents.runs.head_tests.operations import AskForHeadTest
 from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import PolicyAdopted
 from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
@@ -23,17 +22,18 @@ from tests.features.agents.runs.head_tests.harness import (
     PULL,
     SOUND,
     OwnPullHarness,
+    list_shown_results,
     report,
     take_job,
 )
 from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.agents.runs.waits_harness import open_tested_pull
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
-from tests.replica.virtual import SimulationSettings
+from tests.features.upkeep.polling.harness import PollingHarness
+from tests.replica.harness import build_seeded_store, build_test_policy
 
 pytestmark = pytest.mark.slow
 DEAD_LINK = FileCheck(1, (BrokenFile("README.md", FileFault.DEAD_LINK, 3, "rye.md"),), 1)
-BY_TOKEN = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
 
 
 def adopt(harness, policy):
@@ -90,6 +90,17 @@ def test_result_of_a_replaced_head_does_not_count():
     assert harness.shown[harness.head][0] == "pending"
 
 
+def test_asking_during_the_test_of_a_push_starts_no_second_one():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    job = take_job(harness)
+
+    assert harness.ask(AskForHeadTest(PULL))
+
+    assert report(harness, job)
+    assert take_job(harness) is None
+
+
 @pytest.mark.parametrize("end", ["no runner", "closed", "turned off", "fault", "conflict"])
 def test_check_says_that_nothing_was_tested(end):
     harness = OwnPullHarness()
@@ -111,26 +122,30 @@ def test_check_says_that_nothing_was_tested(end):
         assert harness.shown[harness.head][0] == "success"
 
 
-def test_turning_the_key_on_writes_nothing_and_costs_no_request_at_rest():
-    harness = OwnPullHarness(MERGE_ENABLED_POLICY, course=BY_TOKEN)
-    harness.open_pull()
-    harness.wait(HOUR)
+def test_turning_the_key_on_for_22_repositories_writes_nothing_and_costs_no_request_at_rest():
+    pulls = [{"number": 1, "by": "gerivdb", "title": "Old", "pull": True}]
+    repositories = {f"gerivdb/r{number}": {"visibility": "private", "issues": pulls} for number in range(22)}
+    ecosystem = {"app": "ecos", "owners": {"gerivdb": {"kind": "user"}}, "users": {}, "repositories": repositories}
+    act = {"at": "2026-03-02T09:00:00Z", "by": "gerivdb", "comment": "r0#1", "body": "not played"}
+    story = {"name": "many", "ecosystem": ecosystem, "acts": [act], "expect": []}
+    policy = build_test_policy(owners=["gerivdb"], adopted=["gerivdb"], repositories={}, master_issues=[])
+    harness = PollingHarness("gerivdb", policy=policy, store=build_seeded_store(json.dumps(story)))
+    harness.wait(10 * MINUTE)
 
-    def count_requests():
+    def count_requests(policy):
         began = harness.now
-        harness.wait(HOUR)
-        requests = [row for row in harness.world.journal if isinstance(row, Requested) and row.at >= began]
+        adopt(harness, policy)
+        requests = harness.wait(10 * MINUTE).requests(began)
+        assert {request.method for request in requests} == {"GET"}
         return sum(request.status != 304 for request in requests)
 
-    without_key = count_requests()
-    adopt(harness, POLICY)
-    assert count_requests() <= without_key
+    without_key = count_requests(replace(policy, merge=True))
+    assert count_requests(replace(policy, test_pull_requests=True)) <= without_key
 
-    harness.act(acts.AddLabel("anna", WAZAA, NUMBER, "later"))
+    harness.comment("gerivdb", "r1#1", "Later.")
+    harness.act(acts.Push("gerivdb", RepoName("gerivdb", "r0"), 1, {"a.py": "1"}))
     harness.wait(3 * MINUTE)
-    assert (harness.shown, take_job(harness)) == ({}, None)
-    harness.push()
-    assert harness.wait_with_runner(200)
+    assert len(list_shown_results(harness.world.store)) == 1
 
 
 def test_comment_has_the_pull_request_tested_once_without_a_check():

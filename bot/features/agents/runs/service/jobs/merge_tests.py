@@ -109,6 +109,7 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
+        takes_proof=True,
         judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),
         expects_commands=bool(pinned.test_plan.profile),
