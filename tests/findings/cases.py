@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.basics.vocabulary import Language, Permission, RepoName
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
-from bot.features.agents.runs.head_tests.operations import AskForHeadTest
+from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule

@@ -10,7 +10,8 @@ from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.summary import is_read_by_person
-from bot.features.agents.runs.head_tests.operations import HEAD_TEST_OPERATION, AskForHeadTest
+from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
+from bot.features.agents.runs.operations import TEST_HEAD
 from bot.findings.finding import HeadTestOutlook
 from bot.findings.foreign_commits import find_test_outlook
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
@@ -28,7 +29,7 @@ def ask_for_test(item: IssueId, state: State, environment: Mapping[str, str]) ->
         return False
     name = str(get_issue_ref(state, item))
     try:
-        is_due = call_as_operator(environment, HEAD_TEST_OPERATION, AskForHeadTest(name))
+        is_due = call_as_operator(environment, TEST_HEAD, AskForHeadTest(name))
     except (Outage, Misconfigured, UserMistake):
         return False  # The verdict says what to do. The bot may be stopped, or too old for this.
     if is_due and is_read_by_person():

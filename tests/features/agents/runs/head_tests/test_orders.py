@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import Permission, RepoName
 from bot.config.policy import compute_policy_hash
-from bot.features.agents.runs.head_tests.operations import AskForHeadTest
+from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

@@ -5,8 +5,8 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.frozen import replace
+from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
-from bot.features.agents.runs.head_tests.operations import AskForHeadTest
 from bot.features.agents.runs.head_tests.orders import HeadTestAsked
 from bot.features.agents.runs.head_tests.scheduling import (
     HEAD_TEST_KIND,
