@@ -154,6 +154,18 @@ async def test_request_without_words_on_a_sound_pull_request_gets_a_reply_and_re
         assert any("> I found nothing wrong." in text for text in desk.machine.lab.comments(desk.pull))
 
 
+async def test_agent_learns_of_the_file_that_the_person_broke_and_gets_a_round_if_it_leaves_that(tmp_path):
+    async with open_desk(tmp_path) as desk:
+        await desk.open_pull({"totals.json": '{"total": 1,'})
+        await desk.comment("/ecos repair")
+        prompts = tmp_path / "prompts"
+        assert await desk.run(f'echo new > b.txt; cat "{tmp_path}/prompt" >> "{prompts}"') == ["pull-request"]
+        first, second = prompts.read_text().split("# Your task:")[1:]
+        assert "totals.json" in first.partition("## What newly fails")[2]
+        assert "mend the files" in second
+        assert any("totals.json" in text for text in desk.machine.lab.comments(desk.pull))
+
+
 async def test_commit_that_the_person_pushes_meanwhile_stays_below_the_repair_on_a_side_base(tmp_path):
     async with open_desk(tmp_path) as desk:
         lab = desk.machine.lab

@@ -227,7 +227,7 @@ class AgentStage:
         """
         self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
         await record_task(self._job, workspace, context)
-        failure = await self._tester.find_failure_of_persons_work(workspace, surroundings)
+        new_failures = await self._tester.describe_persons_faults(workspace, surroundings)
         prompt = self._parts.build_prompt(
             self._job,
             context,
@@ -235,7 +235,7 @@ class AgentStage:
             surroundings.describe_for_agent(),
             await workspace.list_unpublished(get_earlier_unpublished(self._job)),
             old_failures=await self._tester.describe_old_failures(workspace),
-            new_failures=f"{failure.detail}\n{failure.output}" if failure else "",
+            new_failures=new_failures,
         )
         self._files.update_attempt(
             before=workspace.commit,

@@ -3,6 +3,7 @@
 from bot.basics.frozen import replace
 from bot.record.proof import MAX_PROOF_ROWS, FileCheck
 from bot.runner.git.fresh_checkout import CheckoutTarget
+from bot.runner.git.program import Git
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.testing.changed_files import check_changed_files
 from bot.runner.testing.earlier_tests.starts import StartFinder
@@ -12,6 +13,8 @@ from bot.runner_api.runs import RunnerJob
 async def check_work_files(workspaces: WorkspaceStore, job: RunnerJob, target: CheckoutTarget) -> FileCheck:
     """Return the check of the commit ``target``, with the faults that remain of its issue. Raises Outage, OSError."""
     git = workspaces.get_clone(target.base.remote).git
+    if job.is_persons_pull:  # Its repair is to mend what the person has broken too.
+        return await _check_whole_branch(git, target)
     starts = await StartFinder(workspaces, target).find_starts(target.commit)
     # A merge with conflicts has two starts, and what either had broken is not the agent's doing.
     checks = [await check_changed_files(git, start, target.commit) for start in starts]
@@ -19,10 +22,12 @@ async def check_work_files(workspaces: WorkspaceStore, job: RunnerJob, target: C
     earlier = get_earlier_check(job)
     if not (earlier and earlier.broken):
         return own
+    return add_remaining_faults(own, earlier, await _check_whole_branch(git, target), is_joint=bool(job.joint))
+
+
+async def _check_whole_branch(git: Git, target: CheckoutTarget) -> FileCheck:
     fork = (await git("merge-base", target.base.commit, target.commit)).strip()
-    return add_remaining_faults(
-        own, earlier, await check_changed_files(git, fork, target.commit), is_joint=bool(job.joint)
-    )
+    return await check_changed_files(git, fork, target.commit)
 
 
 def get_earlier_check(job: RunnerJob) -> FileCheck | None:

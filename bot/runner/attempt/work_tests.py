@@ -4,6 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from bot.basics.vocabulary import Language
+from bot.findings.wording import word_file_faults
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.launch import LaunchJob
@@ -106,16 +108,28 @@ class WorkTester:
         run = await self._recall_start(workspace, tip)
         return describe_known_failures(run) if run and not makes_work_wait(run) else ""
 
+    async def describe_persons_faults(self, workspace: Workspace, surroundings: Surroundings) -> str:
+        """Say which tests and files a person's pull request has broken, as far as that can be found out now."""
+        if not self._has_only_persons_work(workspace):
+            return ""
+        failure = await self.find_failure_of_persons_work(workspace, surroundings)
+        lines = [failure.detail, failure.output] if failure else []
+        for remark in word_file_faults((await self.check_files(workspace, workspace.commit)).broken, Language.ENGLISH):
+            lines += (remark.words, *remark.names)
+        return "\n".join(lines)
+
+    def _has_only_persons_work(self, workspace: Workspace) -> bool:
+        """Return whether the files are a person's pull request with its base, without conflicts or an agent's work."""
+        is_untouched = not workspace.has_unpublished_commit and workspace.commit_to_set_up == workspace.commit
+        return self._job.is_persons_pull and is_untouched
+
     async def find_failure_of_persons_work(
         self, workspace: Workspace, surroundings: Surroundings
     ) -> AttemptResult | None:
-        """Test a person's pull request with its base merged in, and return a result if something newly fails.
-
-        Nothing is tested while it has conflicts, or work of an agent.
-        """
-        commit = workspace.commit
-        if not self._job.is_persons_pull or workspace.has_unpublished_commit or workspace.commit_to_set_up != commit:
+        """Test a person's pull request with its base merged in, and return a result if something newly fails."""
+        if not self._has_only_persons_work(workspace):
             return None
+        commit = workspace.commit
         if commit not in self._persons_failures:
             self._claim.activity = "testing"
             result = await self.test_commit(workspace, commit, surroundings, is_built=False)

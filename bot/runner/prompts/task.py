@@ -33,7 +33,7 @@ _TEXTS = MessageTemplates(__file__)
 _TASK_TEMPLATE = """\
 # Your task: {item}
 
-The current folder is a git worktree of {repository}, on a branch for this issue. {goal}
+The current folder is a git worktree of {repository}, on a branch for this {kind}. {goal}
 
 - Only change the files: when you exit, one commit is built from them, without what git ignores.
   Do not switch branches, reset, rebase, push or open a pull request.
@@ -75,7 +75,7 @@ The work is in a pull request, and somebody has remarked on it: see "Reviews" or
 Make the changes that they ask for, even against the issue's text. Also fix any listed checks and conflicts.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
 _PERSONS_PULL_GOAL = """\
-It is no issue, but a pull request that a person opened, with its base merged in.
+A person opened it, and "the issue" below means it. Its base is merged in.
 Somebody has asked for its repair. Make the changes that "Reviews" or "New comments" below ask for, resolve any
 conflicts, and fix what newly fails. Keep what the author meant, and change nothing else: your commit joins theirs.
 If a remark is a question, answer it in your summary. If nothing is listed, read the pull request's changes and mend
@@ -96,7 +96,7 @@ These fail without your work too. Mend those that the issue is about; the others
 _NEW_FAILURES_SECTION = """\
 ## What newly fails
 
-This fails with the pull request, and not on its base branch. Nothing is pushed until it passes.
+The pull request has broken these tests or files. Mend them, unless the fault of a file is intended.
 """
 _OWN_WORK_SECTION = """\
 ## What was said and decided before
@@ -198,6 +198,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],
+        kind="pull request" if situation.is_persons_pull else "issue",
         goal=_describe_goal(situation),
         tests=_describe_tests(situation),
         scope="only this repair, with all its attempts"

@@ -7,7 +7,7 @@ name or a cost.
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
+from bot.basics.vocabulary import Instant, IssueId, ItemState
 from bot.github.limits import MINUTE
 from bot.github.writes.maintained_comment import settle_maintained_comment, update_maintained_comment
 from bot.github.writes.marker import hash_text
@@ -25,6 +25,7 @@ from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
@@ -74,7 +75,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
             is_script=run.is_scripted,
-            is_pull=audience.state.items[item].kind is ItemKind.PULL_REQUEST,
+            is_pull=run.pull == item or is_persons_pull(item, audience.state),
             waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
         )
     )
