@@ -133,7 +133,7 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
 def _has_new_work_of_agent(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is an agent's, or is a person's and ends with a repair."""
     commits = (delivery.commit for _, delivery in list_pull_deliveries(pull, state))
-    return is_agent_pull(pull, state) or state.head_commits.get(pull) in commits
+    return is_agent_pull(pull, state) or state.head_commits.get(pull, "") in commits
 
 
 def _was_reviewed(pull: IssueId, state: State) -> bool:
