@@ -181,7 +181,7 @@ class RunSnapshot:
     attempt: int
     commit: str
     on_default: bool
-    """Whether ``commit`` was the newest commit of the default branch."""
+    """Whether it counts for the default branch, of which ``commit`` is or was the newest commit."""
     of_pull: bool
     """Whether a pull request started the run, so that it tested the result of merging."""
     failed: bool
@@ -209,6 +209,8 @@ class RunSnapshot:
     """Whether the workflow has had that second chance on this commit."""
     why_unstarted: TextId | None = None
     """GitHub's reason for not starting it, if ecos may read that."""
+    skips_pulls: bool = False
+    """Whether ecos has read in the file of its workflow that no pull request starts it."""
 
     @property
     def page_path(self) -> str:

@@ -62,6 +62,10 @@ class CheckResult:
     """Whether it is known to have begun while its pull request was a draft."""
     why_unstarted: str | None = None
     """For a failed check that never started, GitHub's reason, which is foreign text and may be empty."""
+    workflow_path: str = ""
+    """The file of its workflow, if it is a run or a job of GitHub Actions."""
+    commit: str = ""
+    """The commit on which it ran, if it was read from GitHub."""
 
 
 @dataclass(frozen=True, slots=True)

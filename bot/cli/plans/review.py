@@ -290,6 +290,7 @@ def describe_checks(checks: CheckSummary) -> str:
     results += (f"{name} is running" for name in checks.running)
     results += (f"{name} was skipped" for name in checks.skipped)
     results += (f"{name} has not come" for name in checks.missing)
+    results += (f"{name} no longer runs" for name in checks.retired)
     if checks.is_unstable:
         results.append("one that ecos does not see has not passed")
     if checks.passed:

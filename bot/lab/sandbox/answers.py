@@ -35,10 +35,17 @@ def respond(request: Request, outcome: Outcome, common: Mapping[str, str]) -> Re
     if request.method == "GET" and outcome.status == 200:
         # an ETag holds for one token only
         link = (headers.get("link", "") + request.headers.get("authorization", "")).encode()
-        headers["etag"] = f'W/"{hashlib.sha256(body + link).hexdigest()}"'
+        headers["etag"] = f'W/"{hashlib.sha256(_select_tagged(outcome, body) + link).hexdigest()}"'
         if headers["etag"] in request.headers.get("if-none-match", ""):
             return Response(304, {k: v for k, v in headers.items() if k != "content-type"}, b"")
     return Response(outcome.status, headers, body)
+
+
+def _select_tagged(outcome: Outcome, body: bytes) -> bytes:
+    """Return what the ETag covers. That of a repository misses its merge methods."""
+    if not (isinstance(outcome.body, dict) and "allow_merge_commit" in outcome.body):
+        return body
+    return encode({key: value for key, value in outcome.body.items() if not key.startswith("allow_")})
 
 
 def refused(request: Request, refusal: Refusal) -> Outcome:

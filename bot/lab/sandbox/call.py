@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import DeliveryId, Instant, IssueId, Permission
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
@@ -12,6 +12,9 @@ from bot.lab.sandbox.model.records import Installation, Issue, Repository
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
+
+TriedMerges = dict[IssueId, tuple[str, str | None]]
+"""The head and the base with which GitHub has last tried the merge of each pull request that was read."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +30,7 @@ class Call:
     now: Instant
     path: str
     found: Repository | None = None
+    tried_merges: TriedMerges = field(default_factory=dict)
 
     @property
     def repo(self) -> Repository:

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.lab.sandbox import faults, limits
 from bot.lab.sandbox.acts import Act, EndWorkflow
 from bot.lab.sandbox.answers import http_date, refused, respond
-from bot.lab.sandbox.call import Call, Outcome, changed
+from bot.lab.sandbox.call import Call, Outcome, TriedMerges, changed
 from bot.lab.sandbox.caller import AsUser, Caller, build_scope_headers, caller_of
 from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.changes.change import By, Change, Effect
@@ -53,6 +53,7 @@ class World:
         self._observer = observer
         self._outbound = Outbound(str(store.app.id), Duration(0))
         self._usage: dict[str, Usage] = {}
+        self._tried_merges: TriedMerges = {}
         self._late: list[tuple[Instant, int, Request]] = []
         self._past: list[tuple[Instant, Store]] = []
         self._requests = 0
@@ -181,7 +182,7 @@ class World:
             faults.check_token(self.faults, route.need)
         call = Call(
             self.store, self._seen(now, number), caller, args, request.query,
-            _parsed(request), now, path,
+            _parsed(request), now, path, tried_merges=self._tried_merges,
         )  # fmt: skip
         outcome = run(route, call)
         self._count_content(route, caller, usage, now)

@@ -6,7 +6,7 @@
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
-from bot.basics.vocabulary import FOREVER, IssueId, RepoId, TextId
+from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
@@ -14,6 +14,8 @@ from bot.state.check_judge import RECENT_PULLS_TO_SAMPLE, CheckOutcome, CheckRep
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
+MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
+"""A check that has not ended this long after a commit is assumed not to run for it."""
 CI_RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """For each pull request, the newest run of each workflow, check and status on its newest commit, sorted.
 
@@ -60,9 +62,25 @@ class WorkflowStopped(FeatureInbound):
     """GitHub's id of the failed run on the default branch."""
 
 
+@kind("workflow-skips-pulls")
+class WorkflowSkipsPulls(FeatureInbound):
+    """The inbound that says that no pull request starts the workflow of a stored run."""
+
+    item: IssueId
+    """The repository, with the number 0."""
+    run: int
+
+
 def make_repository_item_id(repo: RepoId) -> IssueId:
     """Return the made-up item, with the number 0, under which the CI runs of ``repo`` itself are stored."""
     return IssueId(repo, 0)
+
+
+def may_be_on_default_branch(run: RunSnapshot, repo: RepoId, state: State) -> bool:
+    """Return whether a new ``run`` may count for the default branch. A status says so only on its newest commit."""
+    if run.on_default or run.kind is not RunKind.STATUS:
+        return run.on_default
+    return not any(head == run.commit and pull.repo == repo for pull, head in state.head_commits.items())
 
 
 def list_latest_failed_runs(state: State, item: IssueId) -> tuple[RunSnapshot, ...]:
@@ -129,9 +147,24 @@ def has_only_unstarted_failures(item: IssueId, state: State) -> bool:
     return {blame_failure(run) for run in list_latest_failed_runs(state, item)} == {CheckFailureCause.NOT_STARTED}
 
 
+def list_awaited_runs(pull: IssueId, state: State, now: Instant) -> list[RunSnapshot]:
+    """List the recent runs of its repository whose checks the recent head of ``pull`` lacks.
+
+    The state has only the checks that have ended. So each recent check counts here, even if not all pull requests
+    had it: it may be running.
+    """
+    if now - state.head_reported_at.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
+        return []
+    expected = select_recent_runs(CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ()))
+    missing = {check.key for check in judge_stored_checks(pull, state, expected).missing}
+    return [run for run in expected if run.workflow in missing]
+
+
 def select_recent_runs(stored: Iterable[RunSnapshot]) -> list[RunSnapshot]:
     """Select a repository's runs on the last commits of pull requests, or else those of its default branch."""
     runs = sorted((run for run in stored if run.kind is not RunKind.GATE), key=lambda run: -run.at)
+    without_pulls = {run.workflow for run in runs if run.skips_pulls}
+    runs = [run for run in runs if run.workflow not in without_pulls]
     off_default = [run for run in runs if not run.on_default]
     # A run for a push may be that of a tag or of gh-pages, but some repositories have no others.
     of_pulls = [run for run in off_default if run.of_pull] or off_default

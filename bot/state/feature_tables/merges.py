@@ -189,6 +189,8 @@ class MergeNote:
     """Those of the checks in ``names`` that never started."""
     has_doubts: bool = False
     """Whether the test of the head ``commit`` has found something worth a look that the list did not show."""
+    awaits_github: bool = False
+    """With ``BRANCH_UNREAD``: whether GitHub has yet to say if the pull request can be merged."""
 
     @property
     def started_names(self) -> tuple[str, ...]:
@@ -210,6 +212,8 @@ class UnawaitedChecks:
     """The checks that have not passed on the default branches into which its dependencies were merged."""
     has_unseen: bool = False
     """Whether GitHub says that a check has not passed which ecos does not see."""
+    retired: tuple[str, ...] = ()
+    """The checks of earlier pull requests that its workflows no longer run for it."""
 
 
 @dataclass(frozen=True, slots=True)

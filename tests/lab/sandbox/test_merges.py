@@ -105,3 +105,12 @@ def test_merge_needs_the_scope_workflow_only_to_write_a_workflow(world, scopes, 
 def test_branch_with_a_slash_is_found_in_each_route(world, path):
     world.act(acts.OpenPull("anna", WAZAA, "A change", number=900, files={"a.py": "1"}, head="fix/tax/rates"), START)
     assert person(world, "anna").status("GET", f"/repos/{WAZAA}/{path.format('fix/tax/rates')}") == 200
+
+
+def test_first_read_after_a_push_to_head_or_base_does_not_know_whether_it_can_merge(world):
+    anna = person(world, "anna")
+    anna.now += 60_000
+    assert anna.json("GET", PULL)["mergeable"] is True
+    for push in (acts.Push("anna", WAZAA, 30), acts.WriteFile("anna", WAZAA, "b.py", "2")):
+        world.act(push, START)
+        assert [anna.json("GET", PULL)["mergeable"] for _ in range(2)] == [None, True]

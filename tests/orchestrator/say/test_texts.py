@@ -17,13 +17,16 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
+from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.attempts import InterventionReason
+from bot.state.feature_tables.merges import UnawaitedChecks
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from tests.orchestrator.say.harness import HOSTILE
 from tests.record.nouns import list_record_subclasses
 
 ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
+UNSTARTED = UnstartedChecks((HOSTILE,), HOSTILE)
 CHOSEN: dict[str, tuple[object, ...]] = {
     "relation": ("part-of", "depends-on"),
     "state": ("open",),
@@ -57,6 +60,10 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "row.status": tuple(ReferenceStatus),
     "section.limit": (3,),
     "status_name.status": ("blocked",),
+    "unstarted": (UNSTARTED,),
+    "unawaited_checks.checks": (
+        UnawaitedChecks(True, (HOSTILE,), UNSTARTED, (HOSTILE,), (HOSTILE,), True, (HOSTILE,)),
+    ),
     "summary_list.name": ("finished",),
 }
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
@@ -64,6 +71,7 @@ MERGE_NOTE = {
     **dict.fromkeys(("pull", "links", "commit", "waiver", "failures", "how_to_merge_alone"), HOSTILE),
     "how_to_merge_all": HOSTILE,
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
+    "unstarted": UNSTARTED,
     "is_by_agent": True,
     "repair_offer": HOSTILE,
     "is_foreseen": True,

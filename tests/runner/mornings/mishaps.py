@@ -3,12 +3,14 @@
 from dataclasses import dataclass
 from random import Random
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.audit.teamwork import ref_named
-from bot.lab.runs.lab import REVIEWER, USER
+from bot.lab.runs.lab import OWNER, REVIEWER, USER
 from bot.lab.sandbox import acts
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.oracle import Oracle
+from tests.runner.mornings.project import WORKFLOW
 
 
 @dataclass
@@ -18,6 +20,15 @@ class People:
     hosting: Hosting
     oracle: Oracle
     dice: Random
+
+    def open_own_pulls(self, repository):
+        """Open two pull requests by hand: one renames the job of CI, and one adds a test that fails."""
+        renaming = {WORKFLOW: "{on: pull_request, jobs: {renamed: {}}}\n"}
+        changes = {"fix/job": renaming, "fix/broken": {"calls/by-hand": "defs/nothing.1\n"}}
+        for branch, files in changes.items():
+            self.hosting.lab.act(acts.OpenPull(USER, RepoName(OWNER, repository), branch, files=files, head=branch))
+            (pull,) = (pull for pull in self.hosting.list_open_pulls() if pull.branch.ref.name == branch)
+            self.oracle.own_pulls[self.hosting.get_name(pull)] = files is renaming
 
     def push_to_main(self, task, _):
         new_call = f"call calls/by-hand-{self.dice.randrange(10**6)} defs/core"

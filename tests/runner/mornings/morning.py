@@ -34,6 +34,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import place_in_root
 from tests.runner.machine import open_machine
+from tests.runner.mornings.actions import ENDINGS, Actions
 from tests.runner.mornings.direct_reads import read_without_http
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.mishaps import MISHAPS, REMOVING_MISHAPS, People
@@ -86,6 +87,9 @@ class Morning:
         self._faults = ["lost answer"] * 3 + ["kill of the bot", "kill of the runner"]
         dice.shuffle(self._faults)
         self._health = draw_health(dice)
+        self._ci_ending = ENDINGS[seed // len(MERGE_METHODS) % len(ENDINGS)]
+        self._own_repository = dice.choice((None, *REPOSITORIES))
+        """Where the user opens pull requests by hand."""
         self._may_lose_work = any(mishap in REMOVING_MISHAPS for mishap in self._mishaps)
         self._is_morning = False
         self._progress = None
@@ -98,7 +102,7 @@ class Morning:
         shared = [[f"shop/{name}" for name in REPOSITORIES]]
         policy = {"share_code": shared, "merge": True, "master_issues": PLANS}
         story = shop(*REPOSITORIES, policy=policy, merge_methods=(self._method,))
-        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}, {self._health}")
+        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}, {self._health}, CI: {self._ci_ending}")
         async with open_machine(folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)) as machine:
             await self._prepare(machine)
             self._start_runner()
@@ -116,6 +120,7 @@ class Morning:
         hosting = self._hosting = Hosting(lab)
         self._oracle = Oracle(hosting, self._tasks)
         self._people = People(hosting, self._oracle, self._dice)
+        self._actions = Actions(hosting, self._ci_ending)
         self._user = User(machine, self._people)
         if not self._poll:
             await read_without_http(lab.stage)
@@ -202,6 +207,9 @@ class Morning:
         return answer
 
     async def _merge_plans(self):
+        if self._own_repository:
+            self._people.open_own_pulls(self._own_repository)
+            await self._let_ecos_work()
         self._is_morning = True
         if self._changes_until_mishap == 0:
             self._play_mishap()
@@ -260,6 +268,7 @@ class Morning:
             if self._running.done():
                 assert self._running.cancelled(), self._running.result()
                 self._start_runner()
+            self._actions.run_on_new_heads()
             self._notice_change()
             assert not self._oracle.violations, self._oracle.violations
             assert time.monotonic() < self._changed_at + STILL_S, "ecos is busy, but gets nowhere."

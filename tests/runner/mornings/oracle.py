@@ -23,6 +23,8 @@ class Oracle:
     """The pull requests whose base got a push between ecos's last read and its merge."""
     warned_of_lint: dict[str, bool] = field(default_factory=dict)
     """For each pull request, whether the list of its last request said that the lint checks nothing."""
+    own_pulls: dict[str, bool] = field(default_factory=dict)
+    """The pull requests that the user has opened by hand, each with whether it is sound."""
     red_merge_count: int = 0
     """The number of merges into a branch on which tests failed."""
     violations: list[str] = field(default_factory=list)
@@ -65,7 +67,9 @@ class Oracle:
                 self.violations.append(f"{task.issue} is closed without its work.")
 
     def is_finished(self):
-        return self.hosting.lab.is_closed(*(task.issue for task in self.tasks))
+        return self.hosting.lab.is_closed(
+            *(task.issue for task in self.tasks), *(pull for pull, is_sound in self.own_pulls.items() if is_sound)
+        )
 
     def check_end(self):
         assert not self.hosting.lab.git.forbidden, self.hosting.lab.git.forbidden

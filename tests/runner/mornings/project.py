@@ -13,6 +13,7 @@ REPOSITORIES = (LIBRARY, "web", "cli")
 PLANS = ("shop/api#1", "shop/api#2")
 
 LINT_FILE = "lint.sh"
+WORKFLOW = ".github/workflows/ci.yml"
 
 TEST_SCRIPT = """
 passed=0 failed=0
@@ -96,6 +97,7 @@ def build_first_commit(repository, tasks, health):
     """Return the script that writes the default branch of ``repository``."""
     lines = ["write defs/core.1 'core 1'", "write style/rule 1", "write notes/first 1"]
     lines += ("write data/sample 1", "write legacy/sample data/sample", "write legacy/rule style/rule")
+    lines.append(f"mkdir .github; write {WORKFLOW} '{{on: pull_request, jobs: {{test: {{}}}}}}'")
     if health.has_broken_tests:
         lines.append("write legacy/lost data/lost")
         # Each issue mends a test, so a merge that breaks another may leave their number as it was.

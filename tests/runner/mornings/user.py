@@ -3,7 +3,7 @@
 import asyncio
 import re
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from bot.basics.errors import UserMistake
 from bot.cli.client.service import fetch_bot_report, read_live_facts
@@ -26,20 +26,29 @@ async def read_brief(machine):
 
 @dataclass
 class User:
-    """Never overrides a check, and merges nothing by hand. The methods raise Outage while the bot is down."""
+    """Takes each option that ecos advises, and merges nothing by hand. Raises Outage while the bot is down."""
 
     machine: RunnerMachine
     people: People
+    options: dict[str, bool] = field(default_factory=dict)
+    """The options of a merge that ecos has advised."""
 
     async def take_turn(self):
         lines = await read_brief(self.machine)
         if not ([*filter(self._follow_advice, lines)] or [*filter(self._remove_dependency, lines)]):
-            for plan in self.people.dice.sample(PLANS, k=len(PLANS)):
-                await self._ask_for_merge(plan)
+            lab = self.machine.lab
+            items = [*PLANS, *(pull for pull in self.people.oracle.own_pulls if not lab.is_closed(pull))]
+            for item in self.people.dice.sample(items, k=len(items)):
+                await self._ask_for_merge(item)
+
+    def _note_options(self, text):
+        advised = re.findall("--(without-ci|despite-checks)", text)
+        self.options |= {option.replace("-", "_"): True for option in advised}
 
     def _follow_advice(self, line):
         """Return whether ``line`` asked for something, which is now done."""
         print(f"  ecos says: {line}")
+        self._note_options(line)
         people = self.people
         for task in people.oracle.tasks:
             commands = re.findall(rf"""ecos (drop|release) ["']?(?:shop/)?{task.repository}#{task.number}\b""", line)
@@ -62,7 +71,9 @@ class User:
 
     async def _ask_for_merge(self, plan):
         bot = self.machine.parts.bot
-        listed = await bot.call(LIST_OPERATION, ListMerge(plan))
+        listed = await bot.call(LIST_OPERATION, ListMerge(plan, **self.options))
+        options = dict(self.options)
+        self._note_options(" ".join(row.note for row in (*listed.pulls, *listed.request)))
         rows = (*listed.left_out, *listed.warnings, *(listed.request if listed.is_running else ()))
         if any(self._follow_advice(row.note) for row in rows):
             return
@@ -86,5 +97,5 @@ class User:
             shown = tuple(ShownPull(row.item, row.head, row.base, gap=row.gap) for row in listed.pulls)
             self.people.oracle.warned_of_lint |= {row.item: LINT_FILE in row.test for row in listed.pulls}
             with suppress(UserMistake):  # A pull request has just changed.
-                await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at))
-                print(f"the user asks to merge {plan}")
+                await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at, **options))
+                print(f"the user asks to merge {plan} {options}")

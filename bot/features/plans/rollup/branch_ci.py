@@ -7,7 +7,7 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.inbound import CiRunEnded, Inbound
 from bot.state import keys, repo_settings
-from bot.state.feature_tables.ci_runs import WorkflowStopped, make_repository_item_id
+from bot.state.feature_tables.ci_runs import WorkflowStopped, make_repository_item_id, may_be_on_default_branch
 from bot.state.model import State
 
 
@@ -18,8 +18,10 @@ def shows_repository_of(item: IssueId, state: State, master: IssueId) -> bool:
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     """Yield the state keys of the master issues that may show a workflow run on a default branch."""
-    if isinstance(inbound, CiRunEnded) and inbound.run.on_default and inbound.source.repository:
+    if isinstance(inbound, CiRunEnded) and inbound.source.repository:
         repository = make_repository_item_id(inbound.source.repository.id)
+        if not may_be_on_default_branch(inbound.run, repository.repo, state):
+            return
     elif isinstance(inbound, WorkflowStopped) and not inbound.item.number:
         repository = inbound.item
     else:

@@ -3,7 +3,13 @@
 from bot.features.pulls.ci.rerun import RerunDue
 from bot.features.pulls.ci.results import BaseFailureOutdated, ResultsDue, RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.state.feature_tables.ci_runs import CheckFailureCause, RunObserved, WorkflowStopped, blame_failure
+from bot.state.feature_tables.ci_runs import (
+    CheckFailureCause,
+    RunObserved,
+    WorkflowSkipsPulls,
+    WorkflowStopped,
+    blame_failure,
+)
 
 _FAILURE_PHRASES = {
     CheckFailureCause.WORK: "failed",
@@ -34,6 +40,7 @@ LOG_DESCRIPTIONS = (
         WorkflowStopped,
         lambda stopped, log: f"the workflow of the run {stopped.run} no longer runs on the default branch",
     ),
+    LogDescription(WorkflowSkipsPulls, lambda read, log: f"no pull request starts the workflow of the run {read.run}"),
     LogDescription(BaseFailureOutdated, lambda fact, log: f"the failure of the run {fact.run} no longer counts"),
     LogDescription(ResultsDue, lambda due, log: f"there are newer results of CI for {log.format_item(due.item)}"),
     LogDescription(

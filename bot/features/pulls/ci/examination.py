@@ -1,4 +1,4 @@
-"""Examines a failed CI run before it is recorded: whether it started, where it failed, and whether the base fails too.
+"""Examines a CI run before it is recorded: its place, whether it started, where it failed, and if the base does too.
 
 This way no repair can begin while these answers are still unknown. The functions ask GitHub, and can raise
 ``Outage``.
@@ -9,11 +9,13 @@ from datetime import datetime
 from typing import TypeVar
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import InstallationId, RepoName
+from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
+from bot.features.pulls.ci.commit_order import list_own_commits, place_on_default_branch
 from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, PushedRepository
+from bot.github.files.comparison import ComparedCommit
 from bot.github.objects import to_instant
 from bot.github.port import Call
 from bot.orchestrator.inputs.decision_needs import GatheredDetails, GatherRequest, GatherSources, ask_github
@@ -22,6 +24,7 @@ from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.record.text import Place, make_salted_text
+from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id, may_be_on_default_branch
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.model import State
@@ -31,11 +34,12 @@ MAX_JOB_PAGES = 3
 """The maximum number of pages of jobs to fetch for one run. A workflow has at most 256 jobs in a matrix."""
 MAX_CANCELLED_JOBS_EXAMINED = 20
 """The maximum number of jobs of one run for which GitHub is asked why they were cancelled."""
+_DEFAULT_BRANCH_COMMITS = ListEndpoint("commits", "commits", ComparedCommit, size=100)
 
 
 @kind("run-examined")
 class RunExamined(FeatureDetail):
-    """A failed CI run, completed with what GitHub shows about its jobs and its base branch."""
+    """A CI run, completed with what GitHub shows about its jobs and its base branch."""
 
     run: RunSnapshot | None
     """The completed run, or ``None`` if it does not count as a result.
@@ -86,15 +90,20 @@ class _RepositoryReader:
         return dataclasses.replace(listing.build_call(self.installation, self.name), etag=None)
 
 
-async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
-    """For the webhook of a failed CI run, fetch what its jobs show and whether the base branch fails too."""
+async def examine_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """For the webhook of a CI run, fetch its place on the default branch, and what its failure is to be blamed on."""
     event = request.inbound
-    if not isinstance(event, CiRunEnded) or not event.run.failed or event.run.kind is RunKind.GATE:
+    if not isinstance(event, CiRunEnded) or event.run.kind is RunKind.GATE:
         return (), ()
     if request.own is None or event.source.repository is None:
         return (), ()
     repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
-    run, why_unstarted = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
+    run: RunSnapshot | None = event.run
+    why_unstarted = ""
+    if event.run.kind is not RunKind.WORKFLOW:
+        run = await _place_check(event.run, event.source.repository.id, request.state, repository)
+    elif event.run.failed:
+        run, why_unstarted = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
     if run and why_unstarted:
         reason = make_salted_text(why_unstarted, request.salt(), Place(event.source.repository.id))
         return (RunExamined(replace(run, why_unstarted=reason.id)),), (reason,)
@@ -102,6 +111,16 @@ async def examine_failed_run(request: GatherRequest, fetcher: GatherSources) -> 
         # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
         run = compare_with_base(run, await _fetch_base_runs(run, repository))
     return () if run == event.run else (RunExamined(run),), ()
+
+
+async def _place_check(run: RunSnapshot, repo: RepoId, state: State, repository: _RepositoryReader) -> RunSnapshot:
+    """Return a result of another CI with its place on the default branch. It may come after a newer one."""
+    stored_runs = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
+    stored = next((other for other in stored_runs if other.on_default and other.workflow == run.workflow), None)
+    is_in_order = run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id))
+    if is_in_order or not may_be_on_default_branch(run, repo, state):
+        return run
+    return place_on_default_branch(run, stored, list_own_commits(await repository.fetch_list(_DEFAULT_BRANCH_COMMITS)))
 
 
 def _are_agents_at_work(state: State) -> bool:
@@ -119,8 +138,6 @@ async def _examine_jobs(
 
     For a run that never started, the text is GitHub's reason.
     """
-    if run.kind is not RunKind.WORKFLOW:
-        return run, ""
     jobs = await repository.fetch_list(ci.build_jobs_endpoint(run.id), MAX_JOB_PAGES)
     if any(job.run_attempt > run.attempt for job in jobs):
         return None, ""

@@ -5,6 +5,7 @@ Its rules run after the rule that records branches, since they read the branches
 
 from bot.features.pulls.ci import rerun, results
 from bot.features.pulls.ci.descriptions import LOG_DESCRIPTIONS
+from bot.features.pulls.ci.pull_triggers import PullTriggerWatcher
 from bot.features.pulls.ci.stopped_workflows import StoppedWorkflowWatcher
 from bot.features.pulls.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
@@ -18,5 +19,5 @@ CI = Feature(
     receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),
     decision_inputs=(results.NEEDS,),
-    workers=(ResultWatcher, StoppedWorkflowWatcher),
+    workers=(ResultWatcher, StoppedWorkflowWatcher, PullTriggerWatcher),
 )

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.features.pulls.ci.base_comparison import compare_with_base, has_side_base, list_base_runs, rank_run
-from bot.features.pulls.ci.examination import RunExamined, examine_failed_run
+from bot.features.pulls.ci.examination import RunExamined, examine_run
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
@@ -19,7 +19,13 @@ from bot.record.inbound import CiRunEnded, CommentWritten, FeatureInbound, Inbou
 from bot.record.kind import kind
 from bot.state import keys
 from bot.state.feature_tables.branches import list_base_pulls
-from bot.state.feature_tables.ci_runs import CI_RUNS, RunObserved, WorkflowStopped, make_repository_item_id
+from bot.state.feature_tables.ci_runs import (
+    CI_RUNS,
+    RunObserved,
+    WorkflowSkipsPulls,
+    WorkflowStopped,
+    make_repository_item_id,
+)
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
 from bot.state.fold.facts import FactFold
@@ -137,6 +143,9 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
         return Decision(tuple(_build_run_facts(run, inbound, situation.known))) if run else EMPTY_DECISION
     if isinstance(inbound, WorkflowStopped):
         return Decision((BaseFailureOutdated(inbound.item, inbound.run),))
+    if isinstance(inbound, WorkflowSkipsPulls):
+        runs = (run for run in CI_RUNS.of(situation.known).get(inbound.item, ()) if run.id == inbound.run)
+        return Decision(tuple(RunObserved(inbound.item, replace(run, skips_pulls=True)) for run in runs))
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
         return EMPTY_DECISION
     item = get_ordering_item(inbound)
@@ -148,7 +157,7 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
 
 def _build_run_facts(run: RunSnapshot, event: CiRunEnded, state: State) -> Iterator[Fact]:
     """Yield the facts that store ``run`` at each pull request or repository that it belongs to, if it is newer."""
-    for item in _find_run_owners(event, state):
+    for item in _find_run_owners(replace(event, run=run), state):
         if item in state.items and item not in state.head_commits:
             yield PullHeadObserved(item, run.commit)
         if _is_newest_of_workflow(run, CI_RUNS.of(state).get(item, ())):
@@ -242,7 +251,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case ResultsDue(pull):
             same_head = _find_pulls_with_head(pull.repo, state.head_commits.get(pull, ""), state)
             items += make_repository_item_id(pull.repo), *same_head, *list_base_pulls(pull, state)
-        case WorkflowStopped(owner):
+        case WorkflowStopped(owner) | WorkflowSkipsPulls(owner):
             items.append(owner)
         case _:
             pass
@@ -253,4 +262,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     return map(keys.make_item_key, items)
 
 
-NEEDS = DecisionNeeds(_list_read_keys, ask=examine_failed_run)
+NEEDS = DecisionNeeds(_list_read_keys, ask=examine_run)

@@ -1,4 +1,4 @@
-"""Reads from a workflow's file which events can start it on a branch. The functions are pure.
+"""Reads from a workflow's file which events can start it on a branch or for a pull request. The functions are pure.
 
 https://docs.github.com/actions/reference/workflows-and-actions/workflow-syntax#on
 """
@@ -13,6 +13,11 @@ PULL_OR_MANUAL_EVENTS = frozenset(
     {"pull_request", "pull_request_target", "merge_group", "workflow_call", "workflow_dispatch"}
 )
 """The events that never start a workflow on the default branch by themselves."""
+_EVENTS_WITHOUT_PULL = frozenset(
+    {"schedule", "release", "issues", "issue_comment", "label", "milestone", "page_build", "discussion", "delete"}
+    | {"merge_group", "workflow_call", "workflow_dispatch", "workflow_run", "repository_dispatch"}
+)
+"""The usual events whose runs do not come to the commit of a pull request by themselves."""
 _UNREAD_PATTERN_SIGNS = frozenset("?+[\\")
 """The signs that GitHub's patterns and ``fnmatch`` read differently."""
 
@@ -25,6 +30,16 @@ def can_run_again(file: bytes, branch: str, last_event: str) -> bool:
     if _is_branch_filtered_out(branch, events.get("push")):
         del events["push"]
     return last_event in events or not events.keys() <= PULL_OR_MANUAL_EVENTS
+
+
+def can_run_on_pull(file: bytes, head_branch: str, base_branch: str) -> bool:
+    """Return whether a pull request, or a push to it, can start the workflow in ``file``. In doubt, it can."""
+    events = _parse_events(file)
+    branches = {"push": head_branch, "pull_request": base_branch, "pull_request_target": base_branch}
+    return not events or any(
+        event not in _EVENTS_WITHOUT_PULL and not _is_branch_filtered_out(branches.get(event, ""), filters)
+        for event, filters in events.items()
+    )
 
 
 def _parse_events(file: bytes) -> dict[str, object]:
@@ -40,7 +55,7 @@ def _parse_events(file: bytes) -> dict[str, object]:
 
 
 def _is_branch_filtered_out(branch: str, filters: object) -> bool:
-    """Return whether the ``filters`` of the event ``push`` surely leave out each push to ``branch``."""
+    """Return whether the ``filters`` of an event, such as ``push``, surely leave out ``branch``."""
     if not isinstance(filters, dict):
         return False
     if "branches" in filters:
@@ -56,10 +71,10 @@ def _match_patterns(branch: str, patterns: list[str]) -> bool | None:
         return None
     for pattern in reversed(patterns):
         # Unlike those of fnmatch, GitHub's `*` stops at a slash, and its `**/` also matches nothing.
-        if _UNREAD_PATTERN_SIGNS.intersection(pattern) or "**/" in pattern or ("*" in pattern and "/" in branch):
+        if _UNREAD_PATTERN_SIGNS.intersection(pattern) or "**/" in pattern:
             return None
         if fnmatchcase(branch, pattern.removeprefix("!")):
-            return not pattern.startswith("!")
+            return None if "*" in pattern and "/" in branch else not pattern.startswith("!")
     return False
 
 

@@ -281,6 +281,8 @@ class CheckSummary:
     """Whether a rule of the base would stop a merge, and no check that is open or has failed explains that."""
     awaits_rerun: bool = False
     """Whether checks have failed only without a dependency, so that a merge waits for their next run."""
+    retired: tuple[str, ...] = ()
+    """The checks of earlier pull requests that are not awaited, since the workflows do not run them for this one."""
 
 
 @dataclass(frozen=True, slots=True)

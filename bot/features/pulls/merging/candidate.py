@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeNote, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,6 +22,8 @@ class Halt:
 
 WAIT = Halt(MergeStage.WAITING)
 """A wait that ends by itself in a moment, and so needs no explanation."""
+WAIT_FOR_GITHUB = Halt(MergeStage.WAITING, MergeNote(MergeCause.BRANCH_UNREAD, awaits_github=True))
+"""The wait for GitHub to say whether a pull request can be merged. It mostly takes a moment, but nothing bounds it."""
 
 
 @dataclass(frozen=True, slots=True)

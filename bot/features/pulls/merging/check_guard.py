@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.pulls.merging.candidate import WAIT, Halt
+from bot.features.pulls.merging.candidate import WAIT, WAIT_FOR_GITHUB, Halt
 from bot.features.pulls.merging.check_reports import STATES_THAT_MEET_RULES, PullChecks
 from bot.features.pulls.merging.pull_facts import MergeFacts, PullFacts
 from bot.state.check_judge import (
@@ -63,6 +63,8 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Halt | None:
         return failure if failure and failure.is_wait else halt
     if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.waives_ci(facts.pinned):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
+    if shown.mergeable is None or shown.mergeable_state == "unknown":
+        return WAIT_FOR_GITHUB
     return None if shown.mergeable and shown.mergeable_state in STATES_THAT_MEET_RULES else WAIT
 
 
@@ -70,7 +72,7 @@ def judge_merge_state_in_advance(facts: PullFacts, merge: MergeFacts) -> Halt | 
     """Return what GitHub has against a pull request, as far as its unmerged dependencies cannot be the cause."""
     halt = judge_merge_state(facts, merge)
     if not (facts.checks.results.open_gates or facts.is_built_on_unseen_code):
-        return None if halt == WAIT else halt
+        return None if halt in (WAIT, WAIT_FOR_GITHUB) else halt
     # ecos's own gate, or a check that lacks the dependency, may be all that GitHub objects to.
     is_rule_unmet = halt == Halt(MergeStage.PROTECTED) and facts.checks.report.outcome is CheckOutcome.PASSED
     return halt if is_rule_unmet or halt == Halt(MergeStage.BEHIND) else None
@@ -88,9 +90,11 @@ def build_check_note(cause: MergeCause, checks: Sequence[CheckResult], *items: I
 
 def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedChecks | None:
     """Name each check that has not passed, and that the merge of a pull request does without."""
-    if merge.request.skips_tests(facts.pinned) or not merge.request.without_ci:
-        return None
     checks = facts.checks
+    if merge.request.skips_tests(facts.pinned):
+        return None
+    if not merge.request.without_ci:
+        return UnawaitedChecks(retired=checks.retired) if checks.retired else None
     report = checks.report
     pending = (*report.running, *report.skipped, *report.missing)
     required = _select_required(pending, checks)
@@ -103,6 +107,7 @@ def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedCheck
         without_result=list_check_names(check for check in pending if check not in required),
         of_dependencies=tuple(sorted({name for branch in branches for name in branch.checks})),
         has_unseen=checks.is_contradicted_by(facts.shown.mergeable_state),
+        retired=checks.retired,
     )
 
 

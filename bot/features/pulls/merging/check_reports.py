@@ -9,6 +9,7 @@ from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import FOREVER, Instant
 from bot.features.pulls.merging.ci_results import CiResults, fetch_ci_results
 from bot.features.pulls.merging.remote_repository import MergeablePull, RemoteRepository
+from bot.features.pulls.merging.retired_checks import fetch_retired_keys
 from bot.github import ci
 from bot.github.objects import to_instant
 from bot.state.check_judge import (
@@ -17,8 +18,10 @@ from bot.state.check_judge import (
     CheckReport,
     CheckResult,
     judge_checks,
+    list_check_names,
     list_required_checks,
     list_usual_checks,
+    make_check_key,
     may_lack_usual_check,
 )
 
@@ -40,6 +43,8 @@ class PullChecks:
     """The names of the checks that the rules of its base require."""
     ready_at: Instant = Instant(0)
     """When the pull request left its draft, or ``FOREVER`` if it has not. It is read only if a check was skipped."""
+    retired: tuple[str, ...] = ()
+    """The names of the usual checks that are not awaited, since its workflows no longer run them for it."""
 
     def is_contradicted_by(self, mergeable_state: str) -> bool:
         """Return whether GitHub says that a check has not passed, while ecos sees only passes."""
@@ -59,9 +64,15 @@ async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, wi
         # GitHub has seen the others pass: ecos may not read them, or they are on the test merge.
         present = {check.key for check in checks}
         expected = [check for check in expected if check.key in present]
-    if with_history and not judge_checks(checks).failed:
-        expected += await _fetch_usual_checks(pull, checks, remote, minds_drafts=has_skipped)
-    return PullChecks(judge_checks(checks, expected), results, required, ready_at)
+    if not with_history or judge_checks(checks).failed:
+        return PullChecks(judge_checks(checks, expected), results, required, ready_at)
+    usual = await _fetch_usual_checks(pull, checks, remote, minds_drafts=has_skipped)
+    missing_keys = {check.key for check in judge_checks(checks, usual).missing} - {*map(make_check_key, required)}
+    absent = [check for check in usual if check.key in missing_keys]
+    retired_keys = await fetch_retired_keys(pull, absent, checks, remote)
+    expected += (check for check in usual if check.key not in retired_keys)
+    retired = list_check_names(check for check in absent if check.key in retired_keys)
+    return PullChecks(judge_checks(checks, expected), results, required, ready_at, retired)
 
 
 async def fetch_branch_commit_report(

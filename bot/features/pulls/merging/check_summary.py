@@ -36,6 +36,7 @@ async def fetch_check_summary(pull: IssueId, audience: Audience, send: Send) -> 
     return replace(
         _summarize(checks.report, pull, audience),
         is_unstable=checks.is_contradicted_by(remote_pull.mergeable_state),
+        retired=checks.retired,
         judged_head=remote_pull.head_commit,
         is_blocked=remote_pull.mergeable_state == "blocked" and _is_block_final(checks),
     )

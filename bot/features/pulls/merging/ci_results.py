@@ -56,11 +56,11 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository, *, ignored_eve
         why_unstarted = await fetch_why_unstarted(jobs, remote.fetch_list) if jobs and is_red else None
         results += _list_run_results(run, jobs, why_unstarted)
         listed_jobs.update(job.id for job in jobs or ())
-    run_ids = {run.id for run in runs}
+    paths = {run.id: run.path for run in runs}
     own_runs = {run.id for run in runs if ci.is_own_check(run.name or "")}
     for check in _list_newest_checks(checks or []):
         if check.id not in listed_jobs and check.run_id not in ignored_runs | own_runs:
-            results.append(_convert_check(check, is_job=check.run_id in run_ids))
+            results.append(_convert_check(check, paths.get(check.run_id or 0)))
     results += (_convert_status(status, commit) for status in statuses or ())
     return CiResults(
         checks=tuple(result for result in results if not _is_gate(result)),
@@ -119,6 +119,8 @@ def _list_run_results(
         page_path=f"actions/runs/{run.id}",
         lacks_jobs=outcome is CheckOutcome.FAILED and jobs == [],
         why_unstarted=why_unstarted,
+        workflow_path=run.path,
+        commit=run.head_sha,
     )
     yield result
     if ci.is_own_check(result.name):
@@ -138,14 +140,17 @@ def _list_run_results(
         )
 
 
-def _convert_check(check: ci.Check, *, is_job: bool) -> CheckResult:
+def _convert_check(check: ci.Check, workflow_path: str | None) -> CheckResult:
+    """Convert a check run. It has a ``workflow_path`` if it is a job of a run that is known."""
     return CheckResult(
         key=make_check_key(check.name),
         name=check.name,
         outcome=classify_conclusion(check.conclusion),
         began=_to_instant_or_zero(check.started_at or check.completed_at),
         page_path=f"runs/{check.id}",
-        is_job=is_job,
+        is_job=workflow_path is not None,
+        workflow_path=workflow_path or "",
+        commit=check.head_sha,
     )
 
 

@@ -35,11 +35,10 @@ from bot.state.feature_tables.pull_tests import find_commit_result
 class FactReader:
     """Renews the facts of ``merge`` in place. Like its round of reads, it is kept only for a moment."""
 
-    def __init__(self, merge: MergeFacts, audience: Audience, reads: ReadRound, *, with_history: bool = True) -> None:
+    def __init__(self, merge: MergeFacts, audience: Audience, reads: ReadRound) -> None:
         self._merge = merge
         self._audience = audience
         self._reads = reads
-        self._with_history = with_history
 
     async def fetch_next_step(self, pull: IssueId) -> NextStep:
         """Read no more than is needed to say what is next for ``pull``, and return that."""
@@ -47,21 +46,37 @@ class FactReader:
             await self.read(step.pull, step.group)
         return step
 
-    async def read(self, pull: IssueId, group: FactGroup) -> None:
-        """Renew the facts of one ``reading``, unless that was done."""
+    async def read(self, pull: IssueId, group: FactGroup, *, with_history: bool = True) -> None:
+        """Renew one ``group`` of facts, unless that was done. The usual checks are read only ``with_history``."""
         facts = self._merge.pulls[pull]
         if group in facts.read:
             return
         remote = find_remote_repository(pull.repo, self._audience.state, self._reads)
         remote_pull = await remote.fetch_pull(pull.number) if remote else None
         if remote and remote_pull and pull in self._audience.state.items:
-            facts = await self._renew(facts, group, remote, remote_pull)
+            facts = await self._renew(facts, group, remote, remote_pull, with_history=with_history)
         else:
             facts = replace(facts, shown=replace(facts.shown, is_open=False))
         self._merge.pulls[pull] = replace(facts, read=facts.read | {group})
 
+    async def ask_again_if_unsure(self, pull: IssueId) -> None:
+        """Read ``pull`` once more if GitHub has not said whether it can be merged. The first read has it find out."""
+        facts = self._merge.pulls[pull]
+        remote = find_remote_repository(pull.repo, self._audience.state, self._reads)
+        if remote is None or not facts.shown.is_open or facts.shown.mergeable is not None:
+            return
+        remote_pull = await remote.fetch_pull(pull.number, again=True)
+        if remote_pull and (remote_pull.head_commit, remote_pull.base_name) == (facts.shown.head, facts.shown.base):
+            self._merge.pulls[pull] = replace(facts, shown=_convert_pull(remote_pull))
+
     async def _renew(
-        self, facts: PullFacts, group: FactGroup, remote: RemoteRepository, remote_pull: MergeablePull
+        self,
+        facts: PullFacts,
+        group: FactGroup,
+        remote: RemoteRepository,
+        remote_pull: MergeablePull,
+        *,
+        with_history: bool,
     ) -> PullFacts:
         pinned = facts.pinned
         candidate = MergeCandidate(self._merge.request, pinned, self._audience, self._merge.now)
@@ -94,7 +109,7 @@ class FactReader:
                 is_open = is_unsure or await _has_open_dependency(candidate, self._reads)
                 return replace(facts, has_open_dependency=is_open)
             case FactGroup.CHECKS:
-                checks = await fetch_pull_checks(remote_pull, remote, with_history=self._with_history)
+                checks = await fetch_pull_checks(remote_pull, remote, with_history=with_history)
                 return replace(facts, checks=checks)
             case FactGroup.LATER_WORDS:
                 return replace(facts, later_word=await judge_unread_words(candidate, remote))

@@ -9,7 +9,16 @@ from itertools import takewhile
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinStage
-from bot.features.pulls.merging.candidate import WAIT, Halt, MarkReady, Merged, NextStep, ReadyToMerge, UpdateBranch
+from bot.features.pulls.merging.candidate import (
+    WAIT,
+    WAIT_FOR_GITHUB,
+    Halt,
+    MarkReady,
+    Merged,
+    NextStep,
+    ReadyToMerge,
+    UpdateBranch,
+)
 from bot.features.pulls.merging.check_guard import (
     CHECKS_GRACE_PERIOD,
     build_check_note,
@@ -77,7 +86,8 @@ def _list_lasting_halts(pull: IssueId, merge: MergeFacts) -> list[Halt]:
     findings = takewhile(lambda found: not isinstance(found, Merged), _iter_findings(facts, merge, minds_related=False))
     # The wait for pins has no note, although it takes a test, and may take a release.
     is_at_pins = facts.pin_stage not in (None, PinStage.UNMERGED) and not facts.awaited
-    return [halt for halt in findings if isinstance(halt, Halt) and (halt != WAIT or is_at_pins)]
+    passing = (WAIT_FOR_GITHUB,) if is_at_pins else (WAIT_FOR_GITHUB, WAIT)
+    return [halt for halt in findings if isinstance(halt, Halt) and halt not in passing]
 
 
 def _find_stops(own_halts: Mapping[IssueId, list[Halt]], merge: MergeFacts) -> dict[IssueId, Halt]:
@@ -261,7 +271,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
         if other.awaits_pin_repair:
             yield _build_halt(MergeStage.DEPENDENCY, MergeCause.PINS_FAILED, pull)
         if other.shown.mergeable is None:
-            yield WAIT
+            yield WAIT_FOR_GITHUB
         if other.shown.mergeable is False:
             yield _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_BROKEN, pull)
         if not (other.is_built_on_unseen_code or merge.request.despite_checks):
@@ -295,7 +305,7 @@ def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
 def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -> _Findings:
     """End the findings of a pull request that must wait for the merge of another."""
     if facts.shown.mergeable is None:
-        yield WAIT
+        yield WAIT_FOR_GITHUB
     if facts.shown.mergeable_state == "blocked":
         yield _require(facts, FactGroup.CHECKS)
     if objection := judge_merge_state_in_advance(facts, merge):

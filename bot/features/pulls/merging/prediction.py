@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
-from bot.features.pulls.merging.candidate import WAIT, MergeCandidate
+from bot.features.pulls.merging.candidate import WAIT_FOR_GITHUB, MergeCandidate
 from bot.features.pulls.merging.check_guard import find_unawaited_checks
 from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.dependencies import map_dependents
@@ -18,6 +18,8 @@ from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts
+from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.retired_checks import fetch_changed_workflows
 from bot.features.pulls.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.pulls.merging.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.features.pulls.merging.testers import mark_late_tests, preview_merge_test
@@ -61,32 +63,33 @@ async def fetch_prediction(
     requester: Actor | None = None,
     waivers: Waivers | None = None,
     is_thorough: bool = False,
+    is_shown: bool = True,
 ) -> MergePrediction:
     """Predict the merge of ``listing`` from what GitHub shows now. Raises Outage.
 
     The ``waivers`` are by default those of the request that is under way. If it ``is_thorough``, which takes many
     more requests, it also names a usual check that has not come, and asks about those around a pull request.
+    Only if its list ``is_shown`` does it read which checks the merge would not wait for.
     """
     merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
-    # A list without CI names each check that is missing.
-    names_all_checks = is_thorough or merge.request.without_ci
-    reader = FactReader(merge, audience, reads, with_history=names_all_checks)
+    reader = FactReader(merge, audience, reads)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
 
     async def read_facts(pull: IssueId) -> None:
         for group in (FactGroup.PULL, FactGroup.DROPPED_WORK, FactGroup.LANDINGS):
             await reader.read(pull, group)
         facts = merge.pulls[pull]
-        if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
-            facts = replace(facts, shown=replace(facts.shown, mergeable=False))
         # One that is not listed would get a request of its own, for the head and base that it has now.
         merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
-        if names_all_checks or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
-            await reader.read(pull, FactGroup.CHECKS)
+        with_history = is_thorough or (
+            is_shown and (merge.request.without_ci or await _changes_workflows(pull, listing, audience, reads))
+        )
+        if with_history or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+            await reader.read(pull, FactGroup.CHECKS, with_history=with_history)
 
     own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
     readable = (pull for pull in merge.pulls if pull.repo not in listing.unreadable)
@@ -96,6 +99,10 @@ async def fetch_prediction(
     await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
     for pull in pulls:  # A read ahead hides an outage.
         await read_facts(pull)
+        await reader.ask_again_if_unsure(pull)
+        facts = merge.pulls[pull]
+        if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
+            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
     unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
     return MergePrediction(
@@ -106,6 +113,11 @@ async def fetch_prediction(
         reaches=tuple(listing.reaches.items()),
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
     )
+
+
+async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:
+    remote = find_remote_repository(pull.repo, audience.state, reads)
+    return bool(remote and pull in listing.pulls and await fetch_changed_workflows(listing.pulls[pull], remote))
 
 
 async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
@@ -197,6 +209,6 @@ def pin_stored_pulls(
 
 
 def _list_halted_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
-    """List the judge's halts, and a plain wait for those in which GitHub has yet to look for conflicts."""
-    halts = {pull: halt or (WAIT if pull in unsure else None) for pull, halt in judge_merge(merge).items()}
+    """List the judge's halts, and a wait for those in which GitHub has yet to look for conflicts."""
+    halts = {pull: halt or (WAIT_FOR_GITHUB if pull in unsure else None) for pull, halt in judge_merge(merge).items()}
     return tuple(HaltedPull(pull, halt.stage, halt.note) for pull, halt in halts.items() if halt)

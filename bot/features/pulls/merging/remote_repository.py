@@ -19,7 +19,7 @@ from bot.features.pulls.merging.branch_rules import (
 from bot.github import changes, listing, reader
 from bot.github.app_permissions import fetch_unwritable
 from bot.github.changes import IssueEvent, ListEndpoint
-from bot.github.files import comparison, git_objects, tree
+from bot.github.files import comparison, contents, git_objects, tree
 from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
@@ -30,6 +30,7 @@ from bot.state.imports import is_token_installation
 from bot.state.model import State
 
 T = TypeVar("T")
+_UNMATCHED_ETAG = '"none"'
 _BRANCH_REPLACING_EVENTS = ("base_ref_changed", "automatic_base_change_succeeded", "head_ref_force_pushed")
 
 
@@ -66,6 +67,11 @@ class _ProtectionSummary(GitHubShape):
     required_status_checks: RequiredContexts | None = None
 
 
+class _FolderEntry(GitHubShape):
+    path: str
+    sha: str
+
+
 class _BranchCommit(GitHubShape):
     sha: str
 
@@ -89,8 +95,10 @@ class RemoteRepository:
     installation: InstallationId
     name: RepoName
 
-    async def fetch_pull(self, number: int) -> MergeablePull | None:
+    async def fetch_pull(self, number: int, *, again: bool = False) -> MergeablePull | None:
         call = changes.build_pull_call(self.installation, IssueRef(self.name, number))
+        if again:  # A round of reads would answer an equal call from memory.
+            call = dataclasses.replace(call, etag=_UNMATCHED_ETAG)
         return reader.parse_if_present(await self.send(call), MergeablePull, "a pull request")
 
     async def fetch_list(self, entries: ListEndpoint[T]) -> list[T] | None:
@@ -145,6 +153,24 @@ class RemoteRepository:
         """Fetch the content with the id ``blob``. Return ``None`` if GitHub does not send it."""
         call = git_objects.build_blob_call(self.installation, self.name, blob)
         return git_objects.read_blob(await self.send(call))
+
+    async def fetch_small_blob(self, blob: str) -> bytes | None:
+        """Fetch a content that is asked for again and again, and that the client therefore keeps."""
+        call = git_objects.build_blob_call(self.installation, self.name, blob)
+        return git_objects.read_blob(await self.send(dataclasses.replace(call, etag=None)))
+
+    async def fetch_folder(self, path: str, ref: str) -> dict[str, str]:
+        """Fetch the id of the content of each entry in a folder at ``ref``, by path. A missing folder is empty."""
+        call = contents.build_contents_call(self.installation, self.name, path, ref)
+        entries = reader.parse_if_present(await self.send(call), list[_FolderEntry], "a folder")
+        return {entry.path: entry.sha for entry in entries or ()}
+
+    async def fetch_first_changed_paths(self, number: int) -> set[str]:
+        """Fetch the old and new paths of a pull request's first 100 files. GitHub sorts them, so dots come first."""
+        path = f"{reader.build_repository_path(self.name)}/pulls/{number}/files"
+        outcome = await self.send(Call(self.installation, "GET", path, (("per_page", "100"),)))
+        files = reader.parse_if_present(outcome, list[comparison.ChangedFile], "changed files") or ()
+        return {name for file in files for name in (file.filename, file.previous_filename) if name}
 
     async def is_item_open(self, number: int) -> bool:
         call = reader.build_item_call(self.installation, IssueRef(self.name, number))
@@ -282,7 +308,10 @@ class RemoteRepository:
 
     async def choose_merge_method(self, base: str) -> str:
         """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
-        methods = list_merge_methods(await self.fetch_merge_settings(), await self.fetch_rules_if_protected(base))
+        # The ETag of a repository does not cover its merge methods, so no cached answer may count.
+        call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
+        settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
+        methods = list_merge_methods(settings, await self.fetch_rules_if_protected(base))
         return methods[0] if methods else "merge"  # GitHub then refuses it.
 
 

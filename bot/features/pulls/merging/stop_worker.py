@@ -89,7 +89,10 @@ class StopWatcher(FeatureWorker):
         listing = await fetch_merge_listing(item, audience, reads, compares_files=False)
         if any(shown.mergeable is None for shown in listing.pulls.values()):
             return  # GitHub has yet to look for conflicts.
-        prediction = await fetch_prediction(item, listing, audience, reads, requester=request.by, waivers=Waivers())
+        waivers = Waivers(without_ci=request.without_ci)
+        prediction = await fetch_prediction(
+            item, listing, audience, reads, requester=request.by, waivers=waivers, is_shown=False
+        )
         rechecks = recheck_stops(request, prediction, state)
         for pinned in request.pulls:
             known = pinned.recheck or StopRecheck(pinned.stage, pinned.note)

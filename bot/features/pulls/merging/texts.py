@@ -28,6 +28,7 @@ from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
     MergeCause,
     MergeNote,
     MergeStage,
@@ -109,7 +110,7 @@ def _offer_repair(pull: IssueId, audience: Audience, language: Language) -> Mark
     if not (is_persons_pull(pull, state) and may_offer_repair(pull, state)):
         return Markdown("")
     name = str(get_issue_ref(state, pull))
-    return TEXTS[language].repair_offer(
+    return Markdown(" ") + TEXTS[language].repair_offer(
         name=name, is_comment=audience.where is not None, is_asked=is_push_allowed(pull, state)
     )
 
@@ -118,7 +119,8 @@ def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdow
     """Return the sentences that name each check which the merge of ``pinned`` does without, if there is any."""
     if pinned.unawaited is None:
         return Markdown("")
-    return TEXTS[language].unawaited_checks(checks=pinned.unawaited, lacks_test=pinned.test_plan.untested is not None)
+    lacks_test = pinned.test_plan.untested is not None
+    return Markdown(TEXTS[language].unawaited_checks(checks=pinned.unawaited, lacks_test=lacks_test).strip())
 
 
 def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
@@ -176,6 +178,8 @@ def explain_note(
     ``item`` is what the reader would ask to merge, if the note is not that of a request.
     """
     say = TEXTS[language]
+    if note.awaits_github:
+        return say.awaits_github()
     if note.users:
         return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
     if note.has_doubts:
@@ -215,9 +219,11 @@ def explain_note(
 
 
 def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:
-    """Say how this reader asks for the merge of ``item``: in its thread, or on the terminal."""
+    """Say how this reader asks for the merge of ``item`` again: in its thread, or on the terminal."""
     thread = audience.render_item_link(item) if audience.where else ""
-    return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread)
+    request = MERGE_REQUESTS.of(audience.state).get(item)
+    options = " --without-ci" if request and request.without_ci else ""
+    return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread, options=options)
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
@@ -256,7 +262,7 @@ def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language
     head = audience.state.head_commits.get(halted.pull, "")
     if halted.stage is MergeStage.WAITING:
         pins = describe_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
-        return pins or TEXTS[language].conflicts_unknown()
+        return pins or TEXTS[language].awaits_github()
     command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, halted.pull)}"'
     return describe_stage(PinnedPull(halted.pull, head, "", halted.stage), audience, language, command)
 

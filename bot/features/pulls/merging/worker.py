@@ -4,6 +4,7 @@ from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.features.pulls.merging.candidate import (
+    WAIT_FOR_GITHUB,
     AnnouncedCommit,
     Halt,
     MarkReady,
@@ -181,7 +182,9 @@ async def _judge_waiting_pulls(
             next_step = await failures.judge_failure(candidate, culprit, reads)
         else:
             failures.forget(pinned.pull)
-        if next_step is None:
+        if next_step is None:  # GitHub does not answer. An earlier note still holds, and may have a runner's order.
+            if pinned.note is None:
+                await _log_step(MergeWaitChanged(item, request.at, pinned.pull, WAIT_FOR_GITHUB.note), context)
             continue
         if is_inherited and not isinstance(next_step, Merged):
             next_step = Halt(MergeStage.MOVED)
@@ -211,7 +214,7 @@ def _list_rate_limit_changes(
         note = pinned.note
         names_limit = note is not None and note.cause is MergeCause.BRANCH_UNREAD and bool(note.names)
         awaits_pin = find_pin_stage(pinned.pull, pinned.head, state) is not None
-        awaits_read = note.cause is MergeCause.CHECKS_RUNNING if note else not awaits_pin
+        awaits_read = note.awaits_github or note.cause is MergeCause.CHECKS_RUNNING if note else not awaits_pin
         if note != limit and (names_limit or (limit and awaits_read)):
             changes.append(MergeWaitChanged(item, request.at, pinned.pull, limit))
     return changes
@@ -231,7 +234,7 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
         candidate
         for candidate in candidates
         if 0 < candidate.pinned.ready_at <= candidate.now - CHECKS_GRACE_PERIOD
-        if candidate.pinned.note is None or candidate.pinned.note.cause in _WAITS_FOR_OTHERS
+        if (note := candidate.pinned.note) is None or note.awaits_github or note.cause in _WAITS_FOR_OTHERS
     ]
     return unheld[:1] + [other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents]
 

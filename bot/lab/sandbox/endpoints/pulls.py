@@ -32,11 +32,16 @@ def list_files(call: Call) -> Outcome:
 
 
 def show(call: Call) -> Outcome:
-    """Right after a push to its branch or its base, GitHub does not know yet whether it can be merged."""
+    """After a push to its branch or its base, only a read has GitHub find out whether it can be merged.
+
+    So the first read gets no answer to that, and neither does any read right after the push.
+    """
     store, pull = call.store, pull_at(call)
     shown, branch = pull_request(store, pull), branch_of(pull)
     tips = branch.head, tip_of(store, Ref(pull.at.repo, branch.into))
-    if pull.open and any(has_just_moved(store, sha, call.now) for sha in tips):
+    is_tried = call.tried_merges.get(pull.at, (branch.head, branch.base)) == tips
+    call.tried_merges[pull.at] = tips
+    if pull.open and (not is_tried or any(has_just_moved(store, sha, call.now) for sha in tips)):
         shown |= {"mergeable": None, "mergeable_state": "unknown"}
     return Outcome(200, shown)
 

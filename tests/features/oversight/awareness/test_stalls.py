@@ -13,13 +13,13 @@ from bot.cli.plans.turns import list_turn_rows
 from bot.features.agents.runs.fault_backoff import MAX_BACKOFF
 from bot.features.agents.runs.service.known_runners import MAX_TIME_PASSED_OVER
 from bot.features.agents.runs.turn import Turn, TurnCause
-from bot.features.agents.runs.turns.pulls import MAX_WAIT_FOR_CHECKS
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner_api import runs
+from bot.state.feature_tables.ci_runs import MAX_WAIT_FOR_CHECKS
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
@@ -156,6 +156,18 @@ def test_finished_joint_run_is_one_need_with_the_link_to_its_review_page():
     assert home.count(f'href="{page}">Review the plan') == 1
     assert anna.json("/")["reviews"]["total"] == 2
     assert not harness.listing().can_go_on
+
+
+@pytest.mark.parametrize(
+    ("events", "mover"), [("{push: {branches: [main]}}", "person"), ("[push, pull_request]", "ci")]
+)
+def test_first_pull_request_waits_only_for_a_workflow_that_it_can_start(events, mover):
+    harness = RunHarness()
+    harness.act(acts.WriteFile("anna", WAZAA, ".github/workflows/build.yml", f"on: {events}"))
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success"))
+    harness.deliver(harness.job())
+    harness.wait(5_000)
+    assert find_turn(harness, harness.issue).mover == mover
 
 
 @pytest.mark.parametrize("has_result", [True, False])

@@ -1,10 +1,15 @@
 """The last failure of a workflow stops counting when the workflow no longer runs on the default branch."""
 
+from dataclasses import replace
+
 import pytest
+from immutables import Map
 
 from bot.basics.vocabulary import DAY, HOUR
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.endpoints import actions
+from bot.lab.sandbox.model.commits import tip
+from bot.lab.sandbox.wire import Request
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from tests.features.agents.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
 from tests.features.pulls.ci.harness import read_brief
@@ -118,3 +123,25 @@ def test_pull_request_does_not_wait_for_a_workflow_that_left_the_base(is_webhook
     shift.wait(2 * HOUR)
     assert shift.repairs() == ["checks-failed"]
     assert read_brief(shift) == []
+
+
+def test_success_of_a_fix_ends_the_failure_although_main_has_moved_on():
+    harness = ReplicaHarness()
+    harness.run_until_idle()
+    harness.create_issue("anna", "WAZAA", "A part", "Part of #29")
+    harness.act(acts.SetStatus("anna", WAZAA, "preview", "failure"))
+    harness.act(acts.WriteFile("anna", WAZAA, "fix.txt", "1"))
+    repo = harness.get_item_id("WAZAA#29").repo
+    fix = tip(harness.world.store, repo)
+    harness.act(acts.WriteFile("anna", WAZAA, "NOTES.md", "1"))
+    harness.run_until_idle()
+    assert is_red(harness)
+
+    harness.world.store = replace(
+        harness.world.store, user_tokens=Map({"ghp_anna": harness.world.store.logins["anna"]})
+    )
+    body = b'{"state": "success", "context": "preview"}'
+    request = Request("POST", f"/repos/{WAZAA}/statuses/{fix}", {}, {"authorization": "Bearer ghp_anna"}, body)
+    harness.world.handle(request, harness.now)
+    harness.wait(HOUR)
+    assert not is_red(harness)

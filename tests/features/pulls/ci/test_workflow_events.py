@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.ci.workflow_events import can_run_again
+from bot.features.pulls.ci.workflow_events import can_run_again, can_run_on_pull
 
 
 @pytest.mark.parametrize(
@@ -38,3 +38,20 @@ def test_workflow_can_run_unless_its_filter_surely_leaves_out_the_branch(filters
 )
 def test_filtered_workflow_can_run_by_another_event_or_in_doubt(file, branch, last_event):
     assert can_run_again(file, branch, last_event)
+
+
+@pytest.mark.parametrize(
+    ("events", "can_run"),
+    [
+        ("{push: {branches: [main, 'release/*']}, workflow_dispatch: {}, schedule: []}", False),
+        ("{push: {tags: ['v*']}, release: {}}", False),
+        ("{pull_request: {branches: [dev]}}", False),
+        ("{push: {branches: [main]}, pull_request: {branches: [main], paths: [src]}}", True),
+        ("{push: {branches-ignore: ['*']}}", True),
+        ("push", True),
+        ("deployment_status", True),
+        ("[", True),
+    ],
+)
+def test_workflow_can_run_on_a_pull_request_unless_its_events_surely_leave_that_out(events, can_run):
+    assert can_run_on_pull(f"on: {events}".encode(), "fix/tax", "main") == can_run

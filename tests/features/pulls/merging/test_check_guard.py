@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import FOREVER
-from bot.features.pulls.merging.candidate import WAIT
+from bot.features.pulls.merging.candidate import WAIT, WAIT_FOR_GITHUB
 from bot.features.pulls.merging.check_guard import find_check_halt, judge_merge_state
 from tests.features.pulls.merging.judge_harness import (
     ASKED_AT,
@@ -124,7 +124,7 @@ LACKS_A = stop("protected", "required-checks-failed", **A)
 STATES = {
     "clean": ("clean", {}, NOW, None),
     "has hooks": ("has_hooks", {}, NOW, None),
-    "unknown": ("unknown", {}, NOW, WAIT),
+    "unknown": ("unknown", {}, NOW, WAIT_FOR_GITHUB),
     "draft": ("draft", {}, NOW, WAIT),
     "dirty": ("dirty", {}, NOW, WAIT),
     "behind": ("behind", {}, NOW, stop("behind")),

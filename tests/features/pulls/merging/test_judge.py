@@ -3,7 +3,15 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, FOREVER, PinStage
-from bot.features.pulls.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
+from bot.features.pulls.merging.candidate import (
+    WAIT,
+    WAIT_FOR_GITHUB,
+    AnnouncedCommit,
+    MarkReady,
+    Merged,
+    ReadyToMerge,
+    UpdateBranch,
+)
 from bot.features.pulls.merging.judge import Unread, find_next_step, judge_merge, list_related_pulls
 from bot.features.pulls.merging.pull_facts import FactGroup
 from bot.state.feature_tables.landings import BranchHealth, Landing, LandingFindings
@@ -65,7 +73,7 @@ ONE_PULL = {
     "new commit": ({"shown": {"head": "new"}}, stop("new-commit")),
     "announced commit": ({"shown": {"head": "new"}, "announced": AnnouncedCommit("new")}, AnnouncedCommit("new")),
     "conflict": ({"shown": CONFLICT}, stop("conflict")),
-    "conflicts unknown": ({"shown": UNKNOWN}, WAIT),
+    "conflicts unknown": ({"shown": UNKNOWN}, WAIT_FOR_GITHUB),
     "cancelled": ({"pinned": {"stage": MergeStage.CANCELLED}}, stop("cancelled")),
     "merged before its cancellation": (
         {"pinned": {"stage": MergeStage.CANCELLED}, "shown": {"merge_commit": "m"}},
@@ -220,7 +228,7 @@ OPEN_GATE = make_checks(tests="passed", gate="failed")
 DEPENDENT = {
     "ready": ({}, TURN),
     "conflict": ({"shown": CONFLICT}, stop("conflict")),
-    "conflicts unknown": ({"shown": UNKNOWN}, WAIT),
+    "conflicts unknown": ({"shown": UNKNOWN}, WAIT_FOR_GITHUB),
     "draft": (DRAFT, MarkReady()),
     "test due": ({"test": TEST_DUE}, TEST_DUE),
     "check failed": ({"checks": FAILING}, FAILED),
@@ -308,7 +316,7 @@ LEFT_OUT = {
     "check running": ({"checks": RUNNING}, False, MERGE),
     "closed": ({"shown": {"is_open": False, **CONFLICT}}, False, MERGE),
     "dropped work": ({"dropped": (ISSUE,), "shown": UNKNOWN}, True, stop("dependency", "dependent-dropped", APP)),
-    "conflicts unknown": ({"shown": UNKNOWN}, False, WAIT),
+    "conflicts unknown": ({"shown": UNKNOWN}, False, WAIT_FOR_GITHUB),
     "conflict": ({"shown": CONFLICT}, True, BROKEN),
     "fails": ({"checks": FAILING}, False, stop("dependency", "dependent-broken", APP, names=["tests"])),
     "failed rehearsal": ({"awaits_pin_repair": True}, True, stop("dependency", "pins-failed", APP)),

@@ -29,7 +29,7 @@ def _is_held(request: MergeRequest, pinned: PinnedPull, state: State, now: Insta
         return True
     if pinned.note is None or pinned.note.cause in (MergeCause.TEST_DUE, *WAITS_FOR_OTHER_PULLS):
         return False
-    if pinned.note.cause not in (MergeCause.CHECKS_RUNNING, MergeCause.BRANCH_PENDING):
+    if not (pinned.note.awaits_github or pinned.note.cause in (MergeCause.CHECKS_RUNNING, MergeCause.BRANCH_PENDING)):
         return True
     landings = (LANDINGS.of(state).get(other.pull) for other in request.pulls)
     last_step_at = max(request.at, pinned.ready_at, *(landing.at for landing in landings if landing))

@@ -1,16 +1,13 @@
 """Says whose turn it is at an open pull request."""
 
-from bot.basics.vocabulary import Duration, Instant, IssueId
+from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.pulls.merging.dropped_work import list_dropped_issues
 from bot.state.feature_tables.ci_runs import (
-    CI_RUNS,
     CheckFailureCause,
     blame_failure,
-    judge_stored_checks,
+    list_awaited_runs,
     list_failed_head_runs,
-    make_repository_item_id,
-    select_recent_runs,
 )
 from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.merges import find_merge_request
@@ -27,9 +24,6 @@ from bot.state.feature_tables.repairs import (
 from bot.state.model import State
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
-
-MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
-"""A check that has not ended this long after a commit is assumed not to run for it."""
 
 
 def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
@@ -64,20 +58,8 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
     if has_change_request or work.get_status(pull) is WorkStatus.ON_HOLD:
         return TurnCause.UNFINISHED_PULL
-    is_pending = is_agent_pull(pull, state) and _may_checks_be_running(pull, state, work.now)
+    is_pending = is_agent_pull(pull, state) and list_awaited_runs(pull, state, work.now)
     return TurnCause.CHECKS_PENDING if is_pending else TurnCause.REVIEW
-
-
-def _may_checks_be_running(pull: IssueId, state: State, now: Instant) -> bool:
-    """Return whether the recent head of ``pull`` lacks a check that its repository has had.
-
-    The state has only the checks that have ended. So each recent check counts here, even if not all pull requests
-    had it: it may be running.
-    """
-    if now - state.head_reported_at.get(pull, 0) >= MAX_WAIT_FOR_CHECKS:
-        return False
-    expected = select_recent_runs(CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ()))
-    return bool(judge_stored_checks(pull, state, expected).missing)
 
 
 def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:

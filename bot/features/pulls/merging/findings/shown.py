@@ -75,7 +75,7 @@ def _list_unawaited_checks(pinned: PinnedPull) -> Iterator[str]:
         return
     unstarted = checks.unstarted.names if checks.unstarted else ()
     yield from (f"{_FAILED_CHECK} {name}" for name in checks.failed)
-    yield from (f"{_SILENT_CHECK} {name}" for name in (*unstarted, *checks.without_result))
+    yield from (f"{_SILENT_CHECK} {name}" for name in (*unstarted, *checks.without_result, *checks.retired))
     yield from (f"{_BRANCH_CHECK} {name}" for name in checks.of_dependencies)
     if checks.has_unseen:
         yield "unseen-check"
