@@ -11,6 +11,7 @@ from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PathProblem
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.diff import ABSENT_MODE, FileChange
 from bot.runner.jobs import head_merger
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.jobs.pull_head import fetch_pull_head
@@ -297,6 +298,7 @@ NEEDS_NEW_PIN = {"head": "+a -b", "head linked": "+a +b"}
         ({"head": "+a -b"}, {"merge": "with base", "is_outdated": False}, "head", []),
         ({"with base": "+a -b"}, {"merge": "with base", "is_outdated": False}, "fails", []),
         ({}, {"merge": None}, "built v1", ["v1"]),
+        ({}, {"merge": "with base", "is_renamed": True}, "built v1", ["v1"]),
         # A set-up that fails on the base too is no fault of the pin.
         (dict.fromkeys(("v1", "v2"), "no build"), {}, "fails", []),
         (dict.fromkeys(("v1", "v2", "base"), "no build"), {}, "fault", []),
@@ -313,13 +315,17 @@ async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
         session.reports.append(" keeps ".join([getattr(result, "commit", result), *(row.package for row in kept)]))
         return scene.get("takes_reports", True)
 
+    async def read_diff(git, old, new):
+        mode = ABSENT_MODE if new == "base" and "is_renamed" in scene else "100644"
+        return {"a.py": FileChange("a.py", "100644", mode, old, new)}
+
     async def move_pins(mover, goals):
         assert mover.head.commit == start
         can_move = goals and scene.get("can_move", True)
         return MovedPins(goals[0].target, None, goals) if can_move else MovedPins(start, None, unmovable=goals)
 
     merged = scene.get("merge", "head")
-    start = merged or "head"
+    start = "head" if "is_renamed" in scene else merged or "head"
     session.parent = "head" if start == "head" else f"built {start}"
     repository.runs = runs
     repository.add_library()
@@ -328,6 +334,7 @@ async def test_pin_is_pushed_only_if_it_passes_and_is_known_to_the_bot(
     reporter = SimpleNamespace(report_pass=note_result, report_obstacle=note_result, announce_push=lambda *_: None)
     monkeypatch.setattr(pin, "PinReporter", lambda *_: reporter)
     monkeypatch.setattr(pin, "fetch_outdated_pins", returning([outdated] * scene.get("is_outdated", True)))
+    monkeypatch.setattr(pin, "read_diff", read_diff)
     monkeypatch.setattr(pin, "try_merge", returning(merged))
     monkeypatch.setattr(pin, "gather_for_goals", returning(None))
     monkeypatch.setattr(pin, "check_library_sources", returning(scene.get("source_failure")))

@@ -10,6 +10,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected, is_passing_git_failure
+from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import GitFailed
 from bot.runner.git.record import WorkspaceRecord
@@ -68,13 +69,19 @@ async def run_job(session: JobSession) -> None:
 
 
 async def _take_base_in(parts: RunnerParts, head: CheckoutTarget) -> CheckoutTarget:
-    """Return a scratch commit of ``head`` with its newest base, or ``head`` itself if the two have a conflict.
+    """Return a scratch commit of ``head`` with its newest base, or ``head`` itself if no request would cover that.
 
     A pin that moved in the old files would conflict with each update beside it.
     """
     clone = parts.workspaces.get_clone(head.base.remote)
     tip = await clone.git("rev-parse", ORIGIN_REF_PREFIX + head.base.branch)
     base = replace(head.base, commit=tip.strip())
+    ours = await read_diff(clone.git, head.base.commit, head.commit)
+    theirs = await read_diff(clone.git, head.base.commit, base.commit)
+    # The bot works the merge out again, and follows no rename or change of mode in a file that both have changed.
+    shared = [path for path in ours.keys() & theirs.keys() if ours[path] != theirs[path]]
+    if any(side[path].old_mode != side[path].new_mode for side in (ours, theirs) for path in shared):
+        return head
     merged = await try_merge(parts.workspaces, base, [head.commit])
     return replace(head, commit=merged, base=base) if merged else head
 
