@@ -116,6 +116,7 @@ def test_one_request_gives_one_repair_and_later_failures_start_no_agent():
     desk.settle()
     assert (desk.next().job, desk.find_turn_cause()) == (None, None)
     assert desk.pull not in CLAIMS.of(desk.state)
+    assert "no repair of gerivdb/WAZAA#60 is due now" in desk.next(issue=PULL).message
     assert get_profile_account(PROFILE, desk.state).opened == 0
     desk.request_repair()
     assert desk.job(issue=PULL).is_persons_pull

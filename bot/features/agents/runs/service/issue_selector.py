@@ -28,7 +28,7 @@ from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
-from bot.state.feature_tables.repairs import RepairReason, list_flaw_names
+from bot.state.feature_tables.repairs import RepairReason, is_persons_pull, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable
 from bot.work.manual_steps import is_manual_step
@@ -282,7 +282,9 @@ class IssueSelector:
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if sorted_items.others and not self.plan:
             fallback_text = "no open issue is work for an agent"
-        if self.issue:
+        if self.issue and is_persons_pull(self.issue, self._state):
+            fallback_text = f"no repair of {caller.format_item_name(self.issue)} is due now"
+        elif self.issue:
             fallback_text = f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
         fault_advice = [
             advice.format_map(placeholders)
