@@ -106,7 +106,7 @@ def read_surfaces(night):
     return {
         Surface.DESCRIPTION: read_markdown(night.description),
         Surface.CHECK: read_markdown([row.output.summary for row in checks if row.name == VERDICT_CHECK_NAME][-1]),
-        **(_read_terminal(night) if night.state.policy.language is Language.ENGLISH else {}),
+        **(read_terminal(night) if night.state.policy.language is Language.ENGLISH else {}),
         Surface.REVIEW_PAGE: read_html(anna.html(night.path)),
         Surface.PLAN_COMMENT: read_markdown(night.list_roll_up_texts(night.plan)[-1]),
         Surface.MERGE_PAGE: read_html(anna.html(night.merge_path)),
@@ -114,7 +114,7 @@ def read_surfaces(night):
     }
 
 
-def _read_terminal(night):
+def read_terminal(night):
     """Read what the terminal prints, which is always English."""
     plan = night.get_item_id(night.plan)
     ledger = LedgerView(night.history, night.state)

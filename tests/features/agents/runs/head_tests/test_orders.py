@@ -14,6 +14,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import PolicyAdopted
 from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
 from bot.state.feature_tables.repairs import list_repair_causes
+from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.head_tests.harness import (
     FAILING,
@@ -30,6 +31,7 @@ from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.agents.runs.waits_harness import open_tested_pull
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.features.upkeep.polling.harness import PollingHarness
+from tests.findings.surfaces import Surface, read_html, read_terminal
 from tests.replica.harness import build_seeded_store, build_test_policy
 
 pytestmark = pytest.mark.slow
@@ -218,3 +220,20 @@ def test_agents_push_passes_without_a_run_and_a_later_failure_of_a_person_starts
 
     assert not list_repair_causes(harness.get_item_id("WAZAA#60"), harness.state)
     assert "new-failures" in [row.kind for row in harness.ask(ListMerge("WAZAA#60")).warnings]
+
+
+def test_verdict_on_a_pull_request_without_an_issue_is_on_the_terminal_and_on_its_pages():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    report(harness, take_job(harness), FAILING)
+    harness.plan = PULL
+    terminal = read_terminal(harness)
+    pages = [
+        read_html(Visitor(harness, "anna").html(f"/{page}/gerivdb/WAZAA/{NUMBER}")) for page in ("review", "merge")
+    ]
+
+    for text in (*terminal.values(), *pages):
+        assert "test_vat" in text
+    for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN, Surface.MERGE_LIST):
+        assert "ecos repair" in terminal[surface]
+    assert "It is worth a look." in pages[0]
