@@ -91,8 +91,8 @@ def show_review(document: object) -> None:
     review = from_plain(Review, document)
     for text in describe_doubts(review):
         print_safe_text(text)
-    for pull in dict.fromkeys(row.item for row in review.warnings if row.kind is FindingKind.NEW_FAILURES):
-        print_safe_text(f'\nTo have an agent mend what fails, run `ecos repair "{pull.name}"`.')
+    for failing in dict.fromkeys(row.item for row in review.warnings if row.kind is FindingKind.NEW_FAILURES):
+        print_safe_text(f'\nTo have an agent mend what fails, run `ecos repair "{failing.name}"`.')
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
     for pull in pulls.values():
