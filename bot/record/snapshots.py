@@ -210,7 +210,7 @@ class RunSnapshot:
     why_unstarted: TextId | None = None
     """GitHub's reason for not starting it, if ecos may read that."""
     skips_pulls: bool = False
-    """Whether ecos has read in the file of its workflow that no pull request starts it."""
+    """Whether ecos has found that no pull request starts its workflow, or that its file is gone."""
 
     @property
     def page_path(self) -> str:

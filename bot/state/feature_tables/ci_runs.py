@@ -161,10 +161,13 @@ def list_awaited_runs(pull: IssueId, state: State, now: Instant) -> list[RunSnap
 
 
 def select_recent_runs(stored: Iterable[RunSnapshot]) -> list[RunSnapshot]:
-    """Select a repository's runs on the last commits of pull requests, or else those of its default branch."""
+    """Select a repository's runs on the last commits of pull requests, or else those of its default branch.
+
+    The newest comes first. A workflow that skips pull requests is left out until it runs again.
+    """
     runs = sorted((run for run in stored if run.kind is not RunKind.GATE), key=lambda run: -run.at)
-    without_pulls = {run.workflow for run in runs if run.skips_pulls}
-    runs = [run for run in runs if run.workflow not in without_pulls]
+    skipping_until = {run.workflow: run.at for run in reversed(runs) if run.skips_pulls}
+    runs = [run for run in runs if run.at > skipping_until.get(run.workflow, -1)]
     off_default = [run for run in runs if not run.on_default]
     # A run for a push may be that of a tag or of gh-pages, but some repositories have no others.
     of_pulls = [run for run in off_default if run.of_pull] or off_default

@@ -28,7 +28,8 @@ def _describe_run(fact: RunObserved, log: LogFormatter) -> str:
     location = log.format_item(fact.item) if fact.item.number else log.format_repository(fact.item.repo)
     name = f" {log.quote_text(run.name)}" if run.name else ""
     outcome = _FAILURE_PHRASES[blame_failure(run)] if run.failed else "passed"
-    return f"{run.kind}{name} {outcome} on {run.commit[:7]}, its newest run for {location}"
+    reason = f"; GitHub says {log.quote_text(run.why_unstarted)}" if run.why_unstarted else ""
+    return f"{run.kind}{name} {outcome} on {run.commit[:7]}, its newest run for {location}{reason}"
 
 
 LOG_DESCRIPTIONS = (

@@ -170,6 +170,20 @@ def test_first_pull_request_waits_only_for_a_workflow_that_it_can_start(events, 
     assert find_turn(harness, harness.issue).mover == mover
 
 
+def test_pull_request_does_not_wait_long_for_a_deleted_workflow_that_an_earlier_one_had():
+    harness = RunHarness()
+    path = ".github/workflows/build.yml"
+    harness.act(acts.WriteFile("anna", WAZAA, path, "on: pull_request"))
+    harness.act(acts.OpenPull("anna", WAZAA, "Earlier", "", 950, {"e": "1"}, head="earlier"))
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", "success", 950))
+    harness.act(acts.MergePull("anna", WAZAA, 950))
+    harness.act(acts.WriteFile("anna", WAZAA, path, None))
+    harness.deliver(harness.job())
+    assert find_turn(harness, harness.issue).mover == "ci"
+    harness.wait(MAX_WAIT_FOR_CHECKS // 5)
+    assert find_turn(harness, harness.issue).mover == "person"
+
+
 @pytest.mark.parametrize("has_result", [True, False])
 def test_work_can_go_on_until_the_checks_of_a_new_commit_pass_or_are_overdue(has_result):
     harness = RunHarness()

@@ -7,6 +7,7 @@ import pytest
 from bot.basics.vocabulary import HOUR, Language, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.model.check_records import NEVER_STARTED, WHY_UNSTARTED
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.runner_api.agent_tools import Claim, Done
 from bot.state.feature_tables.ci_runs import has_passed_all_checks
@@ -103,9 +104,9 @@ def test_unstarted_ci_jobs_share_one_brief_line_with_a_link_when_rerun_is_forbid
     assert shift.warnings == []
     assert read_brief(shift) == [
         (
-            f"CI does not start the jobs of WAZAA#40, FLUENCE#{number}. GitHub says why at "
-            f"{PAGES}/{WAZAA}/actions/runs/{run} (often the account's minutes or billing). Fix that; "
-            "then press Re-run there, which ecos may not do."
+            f"CI does not start the jobs of WAZAA#40, FLUENCE#{number}. GitHub says `{WHY_UNSTARTED[NEVER_STARTED]}` "
+            f"at {PAGES}/{WAZAA}/actions/runs/{run}. Fix that; then press Re-run there, which ecos may not do. "
+            "To do without CI, but not without ecos's own tests, merge with `--without-ci`."
         )
     ]
     assert "ne démarre pas" in read_brief(shift, Language("fr"))[0]
