@@ -106,7 +106,7 @@ def list_stop_warning_keys(pulls: Iterable[PinnedPull], audience: Audience) -> s
         if (note := pinned.note) is None:
             continue
         findings = list_test_doubts(pinned.pull, note.commit, audience) if note.has_doubts else []
-        if note.cause is MergeCause.TEST_FAILED:
+        if note.cause is MergeCause.TEST_FAILED and not note.users:
             findings.append(Finding(FindingKind.NEW_FAILURES))
         keys.update(_make_item_key(pinned.pull, pinned.head, _identify(finding)) for finding in findings)
         keys |= list_user_warning_keys(note.users, audience)
