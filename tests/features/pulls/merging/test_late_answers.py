@@ -1,18 +1,21 @@
 """What a merge does when GitHub's answers are late or old."""
 
+import asyncio
 from dataclasses import replace
 
 import pytest
 
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.arguments import ListMerge
-from bot.lab.sandbox import acts
+from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.endpoints import pulls
+from bot.lab.sandbox.world import World
 from tests.dashboard.visitor import Visitor
 from tests.features.oversight.awareness.needs_harness import read_needs, view
-from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
+from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness, build_store
 from tests.features.pulls.merging.pages_harness import locate
-from tests.replica.harness import parse_issue_name
+from tests.replica.harness import START, parse_issue_name
 
 pytestmark = pytest.mark.slow
 
@@ -35,17 +38,16 @@ def test_merge_says_everywhere_that_it_waits_for_github_and_goes_on_with_the_ans
     assert desk.list_merged() == list(PULLS)
 
 
-def test_merge_uses_the_method_that_the_repository_allows_now():
-    desk = MergeHarness()
-    desk.start_checks(FIRST)
-    desk.act(acts.OpenPull("anna", parse_issue_name(FIRST).repo, "Other", "", 901, {"b.py": "1"}, head="other"))
-    desk.settle()
-    desk.merge("DevTools#901", despite_checks=True)
-    store = desk.world.store
-    repo = desk.get_item_id(FIRST).repo
-    only_squash = replace(store.repositories[repo], merge_methods=("squash",))
-    desk.merge(FIRST)
-    desk.world.store = replace(desk.world.store, repositories=desk.world.store.repositories.set(repo, only_squash))
-    desk.end_status(FIRST)
-    desk.settle()
-    assert desk.list_merged() == ["DevTools#901", FIRST]
+def test_merge_method_is_one_that_the_repository_allows_now_although_its_etag_is_the_same():
+    world = World(build_store())
+    repo = world.store.repository_named(parse_issue_name(FIRST).repo)
+    port = Port(world, signed=None, user="ghp_anna", cache={})
+
+    async def send(call):
+        return port.send(call, START)
+
+    remote = RemoteRepository(send, 1, parse_issue_name(FIRST).repo)
+    assert asyncio.run(remote.choose_merge_method("main")) == "merge"
+    only_squash = replace(repo, merge_methods=("squash",))
+    world.store = replace(world.store, repositories=world.store.repositories.set(repo.id, only_squash))
+    assert asyncio.run(remote.choose_merge_method("main")) == "squash"

@@ -7,8 +7,8 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import DAY, ItemState, RepoName
-from bot.features.pulls.merging.candidate import AnnouncedCommit
-from bot.features.pulls.merging.facts import MergeStepDue
+from bot.features.pulls.merging.candidate import WAIT_FOR_GITHUB, AnnouncedCommit
+from bot.features.pulls.merging.facts import MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.landing_worker import _is_obsolete
 from bot.features.pulls.merging.outages import FailureTracker
 from bot.features.pulls.merging.sending import MergeOutcome, send_merge
@@ -42,11 +42,12 @@ def add_to_outbox(desk, action):
 
 
 def list_stages(desk, **context):
-    """Let the watcher look at the request once, and return the stage of each step, or "report"."""
+    """Let the watcher look at the request once, and return the stage or the note of each step, or "report"."""
     steps = []
 
     async def propose(received, cause):
-        steps.append(getattr(received.inbound, "stage", "report"))
+        step = received.inbound
+        steps.append(step.note if isinstance(step, MergeWaitChanged) else getattr(step, "stage", "report"))
 
     usual = {
         "state": desk.state,
@@ -72,7 +73,7 @@ LOOKS = {
     "upgrade is under way": ({"is_upgrading": True}, []),
     "request's repository is unread": ({"has_polled_until": lambda _, *repos: SITE.repo not in repos}, []),
     "pull request's repository is unread": ({"has_polled_until": lambda _, *repos: LIB.repo not in repos}, []),
-    "poll of its repository fails": ({"failing": [LIB.repo]}, []),
+    "poll of its repository fails": ({"failing": [LIB.repo]}, [WAIT_FOR_GITHUB.note]),
     "poll of the request's fails": (
         {"failing": [SITE.repo], "has_polled_until": lambda _, *repos: SITE.repo not in repos},
         [],
