@@ -302,7 +302,7 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     deliver(harness, job, "DECISION: Cents")
     harness.act(acts.OpenPull("anna", WAZAA, "Other", "", 61, {"a.py": "other"}))
     harness.act_and_settle(acts.MergePull, "anna", "WAZAA#61")
-    repair = harness.job()
+    repair = harness.job_after_push_to_base()
     show_review(Visitor(harness, "anna").json(path_of(harness)))
     printed = capsys.readouterr().out
     assert "It has a conflict with its base branch." in printed

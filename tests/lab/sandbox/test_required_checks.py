@@ -44,6 +44,7 @@ def test_nothing_merges_before_its_required_check(world: World, client: Client) 
     assert refusal() == 'Required status check "gate" is failing.'
     write(conclusion="neutral")
     world.act(acts.Push("tom", WAZAA, 30), START)
+    assert me.json("GET", f"{REPO}/pulls/30")["mergeable_state"] == "unknown"
     assert refusal() == 'Required status check "gate" is expected.'
     write(conclusion="skipped")
     head = me.json("GET", f"{REPO}/pulls/30")["head"]["sha"]

@@ -57,6 +57,7 @@ def test_a_conflict_lasts_until_a_rebase(world: World) -> None:
         acts.Push("tom", WAZAA, number, rebase=True),
     ):
         world.act(act, START)
+        anna.json("GET", f"{REPO}/pulls/{number}")  # This has GitHub try the merge.
         seen.append(anna.json("GET", f"{REPO}/pulls/{number}")["mergeable"])
     assert seen == [True, False, False, True]
     assert [file["filename"] for file in anna.json("GET", f"{REPO}/pulls/{number}/files")] == ["a.py"]

@@ -180,6 +180,8 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     logged_failures = [run for run in list_latest_failed_runs(state, pull) if run.commit == head]
     workflow_runs = {run.id for run in logged_failures if run.kind is RunKind.WORKFLOW}
     failures = await fetch_failures(github, head, workflow_runs)
+    if github_pull and github_pull.mergeable is None:  # Only a read has GitHub look for conflicts.
+        feedback = replace(feedback, pull=await github.fetch_pull() or github_pull)
     # The log has the names of the failed checks that GitHub does not list for ecos.
     listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (

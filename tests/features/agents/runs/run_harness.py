@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
+from bot.features.agents.runs.service.pull_lookups import MIN_CONFLICT_POLL_INTERVAL
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
@@ -69,6 +70,12 @@ class RunHarness(AgentHarness):
         result = self.next(slot, **more)
         assert result.job, result.message
         return result.job
+
+    def job_after_push_to_base(self) -> runs.RunnerJob:
+        """Return the next job once GitHub has looked for conflicts, which the first question only starts."""
+        assert self.next().job is None
+        self.wait(MIN_CONFLICT_POLL_INTERVAL)
+        return self.job()
 
     def beat(self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None) -> runs.BeatResult:
         """Send a heartbeat for ``job``, with the time and the money that its attempt has used."""

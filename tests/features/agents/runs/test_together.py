@@ -292,7 +292,7 @@ def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
     pull = parse_issue_name(crew.pulls[API])
     crew.act(acts.OpenPull("tom", pull.repo, "Other", "", 300, {"1.py": "other"}))
     crew.act_and_settle(acts.MergePull, "anna", f"{API}#300")
-    repair = crew.job()
+    repair = crew.job_after_push_to_base()
     assert (get_short_item_name(repair), repair.needs_repair) == (crew.issue, ("conflicts",))
     assert (repair.pull_request, bool(repair.joint)) == (pull.number, True)
     assert crew.next(2).job is None
