@@ -171,7 +171,8 @@ def _judge_earlier_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> 
     if row.check is None:
         return FindingKind.EARLIER_TESTS_UNKNOWN if last.has_test_command else None
     has_lower_count = _runs_fewer_tests(row.check, row.check) and not _has_tests_back(row.check, last.check)
-    if has_lower_count or _lacks_tests(row, commits):
+    has_new_failures = bool(last.proof and last.proof.new_failures)  # They lower the count too.
+    if (has_lower_count and not has_new_failures) or _lacks_tests(row, commits):
         return FindingKind.FEWER_TESTS
     return None if row.check.outcome in _KNOWN_OUTCOMES else FindingKind.EARLIER_TESTS_UNKNOWN
 

@@ -53,6 +53,7 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.text.templates import Markdown
+from bot.work.pulls import list_issues_worked_on
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.stops import has_own_stop
 
@@ -361,7 +362,8 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
     if merge is None:
         approved = bool(get_repair_state(pull, audience.state).approvers)
         doubtful = count_doubtful_issues([pull], audience)
-        return texts.review(item=item, approved=approved, doubtful=doubtful, address=address)
+        has_issue = bool(list_issues_worked_on(pull, audience.state, with_inferred=True))
+        return texts.review(item=item, approved=approved, doubtful=doubtful, has_issue=has_issue, address=address)
     request, pinned = merge
     stage_text = describe_stage(pinned, audience, language)
     if pinned.is_mended:

@@ -19,6 +19,7 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
+from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.work.plan import compute_progress, find_contained_work
@@ -136,12 +137,12 @@ def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:
 
 
 def count_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> int:
-    """Count the issues of ``pulls`` whose verdict is "worth a look"."""
+    """Count the issues of ``pulls`` whose verdict is "worth a look". A pull request without one counts itself."""
     state = audience.state
     verdicts = (
         decide_verdict(list_issue_findings(issue, pull, state, audience.words))
         for pull in pulls
-        for issue in list_issues_worked_on(pull, state, with_inferred=True)
-        if issue in RUNNER_DELIVERIES.of(state) and audience.can_see_item(issue)
+        for issue in list_issues_worked_on(pull, state, with_inferred=True) or [pull]
+        if (issue in RUNNER_DELIVERIES.of(state) or pull in MERGE_TESTS.of(state)) and audience.can_see_item(issue)
     )
     return sum(verdict is Verdict.WORTH_A_LOOK for verdict in verdicts)

@@ -1,6 +1,7 @@
 """Builds the review of one issue in a pull request: its verdict, its criteria and its commits. Pure."""
 
 from collections.abc import Iterable
+from itertools import takewhile
 
 from bot.basics.vocabulary import IssueId, Language, TextId
 from bot.features.agents.claims.full_texts import read_full_text
@@ -17,7 +18,7 @@ from bot.features.oversight.review.data import (
 from bot.findings.command_results import split_checking_commands, word_command_results, word_test_limitation
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import add_commit
-from bot.findings.stored import list_issue_findings, read_judged_commit
+from bot.findings.stored import list_issue_findings, list_judged_commits, read_judged_commit
 from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
@@ -36,7 +37,8 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
     body = read_text(state.items[issue].body, audience)
     deliveries = [row for row in RUNNER_DELIVERIES.of(state).get(issue, ()) if row.pull == pull]
     last_start = max((position for position, row in enumerate(deliveries) if not row.is_repair), default=0)
-    commits: list[JudgedCommit] = []
+    # A repair of a person's pull request follows their commits.
+    commits = [*takewhile(lambda row: row.is_foreign, list_judged_commits(issue, pull, state, audience.words))]
     rows = []
     for position, delivery in enumerate(deliveries):
         judged = read_judged_commit(issue, delivery, state, audience.words)

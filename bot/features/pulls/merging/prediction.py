@@ -22,6 +22,7 @@ from bot.features.pulls.merging.remote_repository import find_remote_repository
 from bot.features.pulls.merging.retired_checks import fetch_changed_workflows
 from bot.features.pulls.merging.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.pulls.merging.stored_facts import collect_pull_facts, collect_stored_facts
+from bot.features.pulls.merging.tested import judge_outcome
 from bot.features.pulls.merging.testers import mark_late_tests, preview_merge_test
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -30,7 +31,8 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.merge_tests import MergeTestOutcome, list_tests_of_head
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
@@ -51,6 +53,7 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, None)
+    _add_failed_tests(merge, state)
     return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge))
 
 
@@ -103,6 +106,8 @@ async def fetch_prediction(
         facts = merge.pulls[pull]
         if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
             merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
+    if is_thorough:  # A request tests again, since the base or the machine may have been mended.
+        _add_failed_tests(merge, audience.state)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
     unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
     return MergePrediction(
@@ -113,6 +118,15 @@ async def fetch_prediction(
         reaches=tuple(listing.reaches.items()),
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
     )
+
+
+def _add_failed_tests(merge: MergeFacts, state: State) -> None:
+    """Let each pull request stop whose head has failed the test after its push, or the one that a person asked for."""
+    for pull, facts in merge.pulls.items():
+        test = next(iter(list_tests_of_head(pull, facts.pinned.head, state)), None)
+        has_failed = test and test.outcome is MergeTestOutcome.FAILED and test.unrequested_at is not None
+        if test and has_failed and not (is_awaiting_merge(pull, state) or merge.request.skips_tests(facts.pinned)):
+            merge.pulls[pull] = replace(facts, test=judge_outcome(test))
 
 
 async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:

@@ -55,7 +55,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             return (
-                _judge_outcome(test)
+                judge_outcome(test)
                 or _judge_gap(test.gap, plan.gap)
                 or _judge_doubts(test, plan)
                 or judge_new_rehearsal(test.rehearsal, pinned, unmerged)
@@ -91,7 +91,7 @@ def _judge_doubts(test: MergeTest, plan: MergeTestPlan) -> Halt | None:
     return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, commit=test.head, has_doubts=True))
 
 
-def _judge_outcome(test: MergeTest) -> Halt | None:
+def judge_outcome(test: MergeTest) -> Halt | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
         cause = MergeCause.PINS_FAILED if test.rehearsal else MergeCause.TEST_FAILED

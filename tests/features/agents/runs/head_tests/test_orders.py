@@ -8,6 +8,7 @@ import pytest
 from bot.basics.vocabulary import Permission, RepoName
 from bot.config.policy import compute_policy_hash
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
+from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -31,7 +32,7 @@ from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.agents.runs.waits_harness import open_tested_pull
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.features.upkeep.polling.harness import PollingHarness
-from tests.findings.surfaces import Surface, read_html, read_terminal
+from tests.findings.surfaces import Surface, read_html, read_terminal, view
 from tests.replica.harness import build_seeded_store, build_test_policy
 
 pytestmark = pytest.mark.slow
@@ -160,6 +161,7 @@ def test_comment_has_the_pull_request_tested_once_without_a_check():
     report(harness, take_job(harness), FAILING)
     reply = harness.tell("/ecos plan")
 
+    assert "no pull request can merge yet" in reply
     assert "`test_vat`" in reply
     assert f"/ecos repair {PULL}" in reply
     assert (harness.shown, take_job(harness)) == ({}, None)
@@ -237,3 +239,5 @@ def test_verdict_on_a_pull_request_without_an_issue_is_on_the_terminal_and_on_it
     for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN, Surface.MERGE_LIST):
         assert "ecos repair" in terminal[surface]
     assert "It is worth a look." in pages[0]
+    assert "0 of 1 pull request can merge" in terminal[Surface.PLAN_SUMMARY]
+    assert count_doubtful_issues([harness.get_item_id(PULL)], view(harness)) == 1

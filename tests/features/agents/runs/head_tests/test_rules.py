@@ -7,13 +7,14 @@ from bot.features.agents.runs.head_tests.check import render_tests_check
 from bot.features.agents.runs.head_tests.orders import QUIET_TIME, is_push_to_test
 from bot.features.agents.runs.head_tests.result import HeadOutcome, cut_before_path, judge_head
 from bot.features.agents.runs.head_tests.scheduling import find_readiness
-from bot.findings.of_commits import list_commits_to_restore
+from bot.findings.judged_commit import JudgedCommit
+from bot.findings.of_commits import list_commit_findings, list_commits_to_restore
 from bot.findings.stored import list_issue_findings, list_judged_commits
 from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.say.audience import Audience
 from bot.record.codec import encode_document
 from bot.record.inbound import ItemChange, ItemWritten
-from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, NewFailures
+from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, NewFailures, SuiteCounts
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestOrder, MergedFiles, MergeTest, MergeTestOutcome
@@ -101,3 +102,14 @@ def test_verdict_after_a_repair_covers_the_commits_of_the_person_as_far_as_they_
 
     assert [finding.kind for finding in findings] == [*causes, "no-reviewer"]
     assert list_commits_to_restore(list_judged_commits(ISSUE, PULL, state, get_text, "mended")) == []
+
+
+def test_failing_test_is_not_also_counted_as_one_that_is_gone():
+    check = EarlierTestsCheck(
+        EarlierTestsOutcome.NOT_NEEDED, before=SuiteCounts(passed=40), after=SuiteCounts(passed=39)
+    )
+    proof = CommitProof(check, new_failures=NewFailures(("test_sum",), count=1))
+
+    findings = list_commit_findings([JudgedCommit(1, "by hand", proof, is_foreign=True)])
+
+    assert [finding.kind for finding in findings] == ["new-failures"]
