@@ -71,11 +71,11 @@ class RunHarness(AgentHarness):
         assert result.job, result.message
         return result.job
 
-    def job_after_push_to_base(self) -> runs.RunnerJob:
+    def job_after_push_to_base(self, slot: int = 1) -> runs.RunnerJob:
         """Return the next job once GitHub has looked for conflicts, which the first question only starts."""
-        assert self.next().job is None
+        assert self.next(slot).job is None
         self.wait(MIN_CONFLICT_POLL_INTERVAL)
-        return self.job()
+        return self.job(slot)
 
     def beat(self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None) -> runs.BeatResult:
         """Send a heartbeat for ``job``, with the time and the money that its attempt has used."""

@@ -25,7 +25,7 @@ def test_polling_finds_the_reviews_and_conflicts_of_a_runners_pull_requests(toke
     harness.act(acts.Review("tom", WAZAA, NUMBER + 1, "No", verdict="changes_requested"))
     harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
-    turns = [harness.job(slot) for slot in (1, 2)]
+    turns = [harness.job(1), harness.job_after_push_to_base(2)]
 
     assert {(job.pull_request, job.needs_repair) for job in turns} == {
         (NUMBER + 1, ("changes-requested",)),

@@ -92,7 +92,7 @@ def test_merge_conflict_alone_starts_a_repair_job() -> None:
     assert harness.next().job is None
     harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
-    job = harness.job()
+    job = harness.job_after_push_to_base()
     assert (job.item, job.needs_repair, job.turn) == (second.item, ("conflicts",), 1)
     harness.act(acts.Push("anna", WAZAA, NUMBER + 1, rebase=True))
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
