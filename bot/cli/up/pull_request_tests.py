@@ -13,7 +13,7 @@ from bot.features.pulls.merging.policy_key import set_policy_flag
 
 KEY = "test_pull_requests"
 _NOTICE = (
-    "\necos can be your CI: it tests each push to a pull request of somebody with write rights on this machine, "
+    "\necos can be your CI: on this machine, it tests each push to a pull request whose author has write rights, "
     "and shows the result on GitHub as `ecos / tests`. No model is called. "
     "The token must be allowed to write commit statuses."
 )
