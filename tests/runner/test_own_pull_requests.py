@@ -76,9 +76,7 @@ async def test_push_that_breaks_a_test_fails_its_status_and_its_repair_merges_wi
         assert "test_sum" in words
 
         lab.comment(pull, "/ecos repair")
-        await morning.skip_time_until(
-            lambda: list_open_repair_requests(lab.issue(pull).at, lab.stage.run.bot.state)
-        )
+        await morning.skip_time_until(lambda: list_open_repair_requests(lab.issue(pull).at, lab.stage.run.bot.state))
         assert await morning.machine.run_once(
             f"cat > /dev/null; printf '{MENDED}' > total.py", [*morning.kit.test], issue=pull
         ) == ["pull-request"]

@@ -56,14 +56,14 @@ def test_push_that_follows_another_waits_for_a_quiet_time(follows_push, age, rea
     [
         ("tests/test_a.py::test_b[1]", "tests/test_a.py::test_b[1]"),
         ("TestSum/empty", "TestSum/empty"),
-        ("test_b[/home/noor/x]", "test_b[…"),
+        ("test_b[/Users/noor/x]", "test_b[…"),
         (r"test_b[C:\Users\Noor B\x]", "test_b[…"),
         (r"reads \\laptop\share", "reads …"),
         ("test_b[~/x]", "test_b[…"),
-        ("test_b[-I/home/noor]", "test_b[…"),
+        ("test_b[-I/Users/noor]", "test_b[…"),
         ("opens https://noor:key@host", "opens https:…"),
-        ("/home/noor/test_a.py::test_b", ""),
-        ("../../home/noor/test_a.py", ""),
+        ("/Users/noor/test_a.py::test_b", ""),
+        ("../../Users/noor/test_a.py", ""),
     ],
 )
 def test_name_of_a_test_is_cut_where_a_path_of_the_machine_may_begin(name, shown):
