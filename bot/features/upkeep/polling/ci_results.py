@@ -3,9 +3,10 @@
 Only the results that ecos shows or acts on are read: those of linked pull requests, and those of default
 branches with work of a plan or of agents. When a job of GitHub Actions has changed there, the commit's
 workflow runs are read too, since the repository's list does not show that a run far down was repeated.
+While another CI fails on a default branch, the commits since then are read too, since a fix may report late.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple, TypeVar
 
@@ -16,11 +17,14 @@ from bot.features.upkeep.polling.repository import RepositoryPoll
 from bot.features.upkeep.polling.webhooks import PolledWebhook
 from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, ListEntry
+from bot.github.files.comparison import CommitId
 from bot.github.objects import to_instant
 from bot.github.port import Call, GitHubAnswer
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.sync.repository_import import RepositoryImport
+from bot.record.snapshots import RunKind
+from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -31,6 +35,7 @@ QUIET_TIME_DIVISOR = 10
 """A commit is read again after the time for which nothing has changed there, divided by this number."""
 FAIR_TURN_PERIOD = 3
 """In one of this many turns, the commits of agents have no priority."""
+_LAST_COMMITS = ListEndpoint("commits", "commits", CommitId, size=10)
 
 
 class PolledCommit(NamedTuple):
@@ -55,6 +60,8 @@ class _CommitPollState:
     """The commit whose workflow runs are read until all of them have ended."""
     jobs: frozenset[tuple[int, str | None]] = frozenset()
     """The ids and conclusions of the jobs of GitHub Actions, as last read."""
+    last_commits: tuple[str, ...] = ()
+    """For a default branch on which another CI has failed, its last commits, newest first."""
 
     def record_actions_jobs(self, checks: list[ci.Check]) -> None:
         """Remember the commit's jobs of GitHub Actions, and have its workflow runs read if a job has changed."""
@@ -89,7 +96,7 @@ class CiResultPoll:
         is_fair_turn = self._turn_count % FAIR_TURN_PERIOD == 0
         watches = dict[PolledCommit, _CommitPollState]()
         candidates = []
-        for target, changed_at, is_from_agent in _list_commits_to_poll(state, polls):
+        for target, changed_at, is_from_agent in _list_commits_to_poll(state, polls, self._commit_states):
             watch = watches[target] = self._commit_states.get(target) or _CommitPollState()
             interval = (now - max(changed_at, watch.changed)) // QUIET_TIME_DIVISOR
             due_at = watch.asked + min(max(interval, 2 * pace.active), pace.quiet_others)
@@ -106,6 +113,8 @@ class CiResultPoll:
         now = repo_import.context.now
         ref = target.commit or reader.quote_path_segment(poll.default_branch)
         watch.asked = now
+        if not target.commit and _list_commits_failed_by_other_ci(target.repo, repo_import.context.state):
+            await _read_last_commits(repo_import, watch)
         await self._poll_list_unless_refused(repo_import, poll, target, ci.build_statuses_endpoint(ref))
         checks = await self._poll_list_unless_refused(repo_import, poll, target, ci.build_check_runs_endpoint(ref))
         watch.record_actions_jobs([check for check in checks or () if check.app and check.app.is_actions])
@@ -176,8 +185,29 @@ class CiResultPoll:
         return [entry.read for entry in entries]
 
 
+async def _read_last_commits(repo_import: RepositoryImport, watch: _CommitPollState) -> None:
+    call = _LAST_COMMITS.build_call(repo_import.installation, repo_import.repository.snapshot.name)
+    answer = await repo_import.send_request(replace(call, etag=watch.etags.get(_LAST_COMMITS.name, "")))
+    if isinstance(answer, GitHubAnswer) and answer.status == 200:
+        watch.last_commits = tuple(entry.read.sha for entry in _LAST_COMMITS.parse_page(answer))
+        watch.etags[_LAST_COMMITS.name] = answer.headers.get("etag", "")
+
+
+def _list_commits_failed_by_other_ci(repo: RepoId, state: State) -> list[str]:
+    failed = list_latest_failed_runs(state, make_repository_item_id(repo))
+    return [run.commit for run in failed if run.kind in (RunKind.CHECK, RunKind.STATUS)]
+
+
+def _select_commits_since(failed: Collection[str], last_commits: Sequence[str]) -> Sequence[str]:
+    """Select those of ``last_commits`` from the oldest that has ``failed``, without the newest one."""
+    if not failed:
+        return ()
+    end = max(last_commits.index(commit) if commit in last_commits else len(last_commits) for commit in failed)
+    return last_commits[1 : end + 1]
+
+
 def _list_commits_to_poll(
-    state: State, polls: Mapping[RepoId, RepositoryPoll]
+    state: State, polls: Mapping[RepoId, RepositoryPoll], watches: Mapping[PolledCommit, _CommitPollState]
 ) -> Iterator[tuple[PolledCommit, Instant, bool]]:
     """Yield each commit whose CI results matter, with the time of its last change and whether it is an agent's."""
     for pull, commit in state.head_commits.items():
@@ -188,7 +218,9 @@ def _list_commits_to_poll(
     repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
         if polls[repo].default_branch:
-            yield PolledCommit(repo, ""), polls[repo].changed_at, False
+            last_commits = watches.get(PolledCommit(repo, ""), _CommitPollState()).last_commits
+            for commit in ("", *_select_commits_since(_list_commits_failed_by_other_ci(repo, state), last_commits)):
+                yield PolledCommit(repo, commit), polls[repo].changed_at, False
 
 
 def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEntry[CiResult]]:

@@ -8,9 +8,12 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.changes.checks import add_status
 from bot.lab.sandbox.journal import Requested
+from bot.lab.sandbox.model.commits import tip
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.runner_api.agent_tools import Context, Done, Inbox
+from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.repairs.harness import PolledShift
 from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, PULL, WAZAA, RepairHarness
@@ -67,6 +70,24 @@ def test_rollup_shows_a_polled_failing_status_of_the_default_branch(shift: Repai
     shift.do(acts.SetStatus("anna", WAZAA, "ci/deploy", "error"))
     shift.settle()
     assert any("ci/deploy" in comment.body for comment in shift.world.store.comments_on(shift.get_item_id("WAZAA#29")))
+
+
+def test_polling_finds_the_success_of_a_fix_that_reports_after_a_later_commit(shift: RepairHarness) -> None:
+    repo = shift.get_item_id(ISSUE).repo
+    shift.comment_and_settle("anna", ISSUE, "Part of #29")
+    shift.do(acts.WriteFile("anna", WAZAA, "a.txt", "broken"), acts.SetStatus("anna", WAZAA, "preview", "failure"))
+    shift.settle()
+    assert list_latest_failed_runs(shift.state, make_repository_item_id(repo))
+    (failure,) = shift.world.store.statuses_of(tip(shift.world.store, repo))
+    shift.do(acts.WriteFile("anna", WAZAA, "a.txt", "mended"))
+    fix = tip(shift.world.store, repo)
+    shift.do(acts.WriteFile("anna", WAZAA, "NOTES.md", "skipped by CI"))
+
+    status = replace(failure, sha=fix, state="success", at=shift.now)
+    shift.world.store = add_status(shift.world.store, status).store
+    shift.wait(20 * MINUTE)
+
+    assert not list_latest_failed_runs(shift.state, make_repository_item_id(repo))
 
 
 @pytest.mark.long
