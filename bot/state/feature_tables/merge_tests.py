@@ -115,6 +115,8 @@ class MergeTest:
     """When it ended, if it was for a ``HeadTestOrder`` and not for a request to merge."""
     lacks_runner: bool = False
     """Whether its fault is that no runner took it."""
+    profile: str = ""
+    """The profile whose job it was, if test commands ran. Earlier releases did not record it."""
 
     @property
     def head(self) -> str:

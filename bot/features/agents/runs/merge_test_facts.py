@@ -23,6 +23,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     list_finished_tests,
 )
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -86,8 +87,8 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((MergeTestRegistrationChanged(runner, registration), TerminalCommandAnswered(())))
         case MergeTestCalled(pull, test):
             facts: list[Fact] = [MergeTested(pull, test)]
-            has_stopped_merge = test.outcome is MergeTestOutcome.FAILED and test.unrequested_at is None
-            if has_stopped_merge and is_agent_pull(pull, state):
+            is_for_merge = test.unrequested_at is None or is_awaiting_merge(pull, state)
+            if test.outcome is MergeTestOutcome.FAILED and is_for_merge and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
             return Decision((*facts, TerminalCommandAnswered(())))
         case UserTestCalled(pull, test):

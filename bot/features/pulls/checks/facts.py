@@ -22,8 +22,9 @@ HEAD_CHECK = Aspect("dependencies-check")
 QUEUE_CHECK = Aspect("merge-queue-check")
 """The aspect for the check on the commit with which a merge queue tests a pull request."""
 VERDICT_CHECK = Aspect("verdict-check")
-TESTS_CHECK = Aspect("tests-check")
 """The aspect for the check with the verdicts on a runner's pull request."""
+TESTS_CHECK = Aspect("tests-check")
+"""The aspect for the check with the result of ecos's own test of a head."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -54,6 +54,8 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
     for test in _list_valid_tests(candidate):
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
+            if await _may_excuse_harm_of_plan(test, candidate, send):
+                continue
             return (
                 judge_outcome(test)
                 or _judge_gap(test.gap, plan.gap)
@@ -70,6 +72,13 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
     return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=order))
+
+
+async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, send: Send) -> bool:
+    """Return whether the plan's libraries may have caused the old failures of ``test``. Only a merge's test tells."""
+    if not test.has_old_failures or test.unrequested_at is None:
+        return False
+    return any(repo != candidate.pinned.pull.repo for repo, _ in await fetch_commits_before_plan(candidate, send))
 
 
 async def _may_skip_file_check(candidate: MergeCandidate, outlook: "FilesAfterMerges") -> bool:

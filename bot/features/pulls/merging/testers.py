@@ -62,6 +62,7 @@ def plan_merge_test(
             registration for registration in registrations if _is_registered_for(registration, pull, state)
         )
         profile = next((registration.profile for registration in registrations if registration.covers(repository)), "")
+        profile = profile or _find_absent_tester(pull, state, registrations)
     shown = find_test_with_proof(pull, head, state)
     doubts = shown.doubts if shown else ()
     if not profile and registrations:
@@ -71,6 +72,12 @@ def plan_merge_test(
     # The command that asks has just read the profile. A stored registration may be of a runner that has crashed.
     digest = _join_digests(profile, repository, own_registrations) or _join_digests(profile, repository, registrations)
     return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest, doubts=doubts)
+
+
+def _find_absent_tester(pull: IssueId, state: State, registrations: Sequence[MergeTestRegistration]) -> str:
+    """Return the profile whose commands have last tested ``pull``, unless its runner is there and has none now."""
+    profile = next((test.profile for test in reversed(list_finished_tests(pull, state)) if test.profile), "")
+    return "" if any(registration.profile == profile for registration in registrations) else profile
 
 
 def describe_test_job(pull: IssueId, profile: str, state: State, dependencies: Sequence[IssueId] = ()) -> Job:

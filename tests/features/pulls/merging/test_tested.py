@@ -7,6 +7,7 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
+from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.base_queue import MAX_TURN
@@ -18,12 +19,19 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
+from bot.record.payload import Received
 from bot.record.policy import Agent
 from bot.runner_api.jobs import OfferedProfile, TakeJob
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
 from bot.runner_api.pins import PassedTests
 from bot.runner_api.runs import Enroll
-from bot.state.feature_tables.merge_tests import NamedFailures, list_finished_tests
+from bot.state.feature_tables.merge_tests import (
+    MergedFiles,
+    MergeTest,
+    MergeTestOutcome,
+    NamedFailures,
+    list_finished_tests,
+)
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs import run_harness
@@ -457,6 +465,22 @@ def test_job_names_the_commit_before_a_library_that_was_merged_by_hand():
     desk.merge(SECOND)
 
     assert desk.find_job(SECOND).commits_before_plan == ((library, before),)
+
+
+def test_failure_that_the_test_of_a_push_has_excused_is_tested_again_beside_the_siblings_before_the_plan():
+    desk = RunnerDesk()
+    desk.do(acts.MergePull, FIRST)
+    desk.settle()
+    pull = desk.get_item_id(SECOND)
+    files = MergedFiles(pull.repo, (tip(desk.world.store, pull.repo), desk.list_shown(SECOND)[0].head))
+    test = MergeTest(MergeTestOutcome.PASSED, (files,), has_old_failures=True, unrequested_at=desk.now)
+    desk.propose(Received(MergeTestCalled(pull, test)), "head-test")
+    desk.settle()
+
+    desk.merge(SECOND)
+
+    assert SECOND not in desk.list_merged()
+    assert desk.find_job(SECOND).commits_before_plan
 
 
 def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the_test():

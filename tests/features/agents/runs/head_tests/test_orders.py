@@ -9,11 +9,12 @@ from bot.basics.vocabulary import Permission, RepoName
 from bot.config.policy import compute_policy_hash
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import PolicyAdopted
 from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
+from bot.runner_api.jobs import TakeJob
 from bot.state.feature_tables.repairs import list_repair_causes
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
@@ -241,3 +242,33 @@ def test_verdict_on_a_pull_request_without_an_issue_is_on_the_terminal_and_on_it
     assert "It is worth a look." in pages[0]
     assert "0 of 1 pull request can merge" in terminal[Surface.PLAN_SUMMARY]
     assert count_doubtful_issues([harness.get_item_id(PULL)], view(harness)) == 1
+
+
+def test_merge_without_ci_waits_for_the_runner_that_has_seen_the_pull_request_fail():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    report(harness, take_job(harness), FAILING)
+    harness.ask(TakeJob(runner="up", profiles=()))
+
+    harness.tell("/ecos merge --without-ci")
+    harness.tell("/ecos merge --without-ci")
+    harness.wait(MINUTE)
+
+    assert not harness.is_merged
+    assert any("no runner is connected" in reply for reply in harness.list_reply_texts(PULL))
+
+
+def test_test_of_a_push_that_stops_a_merge_gives_the_pull_request_back_to_its_agent():
+    harness = OwnPullHarness(store=build_store())
+    job, passed = open_tested_pull(harness)
+    harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=60, passed=passed)
+    harness.act(acts.Push("anna", WAZAA, 60, {"a.py": "by hand"}))
+    leased = harness.wait_with_runner(40)
+    [row] = harness.ask(ListMerge("WAZAA#60")).pulls
+    harness.ask(RequestMerge("WAZAA#60", (ShownPull(row.item, row.head, row.base, row.tester),)))
+
+    report(harness, leased, FAILING)
+    harness.wait(10_000)
+
+    assert "goes back to an agent" in harness.ask(ListMerge("WAZAA#60")).request[0].note
+    assert list_repair_causes(harness.get_item_id("WAZAA#60"), harness.state)

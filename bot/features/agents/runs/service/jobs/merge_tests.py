@@ -155,6 +155,7 @@ def _build_test(
         ),
         failures=failures if names else None,
         is_only_of_files=outcome is MergeTestOutcome.NO_COMMAND and not job.expects_commands,
+        profile=job.profile if outcome in (MergeTestOutcome.PASSED, MergeTestOutcome.FAILED) else "",
     )
     if report.proof and outcome is not MergeTestOutcome.FAULT:
         proof = clean_proof(report.proof)
