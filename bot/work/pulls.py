@@ -35,6 +35,7 @@ def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -
     """List the issues whose work ``pull`` has by a confirmed link or a runner's report, unless it has lost that.
 
     A report counts without a link, since the description may be read late, or a person may have rewritten it.
+    A person's pull request that had a repair stands for itself, unless it has an issue.
     """
 
     def shows_work(link: Link) -> bool:
@@ -46,7 +47,8 @@ def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -
     deliveries = RUNNER_DELIVERIES.of(state)
     # Once an issue was redone elsewhere, ecos no longer checks whether ``pull`` still has its work.
     delivered = {issue for issue, _ in list_pull_deliveries(pull, state) if deliveries[issue][-1].pull == pull}
-    return {issue for issue in linked | delivered if not is_work_removed(issue, pull, state)}
+    issues = {issue for issue in linked | delivered if not is_work_removed(issue, pull, state)}
+    return issues - {pull} or issues
 
 
 def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:

@@ -292,7 +292,7 @@ def describe_checks(checks: CheckSummary) -> str:
     results += (f"{name} has not come" for name in checks.missing)
     results += (f"{name} no longer runs" for name in checks.retired)
     if checks.is_unstable:
-        results.append("one that ecos does not see has not passed")
+        results.append("one has not passed, and ecos cannot tell which")
     if checks.passed:
         caveat = "" if checks.judged_head else " (GitHub was not asked for others)"
         results.append(f"{checks.passed} passed{caveat}")

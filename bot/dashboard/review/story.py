@@ -23,7 +23,7 @@ from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.feature_tables.repairs import (
@@ -57,7 +57,7 @@ class StoryTeller:
     async def add_stories(self, row: PullRow, pull: IssueId) -> None:
         """Add its story to each issue of ``row``, and take out the tests' output unless the viewer may read it."""
         for issue_row in row.issues:
-            issue = find_named_item(issue_row.item, self._viewer)
+            issue = find_delivery_item(find_named_item(issue_row.item, self._viewer), pull, self._viewer.audience.state)
             may_read_output = await may_read_all_code(self._viewer, self._parts, issue)
             issue_row.story = await self._tell_story(issue_row, issue, row, pull, may_read_output=may_read_output)
             deliveries = RUNNER_DELIVERIES.of(self._viewer.audience.state).get(issue, ())
@@ -73,7 +73,8 @@ class StoryTeller:
         self, issue_row: IssueRow, issue: IssueId, pull_row: PullRow, pull: IssueId, *, may_read_output: bool
     ) -> Story:
         state = self._viewer.audience.state
-        body = read_text(state.items[issue].body, self._viewer.audience)
+        asking = find_named_item(issue_row.item, self._viewer)
+        body = read_text(state.items[asking].body, self._viewer.audience)
         seal = find_seal(body)
         body = seal.strip_seal() if seal else body
         asked = _SMALL_PRINT.sub(r"\1", strip_hidden_text(strip_sections(body))).strip()
@@ -90,7 +91,7 @@ class StoryTeller:
         return Story(
             asked=self._fit_text(asked),
             is_asked_cut=is_asked_cut,
-            is_asked_edited=_is_edited_since_work(issue, state),
+            is_asked_edited=_is_edited_since_work(asking, state),
             criteria=[
                 self._describe_criterion(criterion, answers.get(criterion), files_url)
                 for criterion in issue_row.criteria

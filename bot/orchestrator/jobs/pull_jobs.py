@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs.job import CodeOrigin, Job, TestedCommands
+from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 from bot.state.feature_tables.pull_tests import get_pull_tests
@@ -33,14 +34,14 @@ def describe_pull_job(kind: str, pull: IssueId, owner: str, state: State, depend
 
 
 def _list_attempts(pull: IssueId, state: State) -> list[AgentAttempt]:
-    runs = map(AGENT_RUNS.of(state).get, list_issues_worked_on(pull, state, with_inferred=True))
+    runs = map(AGENT_RUNS.of(state).get, {pull, *list_issues_worked_on(pull, state, with_inferred=True)})
     return [attempt for run in runs if run for attempt in run.attempts]
 
 
 def _list_code_origins(pull: IssueId, state: State) -> list[CodeOrigin]:
-    """List the profile that made ``pull``, and any other that has added wrapped or remote work.
+    """List the profile that made or repaired ``pull``, and any other that has added wrapped or remote work.
 
-    A person's work has none.
+    A person's own work has none.
     """
     authors = {attempt.profile for attempt in _list_attempts(pull, state)}
     others = {
@@ -48,6 +49,8 @@ def _list_code_origins(pull: IssueId, state: State) -> list[CodeOrigin]:
         for result in get_pull_tests(pull, state).results
         if result.has_wrapper or (result.is_remote and result.profile in authors)
     }
+    repairs = run.attempts if (run := AGENT_RUNS.of(state).get(pull)) else ()
+    others.update(attempt.profile for attempt in repairs if attempt.ending is AgentAttemptEnding.PULL_REQUEST)
     profiles = {get_repair_state(pull, state).maker, *others}.intersection(PROFILE_ACCOUNTS.of(state))
     return [find_code_origin(profile, [pull], state) for profile in sorted(profiles)]
 

@@ -73,6 +73,11 @@ def list_standing_deliveries(issue: IssueId, pull: IssueId, state: State) -> lis
     return [] if standing and is_work_removed(issue, pull, state) else standing
 
 
+def find_delivery_item(issue: IssueId, pull: IssueId, state: State) -> IssueId:
+    """Return the item under which runners' commits for ``issue`` in ``pull`` are kept: a person's has its repairs."""
+    return pull if pull in RUNNER_DELIVERIES.of(state) and not list_standing_deliveries(issue, pull, state) else issue
+
+
 def list_leftover_repairs(pull: IssueId, state: State) -> list[Delivery]:
     """List the repairs that ``pull`` still has, although the work on their issues was taken out."""
     return [

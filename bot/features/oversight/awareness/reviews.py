@@ -16,7 +16,7 @@ from bot.findings.stored import list_issue_findings
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.feature_tables.claims import find_closing_pull
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, find_delivery_item
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
@@ -143,6 +143,7 @@ def count_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> int:
         decide_verdict(list_issue_findings(issue, pull, state, audience.words))
         for pull in pulls
         for issue in list_issues_worked_on(pull, state, with_inferred=True) or [pull]
-        if (issue in RUNNER_DELIVERIES.of(state) or pull in MERGE_TESTS.of(state)) and audience.can_see_item(issue)
+        if find_delivery_item(issue, pull, state) in RUNNER_DELIVERIES.of(state) or pull in MERGE_TESTS.of(state)
+        if audience.can_see_item(issue)
     )
     return sum(verdict is Verdict.WORTH_A_LOOK for verdict in verdicts)

@@ -22,7 +22,7 @@ from bot.findings.stored import list_issue_findings, list_judged_commits, read_j
 from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
 from bot.state.feature_tables.run_requests import find_script
@@ -35,7 +35,8 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
     state = audience.state
     item = name_item(issue, audience)
     body = read_text(state.items[issue].body, audience)
-    deliveries = [row for row in RUNNER_DELIVERIES.of(state).get(issue, ()) if row.pull == pull]
+    deliveries = RUNNER_DELIVERIES.of(state).get(find_delivery_item(issue, pull, state), ())
+    deliveries = tuple(row for row in deliveries if row.pull == pull)
     last_start = max((position for position, row in enumerate(deliveries) if not row.is_repair), default=0)
     # A repair of a person's pull request follows their commits.
     commits = [*takewhile(lambda row: row.is_foreign, list_judged_commits(issue, pull, state, audience.words))]

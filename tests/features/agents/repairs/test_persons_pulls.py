@@ -4,11 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import Permission
+from bot.basics.vocabulary import Language, Permission
 from bot.features.agents.repairs.persons_pulls import PushObstacle, fetch_push_obstacle
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.turn import TurnCause
+from bot.features.oversight.review.issue_review import describe_issue
+from bot.features.pulls.merging.testers import describe_test_job
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context, Next
@@ -16,6 +19,7 @@ from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, NamedFailures
+from bot.work.pulls import list_issues_worked_on
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA
@@ -151,3 +155,15 @@ def test_closing_or_stopping_ends_the_attempt_and_leaves_no_work(act):
     desk.end(job, AgentAttemptEnding.STOPPED)
     assert (desk.next().job, desk.find_turn_cause()) == (None, None)
     assert desk.pull not in CLAIMS.of(desk.state)
+
+
+def test_repaired_pull_request_with_an_issue_has_one_verdict_and_its_jobs_know_the_agents_code():
+    desk = Desk(body="Closes #32")
+    desk.push_repair()
+    audience = Audience(desk.state, desk.log_calls.ports.history.get_text, "", None, desk.now)
+
+    [issue] = list_issues_worked_on(desk.pull, desk.state, with_inferred=True)
+    assert issue != desk.pull
+    assert len(describe_issue(issue, desk.pull, audience, Language.ENGLISH).deliveries) == 1
+    assert Visitor(desk, "anna").html(f"/review/gerivdb/WAZAA/{NUMBER}").count("Mended it.") == 1
+    assert [origin.profile for origin in describe_test_job(desk.pull, "other", desk.state).code] == [PROFILE]
