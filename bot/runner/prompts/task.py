@@ -337,7 +337,7 @@ def _render_request_sections(context: ContextReport, *, has_remarks: bool) -> It
         yield _NEW_COMMENTS_SECTION
         for entry in new_comments:
             yield from _render_entry(entry)
-    yield from _render_section("Failed checks", context.get("failed_checks"), _render_failed_check)
+    yield from _render_section("Failed checks", [*enumerate(context.get("failed_checks", ()), 1)], _render_failed_check)
     reviews = context.get("reviews", ())
     yield from _render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
     yield from _render_section(
@@ -387,9 +387,11 @@ def _render_section(
             yield from render_entry(entry)
 
 
-def _render_failed_check(check: FailedCheck) -> Iterator[str]:
+def _render_failed_check(numbered: tuple[int, FailedCheck]) -> Iterator[str]:
+    number, check = numbered
     pull = check.get("pull_request")
-    yield _format_entry_heading(check.get("origin"), pull and f"on {pull}")
+    # Its name is foreign text, and so is the first line of the quotation.
+    yield _format_entry_heading(f"Check {number}", check.get("origin"), pull and f"on {pull}")
     step = check.get("step")
     lines = (check.get("name"), step and f"Failed step: {step}", check.get("url"), check.get("details_url"))
     description = "\n".join(filter(None, lines))

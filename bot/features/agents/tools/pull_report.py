@@ -18,7 +18,9 @@ from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemStat
 from bot.features.agents.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.features.agents.tools.repair_instructions import list_comments_passed_to_others, list_repair_instructions
+from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.github.changes import Review
+from bot.github.ci import CheckAnnotation
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, to_actor, to_instant
@@ -185,9 +187,20 @@ async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     # The log has the names of the failed checks that GitHub does not list for ecos.
     listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
-        CiFailure(run.kind, caller.get_stored_text(run.name)) for run in logged_failures if run.kind not in listed_kinds
+        CiFailure(run.kind, caller.get_stored_text(run.name))
+        for run in logged_failures
+        if run.kind not in listed_kinds and run.started
     )
-    return replace(feedback, failures=failures)
+    return replace(feedback, failures=[failure for failure in failures if await _has_started(failure)])
+
+
+async def _has_started(failure: CiFailure) -> bool:
+    """Return whether the failed check ran at all. One that did not says nothing about the code."""
+
+    async def get_annotations(_: object) -> list[CheckAnnotation]:
+        return [*failure.annotations]
+
+    return failure.job is None or await fetch_why_unstarted([failure.job], get_annotations) is None
 
 
 async def _add_pull_to_report(

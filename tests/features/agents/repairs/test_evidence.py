@@ -84,12 +84,19 @@ def test_context_lists_a_timed_out_job_as_failed_but_not_a_cancelled_job(shift):
     assert check["text"].endswith("test_queue ...\n##[error]The operation was canceled.")
 
 
-def test_ci_job_that_never_started_is_reported_with_only_its_annotation(shift):
+@pytest.mark.parametrize("hidden", [(), ("/check-runs", "/annotations"), ("/check-runs", "/actions/runs")])
+def test_ci_job_that_never_started_is_no_failed_check(shift, change_answers, hidden):
     shift.do(end_job("never_started"))
-    context = shift.call("ada", Context(ISSUE))
-    (check,) = context["failed_checks"]
-    assert check["text"].startswith("The job was not started")
-    assert ("step" in check, context["left_out"]) == (False, {})
+    change_answers(hidden, lambda _: GitHubAnswer(403))
+    assert shift.call("ada", Context(ISSUE))["failed_checks"] == []
+
+
+def test_each_check_that_ran_and_failed_has_its_own_heading_in_the_prompt(shift):
+    shift.do(end_job("never_started", "docs"), end_job(), end_job(name="lint"))
+    prompt, _ = render(shift)
+    headings = [line.partition(",")[0] for line in prompt.splitlines() if line.startswith("### Check")]
+    assert headings == ["### Check 1", "### Check 2"]
+    assert "not started" not in prompt
 
 
 @pytest.mark.parametrize("outcome", [GitHubAnswer(410), NoAnswer("ConnectTimeout", sent=True)])
