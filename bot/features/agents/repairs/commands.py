@@ -9,7 +9,7 @@ from itertools import count
 from typing import ClassVar
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, RepoId
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_reference, format_remark_argument
@@ -375,6 +375,9 @@ def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     pulls = _list_candidate_pulls(message.item, audience.state) if name else []
     is_merging = any(is_awaiting_merge(pull, audience.state) for pull in pulls)
+    item = audience.state.items.get(message.item) if name else None
+    if item and item.kind is ItemKind.PULL_REQUEST and not item.is_open_pull:
+        return TEXTS[audience.language].too_late(name=name, is_merged=item.state is ItemState.MERGED)
     if len(pulls) == 1 and is_open_issue_in_served_repo(message.item, audience.state):
         return TEXTS[audience.language].too_early(name=name)
     return TEXTS[audience.language].refused(name=name, is_merging=is_merging)

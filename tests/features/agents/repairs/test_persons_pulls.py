@@ -157,6 +157,15 @@ def test_closing_or_stopping_ends_the_attempt_and_leaves_no_work(act):
     assert desk.pull not in CLAIMS.of(desk.state)
 
 
+@pytest.mark.parametrize(("act", "words"), [(acts.CloseIssue, "it is closed"), (acts.MergePull, "it is merged")])
+def test_repair_of_a_pull_request_that_has_ended_is_refused_with_its_state(act, words):
+    desk = Desk()
+    desk.act(act("anna", WAZAA, NUMBER))
+    desk.settle()
+    desk.request_repair()
+    assert words in desk.list_reply_texts(PULL)[-1]
+
+
 def test_repaired_pull_request_with_an_issue_has_one_verdict_and_its_jobs_know_the_agents_code():
     desk = Desk(body="Closes #32")
     desk.push_repair()
