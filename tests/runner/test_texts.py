@@ -174,7 +174,8 @@ def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() 
     [
         (("conflicts",), "en", "Resolve the conflicts: Totals"),
         (("conflicts", "checks-failed"), "en", "Fix the failed checks: Totals"),
-        (("repair-requested",), "fr", "Traiter la relecture\xa0: Totals"),
+        (("checks-failed", "repair-requested"), "en", "Repair: Totals"),
+        (("changes-requested", "repair-requested"), "fr", "Traiter la relecture\xa0: Totals"),
     ],
 )
 def test_commit_subject_of_a_repair_names_the_reason_for_the_repair(

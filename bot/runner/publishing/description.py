@@ -283,6 +283,7 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
     decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
+    verdict = _judge_commits(job, job.number, commits)
     results = word_command_results(report.tests, commits, language)
     review = render_remarks(word_review(commits[-1].review, language), language, length)
     summary = _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary()
@@ -290,7 +291,7 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
         texts.script_summary() if report.is_script else summary,
         byline,
         render_report_marker(job, report),
-        render_verdict_block(job.number, _judge_commits(job, job.number, commits), language, length),
+        render_verdict_block(job.number, verdict, language, length, covers_pull=job.is_persons_pull),
         _render_quote(texts.decisions(), decisions, length),
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),

@@ -12,12 +12,20 @@ _TEXTS = MessageTemplates(__file__)
 
 
 def render_verdict_block(
-    issue: int, verdict: WordedVerdict, language: Language, length: int = MAX_VERDICT_CHARS
+    issue: int,
+    verdict: WordedVerdict,
+    language: Language,
+    length: int = MAX_VERDICT_CHARS,
+    *,
+    covers_pull: bool = False,
 ) -> str:
-    """Return the verdict with its reasons, in about ``length`` characters."""
+    """Return the verdict with its reasons, in about ``length`` characters.
+
+    ``covers_pull`` says that it is about a whole pull request, and not only a runner's commits for an issue.
+    """
     texts = _TEXTS[language]
     blocks = [str(texts.verdict_heading(words=verdict.words)), render_reasons(verdict, language, length)]
-    if verdict.result is Verdict.NOTHING_FOUND:
+    if verdict.result is Verdict.NOTHING_FOUND and not covers_pull:
         blocks.append(str(texts.verdict_scope(issue=issue)))
     return enclose_verdict(issue, "\n\n".join(blocks))
 
