@@ -1,6 +1,7 @@
 """A person's pull request gets its test, its verdict and its status from a runner with real git."""
 
 import json
+import re
 import sys
 
 import pytest
@@ -87,6 +88,37 @@ async def test_push_that_breaks_a_test_fails_its_status_and_its_repair_merges_wi
 
         assert await morning.merge(pull) == ["merged"]
         assert morning.kit.count_test_runs() == runs
+
+
+async def test_repair_that_undoes_the_whole_pull_request_asks_and_the_next_starts_from_its_branch(tmp_path):
+    async with open_morning(tmp_path, PythonKit) as morning:
+        lab = morning.lab
+        pull = await morning.open_by_hand(BROKEN)
+        head = morning.get_branch(pull).head
+        await read_verdict(morning, pull)
+        await morning.do_jobs()
+        summary = morning.machine.parts.folder.get_issue_files(pull).scratch / "files" / "summary.md"
+
+        async def repair(comment, script):
+            lab.comment(pull, comment)
+            await morning.skip_time_until(
+                lambda: list_open_repair_requests(lab.issue(pull).at, lab.stage.run.bot.state)
+            )
+            endings = await morning.machine.run_once(
+                f"cat > /dev/null; {script}; echo Mended. > '{summary}'", [*morning.kit.test], issue=pull
+            )
+            return endings, lab.comments(pull)[-1]
+
+        endings, comment = await repair("/ecos repair", f"printf '{MENDED.replace(', 0', '')}' > total.py")
+        assert (endings, morning.get_branch(pull).head) == (["asked"], head)
+        assert "would undo all of this pull request" in comment
+        assert "Mended." in comment
+
+        script = f"grep -q 'return 0' total.py && printf '{MENDED}' > total.py"
+        endings, comment = await repair("/ecos repair Start the sum at 0.", script)
+        assert endings == ["pull-request"]
+        assert "Verdict: nothing found" in comment
+        assert not re.search("issue|criteria|covers only", re.sub("<!--.*?-->", "", comment))
 
 
 async def test_plan_has_a_pull_request_tested_once_and_finds_the_test_that_it_weakens(tmp_path):

@@ -5,11 +5,13 @@ import time
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
+from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
+from bot.runner.attempt.question import post_question
 from bot.runner.attempt.reviewing.mending import MendingRound
 from bot.runner.attempt.reviewing.reviewer import MAX_REVIEWS, WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
@@ -29,10 +31,13 @@ from bot.runner.publishing.delivery import (
 )
 from bot.runner.publishing.description import Report, get_earlier_unpublished
 from bot.runner.publishing.renaming import rename_pull
+from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.pins import PassedTests
+from bot.text.templates import MessageTemplates
 
+_TEXTS = MessageTemplates(__file__)
 MAX_PUSH_TRIES = 3
 """How often the work is tested and a push is tried while people keep changing the branch."""
 LONG_PUSH_SECONDS = 60
@@ -127,6 +132,9 @@ class WorkJudge:
         if job.joint and not job.turn:
             # The files on the plan's branch may all be those of other issues.
             has_work = changes.edited or job.number in workspace.joined_issues
+        if job.turn and changes.edited and not (changes.files or job.issue_to_revert):
+            await self._claim.ensure_still_valid()
+            return await self._ask_about_undone_pull(workspace)
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
             await self._claim.ensure_still_valid()  # it may have asked a question
             return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
@@ -136,6 +144,19 @@ class WorkJudge:
         except Outage as outage:  # The work has passed its check, so the agent is not the cause.
             return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
         return await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
+
+    async def _ask_about_undone_pull(self, workspace: Workspace) -> AttemptResult:
+        """Ask the person about a repair that leaves nothing to merge. The next agent starts from the branch again."""
+        note = _TEXTS[Language(self._job.language)].undoes_all()
+        question = f"{note}\n\n{self._files.read_saved_attempt().last_words}".strip()
+        question = await add_unpublished_list(self._parts, self._job, workspace, question)
+        if not workspace.had_conflicts:  # Their markers would come back, and no record would name them.
+            await workspace.discard_work()
+            self._claim.unpublished_work_path = ""
+        is_posted = await post_question(self._parts, self._job, workspace, question)
+        self._files.update_attempt(was_idle=False, last_words="")
+        ending = AgentAttemptEnding.ASKED if is_posted else AgentAttemptEnding.REFUSED
+        return AttemptResult(ending, "the repair would undo all of the pull request")
 
     async def _test_and_publish(
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, is_idle: bool

@@ -171,6 +171,11 @@ class Workspace:
         return self._record.commit != self._record.start
 
     @property
+    def had_conflicts(self) -> bool:
+        """Whether the unpublished work began with conflicts, even if they are resolved by now."""
+        return self._record.had_conflicts
+
+    @property
     def commit_to_set_up(self) -> str:
         """The commit whose files the set-up gets.
 

@@ -193,3 +193,17 @@ async def test_stash_that_the_last_attempt_has_listed_costs_the_next_remark_no_s
     second = await attempt.run("- exited It still is.", token=11, **REMARK)
 
     assert (first.ending, second.ending) == ("replied", "replied")
+
+
+@pytest.mark.parametrize("had_conflicts", [False, True])
+async def test_repair_that_leaves_nothing_to_merge_asks_at_once(attempt, had_conflicts):
+    workspace = attempt.workspace
+    workspace.begin_at("tip")
+    workspace.record.had_conflicts = had_conflicts
+    workspace.discard_work = AsyncMock()
+
+    result = await attempt.run("base exited Put it back.", **FAILED_CHECK)
+
+    assert (result.ending, workspace.pushes) == ("asked", [])
+    assert ["would undo all" in question for question in list_questions(attempt)] == [True]
+    assert workspace.discard_work.called is not had_conflicts
