@@ -30,3 +30,13 @@ async def test_unsent_message_prolongs_the_lock_for_a_while_and_takes_none_itsel
 def test_setting_other_than_yes_or_no_is_refused():
     with pytest.raises(Misconfigured, match="give yes or no"):
         awake.SleepGuard({"ECOS_KEEP_AWAKE": "never"})
+
+
+def test_command_that_ends_soon_does_not_mention_a_refusal(capsys):
+    guard = awake.SleepGuard({}, refusal_delay_seconds=60)
+    guard._report_answer(is_granted=False)
+
+    guard.close()
+
+    guard._refusal_notice.join()
+    assert capsys.readouterr().err == ""

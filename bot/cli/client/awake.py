@@ -2,6 +2,7 @@
 
 import asyncio
 import sys
+import threading
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import aclosing, asynccontextmanager, closing
 
@@ -29,11 +30,14 @@ REFUSED_NOTICE = (
 class SleepGuard:
     """Holds the wake lock for one command, and tells the user once whether the system granted it."""
 
-    def __init__(self, environment: Mapping[str, str]) -> None:
+    def __init__(self, environment: Mapping[str, str], refusal_delay_seconds: float = 0) -> None:
+        """A command that ends within ``refusal_delay_seconds`` after a refusal does not mention it."""
         setting = read_variables_with_defaults(environment)[KEEP_AWAKE_VARIABLE]
         self.is_enabled = parse_yes_or_no(KEEP_AWAKE_VARIABLE, setting)
         self._lock = WakeLock(self._report_answer)
         self._reported_answers: set[bool] = set()
+        self._refusal_notice = threading.Timer(refusal_delay_seconds, _print_notice, (REFUSED_NOTICE,))
+        self._refusal_notice.daemon = True
 
     def set_needed(self, is_needed: bool) -> None:
         if is_needed and self.is_enabled:
@@ -42,13 +46,20 @@ class SleepGuard:
             self._lock.release()
 
     def close(self) -> None:
+        self._refusal_notice.cancel()
         self._lock.release()
 
     def _report_answer(self, is_granted: bool) -> None:
         if is_granted not in self._reported_answers:
             self._reported_answers.add(is_granted)
-            # One write, since the main thread prints too.
-            sys.stderr.write(f"{GRANTED_NOTICE if is_granted else REFUSED_NOTICE}\n")
+            if is_granted:
+                _print_notice(GRANTED_NOTICE)
+            else:
+                self._refusal_notice.start()
+
+
+def _print_notice(notice: str) -> None:
+    sys.stderr.write(f"{notice}\n")  # One write, since the main thread prints too.
 
 
 @asynccontextmanager

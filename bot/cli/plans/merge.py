@@ -52,6 +52,8 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 from bot.text.equal_diffs import group_repeated
 
+LONG_MERGE_SECONDS = 60.0
+"""Only a merge that takes longer says that the machine may fall asleep."""
 POLL_INTERVAL_SECONDS = 1.0
 """The time between two requests to the bot."""
 MAX_POLICY_POLLS = 15
@@ -126,7 +128,7 @@ def merge_command(
     item = strip_punctuation(item)
     if cancel:
         return _cancel_merge(environment, item)
-    sleep_guard = SleepGuard(environment)
+    sleep_guard = SleepGuard(environment, refusal_delay_seconds=LONG_MERGE_SECONDS)
     named = tuple(map(_parse_release, releases))
     waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
     registrations = list_local_registrations(environment, partial(print_safe_text, err=True))
@@ -338,6 +340,8 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
         message += " The rest waits for a runner. Your request stands for a day, and ecos goes on once one is there."
     elif in_repair := [row.item for row in final_state.request if row.awaits_repair]:
         message += f" Wait for the repair of {', '.join(in_repair)}, and then run this command again."
+    elif final_state.to_fix:
+        message += f" Push a fix to {format_item_names(final_state.to_fix)} before you ask for the merge again."
     elif len(merged) < len(final_state.request):
         message += " To go on, run this command again."
     return _show_outcome(merge_list, final_state, message)

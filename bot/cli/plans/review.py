@@ -298,7 +298,7 @@ def describe_checks(checks: CheckSummary) -> str:
         results.append(f"{checks.passed} passed{caveat}")
     if results:
         return ", ".join(results)
-    return "none on GitHub" if checks.judged_head else "none known (GitHub was not asked)"
+    return "none from CI" if checks.judged_head else "none known (GitHub was not asked)"
 
 
 def _describe_failed_check(check: FailedCheckRow) -> str:

@@ -61,7 +61,12 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
     profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
     setup = _read_option(request.setup)
     is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
-    print_safe_text(f"Saved in {locate_accepted_tests(environment)}" if is_new else "These are the current commands.")
+    if is_new:
+        print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
+    elif profile.test_commands_for(repository):
+        print_safe_text(f"Nothing was changed: {repository} has these commands already.")
+    else:
+        print_safe_text(f"Nothing was changed: {repository} still has no test command.")
     return int(try_saved_commands(environment, profile.name, [repository]))
 
 

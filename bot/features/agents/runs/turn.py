@@ -31,7 +31,7 @@ class TurnCause(StrEnum):
     PIN_REHEARSAL = "pin-trial"
     """A runner tries to move the pins of the pull request. A failure would give it back to an agent."""
     CHECKS_PENDING = "checks-pending"
-    """An agent's new commit lacks results of CI. A failure would give it back to an agent."""
+    """An agent's new commit lacks results of CI, or a person's commit that of ``ecos / tests``."""
     CI = "ci"
     """A check did not start, or failed for a reason outside the pull request, and must run again."""
     CATCHING_UP = "catching-up"

@@ -15,6 +15,7 @@ from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.oversight.awareness.open_work import OpenWork
+from bot.features.oversight.awareness.own_pulls import describe_flaw
 from bot.features.oversight.awareness.ranking import (
     MAX_NAMED_ITEMS,
     TEXTS,
@@ -360,6 +361,8 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
     item = audience.render_item_link(pull) + audience.render_title(pull)
     merge = find_merge_request(pull, audience.state)
     if merge is None:
+        if flaw := describe_flaw(pull, audience, language):
+            return texts.flawed_pull(item=item, words=flaw, address=address)
         approved = bool(get_repair_state(pull, audience.state).approvers)
         doubtful = count_doubtful_issues([pull], audience)
         has_issue = bool(list_issues_worked_on(pull, audience.state, with_inferred=True))

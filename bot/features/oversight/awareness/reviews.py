@@ -68,7 +68,8 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
         return False
     if find_merge_request(pull, work.state):
         return True
-    return find_pull_cause(pull, work.model) in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING)
+    cause = find_pull_cause(pull, work.model)
+    return cause is TurnCause.REVIEW or (cause is TurnCause.CHECKS_PENDING and is_agent_pull(pull, work.state))
 
 
 def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[IssueId]:

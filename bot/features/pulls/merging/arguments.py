@@ -216,6 +216,8 @@ class MergeList:
     """It is None while a merge runs, and before anything is merged."""
     waits_for_runner: bool = False
     """Whether the last request goes on only once a runner takes a job that none of the connected ones may."""
+    to_fix: tuple[str, ...] = ()
+    """The pull requests at which the request has stopped for a conflict or a failure."""
 
 
 @dataclass(frozen=True, slots=True)

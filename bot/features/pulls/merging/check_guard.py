@@ -25,6 +25,19 @@ MAX_WAIT_FOR_SKIPPED_CHECK = Duration(120_000)
 """The time that a check which was skipped on a draft gets to start, once the pull request is ready."""
 CHECK_OVERDUE_AFTER = Duration(60_000)
 """After this time, a check that has not come is named even while others run."""
+CHECK_CAUSES = (
+    MergeCause.CHECKS_FAILED,
+    MergeCause.CHECKS_UNFINISHED,
+    MergeCause.CHECKS_RUNNING,
+    MergeCause.CHECKS_MISSING,
+    MergeCause.CHECKS_SKIPPED,
+    MergeCause.CHECKS_TO_RERUN,
+    MergeCause.CHECKS_UNREADABLE,
+    MergeCause.REQUIRED_CHECKS_OPEN,
+    MergeCause.REQUIRED_CHECKS_FAILED,
+    MergeCause.WORKFLOW_INVALID,
+    MergeCause.UNSTABLE,
+)
 
 
 def find_check_halt(facts: PullFacts, merge: MergeFacts) -> Halt | None:

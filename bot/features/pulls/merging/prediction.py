@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
 from bot.features.pulls.merging.candidate import WAIT_FOR_GITHUB, MergeCandidate
-from bot.features.pulls.merging.check_guard import find_unawaited_checks
+from bot.features.pulls.merging.check_guard import CHECK_CAUSES, find_unawaited_checks
 from bot.features.pulls.merging.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.dependencies import map_dependents
 from bot.features.pulls.merging.dropped_work import list_dropped_issues
@@ -31,7 +31,7 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merge_tests import MergeTestOutcome, list_tests_of_head
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_tests_of_head
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
@@ -109,11 +109,14 @@ async def fetch_prediction(
     if is_thorough:  # A request tests again, since the base or the machine may have been mended.
         _add_failed_tests(merge, audience.state)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    halts = _list_halted_pulls(merge, unsure)
+    if is_shown and not is_thorough:
+        halts = tuple(_put_failed_test_first(halted, merge, audience.state) for halted in halts)
     unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
     return MergePrediction(
         tuple(listing.pulls),
         listing.left_out,
-        _list_halted_pulls(merge, unsure),
+        halts,
         asked_github=True,
         reaches=tuple(listing.reaches.items()),
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
@@ -123,10 +126,28 @@ async def fetch_prediction(
 def _add_failed_tests(merge: MergeFacts, state: State) -> None:
     """Let each pull request stop whose head has failed the test after its push, or the one that a person asked for."""
     for pull, facts in merge.pulls.items():
-        test = next(iter(list_tests_of_head(pull, facts.pinned.head, state)), None)
-        has_failed = test and test.outcome is MergeTestOutcome.FAILED and test.unrequested_at is not None
-        if test and has_failed and not (is_awaiting_merge(pull, state) or merge.request.skips_tests(facts.pinned)):
+        test = _find_failed_test(pull, merge, state)
+        if test and test.unrequested_at is not None:
             merge.pulls[pull] = replace(facts, test=judge_outcome(test))
+
+
+def _put_failed_test_first(halted: HaltedPull, merge: MergeFacts, state: State) -> HaltedPull:
+    """Name a failed test in place of the checks that hold a pull request, since doing without CI would not help.
+
+    The stage stays, because the request tests again.
+    """
+    test = _find_failed_test(halted.pull, merge, state) if halted.note and halted.note.cause in CHECK_CAUSES else None
+    stop = judge_outcome(test) if test else None
+    return replace(halted, note=stop.note) if stop else halted
+
+
+def _find_failed_test(pull: IssueId, merge: MergeFacts, state: State) -> MergeTest | None:
+    """Return the last test of the head of ``pull``, if it has failed, and no request repeats or skips it."""
+    pinned = merge.pulls[pull].pinned
+    if is_awaiting_merge(pull, state) or merge.request.skips_tests(pinned):
+        return None
+    test = next(iter(list_tests_of_head(pull, pinned.head, state)), None)
+    return test if test and test.outcome is MergeTestOutcome.FAILED else None
 
 
 async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:

@@ -1,10 +1,21 @@
-"""Decides where a view may offer ``ecos repair`` for a pull request."""
+"""Decides whether a pull request needs a fix, and where a view may offer ``ecos repair`` for it."""
 
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.selection import is_by_outsider
-from bot.state.feature_tables.merges import UntestedReason, find_merge_request
+from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, UntestedReason, find_merge_request
 from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull, takes_remarks
 from bot.state.model import State
+
+
+def needs_fix(pinned: PinnedPull) -> bool:
+    """Return whether a conflict, a failed test or a failed check has stopped the merge of ``pinned``."""
+    note = pinned.note
+    if pinned.is_mended:
+        return False
+    if pinned.stage is not MergeStage.CHECKS_FAILED or note is None:
+        return pinned.stage is MergeStage.CONFLICT
+    has_failed_check = note.cause is MergeCause.CHECKS_FAILED and bool(note.started_names)
+    return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
 
 
 def may_offer_repair(pull: IssueId, state: State) -> bool:

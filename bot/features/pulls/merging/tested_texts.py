@@ -22,9 +22,10 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     Older requests have none.
     """
     say = _TEXTS[language]
+    if plan.file_checker:
+        return say.file_check_announced(is_comment=audience.where is not None)
     if plan.untested:
-        why = say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
-        return Markdown(" ").join((why, say.file_check_announced())) if plan.file_checker else why
+        return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
     if not plan.profile:
         return Markdown("")
     announce = say.late_test_announced if plan.comes_late else say.test_announced

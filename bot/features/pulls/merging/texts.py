@@ -86,6 +86,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
         return wait
     if pinned.note:
         reason = explain_note(pinned.note, pinned.pull, audience, language)
+        if pinned.note.cause is MergeCause.TEST_DUE and pinned.note.test and pinned.test_plan.file_checker:
+            reason = TEXTS[language].file_check_due()
         has_expired = pinned.stage is MergeStage.EXPIRED
         return TEXTS[language].expired(reason=reason) if has_expired else reason
     if gap := explain_merged_gap(pinned, audience, language):

@@ -57,9 +57,8 @@ async def run_job(session: JobSession) -> None:
     if await session.report(report):
         is_green = report.outcome in ("passed", "no-command") and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
-        parts.report(
-            RunnerEvent(event="notice", detail=f"The merge of {job.pull_request} {_describe_outcome(report)}{logs}.")
-        )
+        subject = f"The merge of {job.pull_request}" if job.base else f"The newest commit of {job.pull_request}"
+        parts.report(RunnerEvent(event="notice", detail=f"{subject} {_describe_outcome(report)}{logs}."))
 
 
 def _describe_outcome(report: ReportMergeTest) -> str:

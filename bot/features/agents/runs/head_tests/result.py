@@ -10,13 +10,21 @@ from bot.findings.finding import Finding
 from bot.findings.foreign_commits import list_runner_commits, read_test_proof
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_pull_findings
+from bot.record.proof import BrokenFile, FileFault
 from bot.record.text import TextLookup
-from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_merge_tests, list_tests_of_head
+from bot.state.feature_tables.merge_tests import (
+    MergeTest,
+    MergeTestOutcome,
+    find_head_order,
+    list_merge_tests,
+    list_tests_of_head,
+)
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
 from bot.state.model import State
 
 _START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)
 """Matches where a path outside the repository, or an address, may begin."""
+_LEADING_DOTS = re.compile(r"^(?:\.\.?/)+")
 _KINDS_OF_PARTIAL_TEST = (
     FindingKind.HAD_NO_TEST,
     FindingKind.FAILURES_IGNORED,
@@ -44,7 +52,7 @@ class HeadOutcome(StrEnum):
 class HeadResult:
     outcome: HeadOutcome
     names: tuple[str, ...] = ()
-    """The first of the tests that newly fail, or of the broken files. A command is never named."""
+    """The first of the tests that newly fail, or of the faults in files. A command is never named."""
     count: int = 0
     """How many there are."""
 
@@ -65,16 +73,31 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
         names = tuple(dict.fromkeys(filter(None, map(cut_before_path, failures.tests)))) if failures else ()
         return HeadResult(HeadOutcome.FAILED, names, failures.count if failures else 0)
     findings = list_pull_findings(pull, state, get_text, head)
-    if paths := _list_broken_paths(findings):
-        return HeadResult(HeadOutcome.BROKEN_FILES, paths, len(paths))
+    if faults := _list_file_faults(findings):
+        return HeadResult(HeadOutcome.BROKEN_FILES, faults, len(faults))
     if any(finding.kind in _KINDS_OF_PARTIAL_TEST for finding in findings):
         return HeadResult(HeadOutcome.PARTLY_TESTED)
     return HeadResult(_judge_pass(test or result))
 
 
-def _list_broken_paths(findings: Iterable[Finding]) -> tuple[str, ...]:
+def is_result_pending(pull: IssueId, state: State) -> bool:
+    """Return whether ``ecos / tests`` is pending on the newest commit of ``pull``."""
+    order = find_head_order(pull, state)
+    if order is None or not order.has_check:
+        return False
+    return judge_head(pull, order.head, state, lambda _: None).outcome is HeadOutcome.PENDING
+
+
+def _list_file_faults(findings: Iterable[Finding]) -> tuple[str, ...]:
     checks = (row.commit.files for row in findings if row.kind is FindingKind.BROKEN_FILES and row.commit)
-    return tuple(dict.fromkeys(file.path for check in checks if check for file in check.broken))
+    return tuple(dict.fromkeys(_name_file_fault(file) for check in checks if check for file in check.broken))
+
+
+def _name_file_fault(file: BrokenFile) -> str:
+    """Name the place of a fault, and the target of a dead link, unless that may be a path outside the repository."""
+    place = f"{file.path}:{file.line}" if file.line else file.path
+    is_shown = file.fault is FileFault.DEAD_LINK and not _START_OF_PATH.search(_LEADING_DOTS.sub("", file.detail))
+    return f"{place}: {file.detail}" if is_shown and file.detail else place
 
 
 def _judge_pass(passed: MergeTest | CommitResult | None) -> HeadOutcome:

@@ -1,6 +1,7 @@
 """Says whose turn it is at an open pull request."""
 
 from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.head_tests.result import is_result_pending
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.pulls.merging.dropped_work import list_dropped_issues
 from bot.state.feature_tables.ci_runs import (
@@ -58,7 +59,9 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
     if has_change_request or work.get_status(pull) is WorkStatus.ON_HOLD:
         return TurnCause.UNFINISHED_PULL
-    is_pending = is_agent_pull(pull, state) and list_awaited_runs(pull, state, work.now)
+    is_pending = (
+        list_awaited_runs(pull, state, work.now) if is_agent_pull(pull, state) else is_result_pending(pull, state)
+    )
     return TurnCause.CHECKS_PENDING if is_pending else TurnCause.REVIEW
 
 

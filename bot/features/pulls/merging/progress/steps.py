@@ -2,11 +2,12 @@
 
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.arguments import MergeStepName, MergeStepRow, MergeStepState
+from bot.features.pulls.merging.check_guard import CHECK_CAUSES
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch
-from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
-from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests, list_tests_of_head
+from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull, UntestedReason
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
@@ -15,19 +16,6 @@ TEXTS = MessageTemplates(__file__)
 
 _TEST_CAUSES = (MergeCause.TEST_DUE, MergeCause.TEST_FAULT, MergeCause.TEST_FAILED, MergeCause.TEST_CONFLICT)
 _PIN_CAUSES = (MergeCause.PINS_FAILED, MergeCause.PINS_CHANGED)
-_CHECK_CAUSES = (
-    MergeCause.CHECKS_FAILED,
-    MergeCause.CHECKS_UNFINISHED,
-    MergeCause.CHECKS_RUNNING,
-    MergeCause.CHECKS_MISSING,
-    MergeCause.CHECKS_SKIPPED,
-    MergeCause.CHECKS_TO_RERUN,
-    MergeCause.CHECKS_UNREADABLE,
-    MergeCause.REQUIRED_CHECKS_OPEN,
-    MergeCause.REQUIRED_CHECKS_FAILED,
-    MergeCause.WORKFLOW_INVALID,
-    MergeCause.UNSTABLE,
-)
 _CAUSES_AFTER_CHECKS = (MergeCause.DEPENDENT_PENDING, MergeCause.NO_WORKFLOW_RIGHT)
 _STATE_BY_HEALTH = {
     BranchHealth.UNREAD: MergeStepState.RUNNING,
@@ -55,6 +43,7 @@ def list_merge_steps(
         del states[MergeStepName.CHECKS], states[MergeStepName.BRANCH]
     texts = TEXTS[language]
     test = finder.find_own_test()
+    tests_of_head = list_tests_of_head(pinned.pull, pinned.head, state)
     return tuple(
         MergeStepRow(
             name=name,
@@ -66,6 +55,8 @@ def list_merge_steps(
                     state=step_state.value,
                     has_old_failures=bool(test and test.has_old_failures),
                     has_unchecked_commands=bool(test and test.unchecked_commands),
+                    lacks_command=pinned.test_plan.untested is UntestedReason.NO_COMMAND,
+                    has_checked_files=any(other.is_only_of_files for other in tests_of_head),
                 )
             ),
         )
@@ -112,7 +103,7 @@ class _StepFinder:
             if test.outcome is MergeTestOutcome.PASSED:
                 return MergeStepState.PASSED
         # The checks are judged only once an earlier pass has been found to hold still.
-        is_past_test = self._cause in (*_CHECK_CAUSES, *_CAUSES_AFTER_CHECKS)
+        is_past_test = self._cause in (*CHECK_CAUSES, *_CAUSES_AFTER_CHECKS)
         if self._is_merged or (is_past_test and not pinned.test_plan.comes_late):
             return MergeStepState.PASSED
         return MergeStepState.PENDING
@@ -135,7 +126,7 @@ class _StepFinder:
         return MergeStepState.PENDING
 
     def find_check_state(self) -> MergeStepState:
-        if self._cause in _CHECK_CAUSES:
+        if self._cause in CHECK_CAUSES:
             return self._unfinished
         if self._skips_checks:
             return MergeStepState.SKIPPED

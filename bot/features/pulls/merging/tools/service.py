@@ -53,6 +53,7 @@ from bot.features.pulls.merging.rehearsal_texts import (
     list_pin_findings,
     name_unshown_findings,
 )
+from bot.features.pulls.merging.repair_advice import needs_fix
 from bot.features.pulls.merging.rules import list_cancellations
 from bot.features.pulls.merging.selection import find_open_pulls
 from bot.features.pulls.merging.tested_texts import announce_test, announce_update
@@ -241,7 +242,15 @@ def describe_merge(
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience, reader),
         waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
+        to_fix=_name_pulls_to_fix(request, audience) if request else (),
     )
+
+
+def _name_pulls_to_fix(request: MergeRequest, audience: Audience) -> tuple[str, ...]:
+    state = audience.state
+    pulls = (drop_outdated_stop(pinned, request, state) for pinned in request.pulls)
+    broken = (pinned.pull for pinned in pulls if needs_fix(pinned) and audience.can_see_item(pinned.pull))
+    return tuple(str(get_issue_ref(state, pull)) for pull in broken)
 
 
 def _describe_request(request: MergeRequest, reader: PinReader, command: str) -> tuple[MergeListRow, ...]:

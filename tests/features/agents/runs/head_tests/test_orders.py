@@ -172,7 +172,7 @@ def test_failed_check_of_ecos_is_no_ci_and_its_doubt_is_merged_after_a_second_co
     harness = OwnPullHarness()
     harness.open_pull()
     report(harness, take_job(harness), replace(SOUND, files=DEAD_LINK))
-    assert harness.shown[harness.head] == ("failure", "New faults in files: README.md")
+    assert harness.shown[harness.head] == ("failure", "New faults in files: README.md:3: rye.md")
 
     assert "Nothing is merged yet" in harness.tell("/ecos merge")
     harness.tell("/ecos merge")

@@ -1,0 +1,125 @@
+"""What the brief and a merge say of a person's pull request."""
+
+import pytest
+
+from bot.cli.plans import merge as cli
+from bot.cli.plans.review import describe_checks
+from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
+from bot.lab.sandbox import acts
+from bot.lab.sandbox.model.check_records import NEVER_STARTED
+from bot.record.proof import CommitProof, FileCheck
+from tests.features.agents.runs.head_tests.harness import FAILING, NUMBER, PULL, SOUND, OwnPullHarness, report, take_job
+from tests.features.agents.runs.run_harness import WAZAA
+from tests.features.oversight.awareness.needs_harness import read_needs, view
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+
+pytestmark = pytest.mark.slow
+
+
+def open_pull_with_ci(conclusion):
+    harness = OwnPullHarness()
+    harness.open_pull()
+    harness.act(acts.EndWorkflow("anna", WAZAA, "build", conclusion, NUMBER))
+    harness.wait(8_000)
+    return harness
+
+
+def request_merge(harness):
+    [row] = harness.ask(ListMerge(PULL)).pulls
+    harness.ask(RequestMerge(PULL, (ShownPull(row.item, row.head, row.base, row.tester),)))
+    return row
+
+
+def read_brief(harness):
+    pull = harness.get_item_id(PULL)
+    return [describe_entry(entry, view(harness)) for entry in read_needs(harness) if entry.item == pull]
+
+
+@pytest.mark.parametrize(
+    ("second_test", "ending"),
+    [
+        ({"proof": FAILING}, f"Push a fix to gerivdb/{PULL} before"),
+        ({"outcome": "conflict"}, f"Push a fix to gerivdb/{PULL} before"),
+        ({"proof": SOUND}, "To go on, run this command again."),
+    ],
+)
+def test_failed_test_comes_before_ci_that_never_started_and_the_request_tests_again(second_test, ending, monkeypatch):
+    harness = open_pull_with_ci(NEVER_STARTED)
+    report(harness, take_job(harness), FAILING)
+
+    row = request_merge(harness)
+
+    assert row.will_stop
+    assert row.note.startswith("fails its tests on the files that its merge would give.")
+    assert "--without-ci" not in row.note
+    report(harness, harness.wait_with_runner(20), **second_test)
+    harness.wait(20_000)
+    listed = harness.ask(ListMerge(PULL))
+    monkeypatch.setattr(cli, "_show_outcome", lambda merge_list, final_state, message: message)
+    assert ending in cli._report_merge_result(listed, listed)
+
+
+def test_comment_names_the_failed_test_before_ci_and_has_it_run_again():
+    harness = open_pull_with_ci(NEVER_STARTED)
+    report(harness, take_job(harness), FAILING)
+
+    reply = harness.tell("/ecos merge")
+    harness.tell("/ecos merge")
+
+    assert "fails its tests" in reply
+    assert "--without-ci" not in reply
+    assert harness.wait_with_runner(20)
+
+
+@pytest.mark.parametrize(
+    ("ci", "result", "words"),
+    [
+        (NEVER_STARTED, {"outcome": "conflict"}, "has a conflict"),
+        (NEVER_STARTED, {"proof": FAILING}, "fails its tests (`test_vat`): "),
+        (NEVER_STARTED, {}, "has a check that never started (`build`)"),
+        ("failure", {}, "has a failed check (`build`): "),
+        ("success", {}, "` waits for your review: "),
+    ],
+)
+def test_brief_waits_for_the_result_and_names_what_would_stop_the_merge(ci, result, words):
+    harness = open_pull_with_ci(ci)
+    assert read_brief(harness) == []
+
+    report(harness, take_job(harness), **result)
+
+    [line] = read_brief(harness)
+    assert words in line
+
+
+def test_brief_lists_the_pull_request_if_no_runner_takes_its_test():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    harness.wait(120_000)
+
+    assert len(read_brief(harness)) == 1
+
+
+def test_plan_does_not_deny_the_check_of_ecos():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    report(harness, take_job(harness))
+
+    assert describe_checks(harness.ask(JudgeChecks((PULL,))).summaries[0]) == "none from CI"
+
+
+def test_merge_without_a_test_command_says_that_the_files_are_checked():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    take_job(harness, has_tests=False)
+
+    row = request_merge(harness)
+    job = harness.wait_with_runner(20, has_tests=False)
+
+    assert row.test.startswith("The repository has no test command, so a runner")
+    assert harness.ask(ListMerge(PULL)).request[0].note.startswith("waits for the check of its changed files")
+    report(harness, job, CommitProof(files=FileCheck(1)), "no-command")
+    harness.settle()
+    step = harness.ask(ListMerge(PULL)).request[0].steps[0]
+    assert harness.is_merged
+    assert (step.state, step.words) == ("skipped", "no test command, files checked")
