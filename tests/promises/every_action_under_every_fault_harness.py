@@ -28,7 +28,7 @@ from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.features.plans.rollup.pin import PinEnd, PinPlan
 from bot.features.pulls.branches.closing import CloseMerged
 from bot.features.pulls.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
-from bot.features.pulls.checks.facts import QUEUE_CHECK, VERDICT_CHECK
+from bot.features.pulls.checks.facts import QUEUE_CHECK, TESTS_CHECK, VERDICT_CHECK
 from bot.features.pulls.ci.rerun import RerunFailedJobs
 from bot.features.pulls.merging.plan_closing import CloseMergedPlan
 from bot.features.upkeep.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
@@ -588,6 +588,9 @@ CASES = {
         lambda s: a_check(s, VERDICT_CHECK, "é" * 40_000),
         newest_check,
         ("failure", 0),
+    ),
+    "a check of the tests": Case(
+        (RefreshItemAspect, TESTS_CHECK), "POST", lambda s: a_check(s, TESTS_CHECK), newest_check, ("failure", 0)
     ),
     "a check of a file": Case(
         (RefreshItemAspect, CONFIGURATION_CHECK), "POST", a_configuration_check, newest_check, ("failure", 1)

@@ -114,7 +114,7 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
-    choices = prepare_start(terminal, options, agent, None)
+    choices = prepare_start(terminal, options, agent, None, is_tutorial=agent == PROFILE)
     if choices.agent is None and agent != NO_AGENT:
         raise Misconfigured(_NO_AGENT_ERROR)
     # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.

@@ -40,7 +40,13 @@ class StartChoices:
 
 
 def prepare_start(
-    terminal: Terminal, options: Options, agent: str | None, model: str | None, *, notify: bool | None = None
+    terminal: Terminal,
+    options: Options,
+    agent: str | None,
+    model: str | None,
+    *,
+    notify: bool | None = None,
+    is_tutorial: bool = False,
 ) -> StartChoices:
     """Set up and save whatever is missing or newly given as an option, and return what the start is to do."""
     model_settings = _validate_agent_and_model(terminal.load_settings(), agent, model)
@@ -67,7 +73,7 @@ def prepare_start(
         name = NO_MODEL
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
-    if may_ask and name != NO_MODEL:
+    if may_ask and name != NO_MODEL and not is_tutorial:
         from bot.cli.up.pull_request_tests import offer_pull_request_tests  # noqa: PLC0415
 
         settings = terminal.load_settings()

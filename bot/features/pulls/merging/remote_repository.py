@@ -311,7 +311,9 @@ class RemoteRepository:
         # The ETag of a repository does not cover its merge methods, so no cached answer may count.
         call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
         settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
-        methods = list_merge_methods(settings, await self.fetch_rules_if_protected(base))
+        # A branch that only a ruleset covers may not be shown as protected.
+        rules = await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)
+        methods = list_merge_methods(settings, rules)
         return methods[0] if methods else "merge"  # GitHub then refuses it.
 
 

@@ -96,7 +96,7 @@ def test_list_warns_of_a_command_until_ecos_hears_of_it(is_on_issue):
     for webhook in held_back:
         desk.receive(webhook)
     desk.settle()
-    assert not desk.ask(ListMerge(FIRST)).warnings
+    assert [row.kind for row in desk.ask(ListMerge(FIRST)).warnings] == ["changes-requested"]
 
 
 def test_review_after_the_request_stops_the_merge_while_a_check_still_runs():
@@ -162,9 +162,15 @@ def test_cancellation_between_two_polls_comes_before_the_merge(at_line, monkeypa
     assert desk.list_stages(FIRST) == ["cancelled"]
 
 
-def test_refused_repair_says_how_to_stop_the_merge():
+def test_repair_of_a_persons_pull_request_stops_its_merge():
     desk = wait_for_check()
     desk.comment_and_settle("anna", FIRST, "/ecos repair not like this")
+    assert desk.list_stages(FIRST) == ["changes-requested"]
+
+
+def test_refused_repair_says_how_to_stop_the_merge():
+    desk = wait_for_check()
+    desk.comment_and_settle(REVIEWER, FIRST, "/ecos repair not like this")
     assert "still waits to be merged" in desk.list_reply_texts(FIRST)[-1]
 
 
