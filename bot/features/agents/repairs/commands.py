@@ -22,6 +22,7 @@ from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecoun
 from bot.features.agents.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
 from bot.features.agents.repairs.persons_pulls import (
     PushRefused,
+    add_merge_reminder,
     find_request_obstacle,
     gather_sighting,
 )
@@ -374,13 +375,12 @@ def list_request_read_keys(item: IssueId, pull: IssueId, state: State) -> Iterat
 def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     pulls = _list_candidate_pulls(message.item, audience.state) if name else []
-    is_merging = any(is_awaiting_merge(pull, audience.state) for pull in pulls)
     item = audience.state.items.get(message.item) if name else None
     if item and item.kind is ItemKind.PULL_REQUEST and not item.is_open_pull:
         return TEXTS[audience.language].too_late(name=name, is_merged=item.state is ItemState.MERGED)
     if len(pulls) == 1 and is_open_issue_in_served_repo(message.item, audience.state):
         return TEXTS[audience.language].too_early(name=name)
-    return TEXTS[audience.language].refused(name=name, is_merging=is_merging)
+    return add_merge_reminder(TEXTS[audience.language].refused(name=name), pulls, audience)
 
 
 def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:

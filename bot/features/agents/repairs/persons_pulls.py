@@ -3,6 +3,7 @@
 Such a pull request needs no issue: the claim, the attempts and the questions of its repair are its own.
 """
 
+from collections.abc import Iterable
 from enum import StrEnum
 from typing import ClassVar
 
@@ -17,6 +18,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
 
@@ -102,9 +104,17 @@ def explain_obstacle(obstacle: PushObstacle, name: str, language: Language) -> s
     return TEXTS[language].push_refused(name=name, obstacle=obstacle.value)
 
 
+def add_merge_reminder(refusal: str, pulls: Iterable[IssueId], audience: Audience) -> str:
+    """Add how to stop the merge of ``pulls``, if one is requested. A refused repair does not stop it."""
+    if any(is_awaiting_merge(pull, audience.state) for pull in pulls):
+        return f"{refusal} {TEXTS[audience.language].still_merging()}"
+    return refusal
+
+
 def _render_refusal(message: PushRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return explain_obstacle(message.obstacle, name, audience.language)
+    refusal = explain_obstacle(message.obstacle, name, audience.language)
+    return add_merge_reminder(refusal, [message.item] if name else [], audience)
 
 
 MESSAGE_RENDERER = MessageRenderer(PushRefused, _render_refusal)
