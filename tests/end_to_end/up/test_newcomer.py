@@ -56,7 +56,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         assert (await laptop.run("plan", "core#1"))[1].count("Commands passed: `make test`") == 2
 
     assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
-    assert len(re.findall(r"\? \[", up.output)) == 3
+    assert len(re.findall(r"\? \[", up.output)) == 4
     assert not re.findall("roll-up|trust_same|slot|claim|operator|master issue", up.output)
     assert read_policy(laptop.folder / "home/.local/state/ecos/data/ecosystem.yml").adopted == ()
 
