@@ -15,6 +15,21 @@ PROPOSAL_EXPIRY = Duration(14 * DAY)
 """How long a proposal waits for an answer."""
 
 
+class RepeatPeriod(StrEnum):
+    """How often an approved script or copy is repeated."""
+
+    DAY = "day"
+    WEEK = "week"
+
+
+PERIOD_BY_WORD = {
+    "day": RepeatPeriod.DAY,
+    "jour": RepeatPeriod.DAY,
+    "week": RepeatPeriod.WEEK,
+    "semaine": RepeatPeriod.WEEK,
+}
+
+
 class DraftPurpose(StrEnum):
     """What a draft is for. Most purposes have their own section in the issue, named like their value."""
 

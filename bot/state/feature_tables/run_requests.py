@@ -8,6 +8,7 @@ from functools import lru_cache
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId
+from bot.record.looks import CopyTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.attempts import are_in_one_chain
@@ -36,6 +37,8 @@ class RunRequest:
     """When the request was stored."""
     is_script: bool = False
     """Whether ``profile`` is a script. It gets only such issues, and no other profile gets or repairs them."""
+    copy: CopyTask | None = None
+    """What the script ``COPY_PROFILE`` is to copy."""
 
 
 RUN_REQUESTS = FeatureTable("run_requests", IssueId, RunRequest)

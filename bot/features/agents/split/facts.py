@@ -11,6 +11,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
+from bot.record.looks import CopyTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.batches import BATCH_ISSUES, Batch
@@ -48,6 +49,8 @@ class SplitPart:
     """Whether it was approved for readers who may not know of the plan."""
     is_left_out: bool = False
     """Whether it is not filed, since GitHub kept failing to tell the approver's rights in its repository."""
+    copy: CopyTask | None = None
+    """What it copies. Its ``script`` is then ``COPY_PROFILE``."""
 
     @property
     def entry(self) -> str:
@@ -232,7 +235,8 @@ def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instan
         if linked.is_in_batch:
             BATCH_ISSUES.put(branch, fact.new, Batch(fact.item, split.draft, linked.entry), index)
         if linked.script and not split.undone:
-            request = RunRequest(Actor(split.by.by, split.by.login), linked.script, at=now, is_script=True)
+            approver = Actor(split.by.by, split.by.login)
+            request = RunRequest(approver, linked.script, at=now, is_script=True, copy=linked.copy)
             RUN_REQUESTS.put(branch, fact.new, request, index)
         if split.plan_version and linked.passages:
             filed = FiledPassages(fact.item, split.plan_version, linked.passages)

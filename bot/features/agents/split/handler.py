@@ -40,6 +40,9 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
         repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
         is_plan=command.is_plan,
         script=command.script,
+        copy=locate_remark(command.copy, speaker),
+        looks_first=command.looks_first,
+        every=command.every,
     )
 
 

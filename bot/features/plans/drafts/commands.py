@@ -18,7 +18,7 @@ from bot.commands.canonical import (
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
-from bot.record.draft import DraftPurpose
+from bot.record.draft import PERIOD_BY_WORD, DraftPurpose, RepeatPeriod
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.text.mentions import ItemMention
@@ -108,11 +108,17 @@ class Split(Command):
     repositories: tuple[CommandText, ...] = ()
     """The value of each ``--repository``."""
     is_plan: bool = True
-    """False with ``--no-plan`` or ``--script``."""
+    """False with ``--no-plan``, ``--script`` or ``--copy``."""
     script: str = ""
+    copy: CommandText | None = None
+    """The source to copy, as ``REPOSITORY:PATH``."""
+    looks_first: bool = False
+    """Whether the script is tried in scratch checkouts before anything is proposed."""
+    every: RepeatPeriod | None = None
 
 
-_SPLIT_OPTIONS = ("issue", "repository", "no-plan", "script", "agent")
+_SPLIT_OPTIONS = ("issue", "repository", "no-plan", "script", "agent", "copy", "look", "every")
+_SPLIT_FLAGS = ("no-plan", "look")
 _EXCEPT_WORDS = ("except", "sauf")
 
 
@@ -122,7 +128,7 @@ def _find_end_of_option(words: Sequence[CommandWord], start: int) -> int | None:
     if not words[start].option or name not in _SPLIT_OPTIONS:
         return None
     end = start + 1
-    takes_word = name != "no-plan"
+    takes_word = name not in _SPLIT_FLAGS
     while takes_word and end < len(words) and not words[end].option:
         end += 1
         takes_word = name == "repository" and _does_list_go_on(words[end - 1 : end + 1])
@@ -138,7 +144,7 @@ def _find_last_options(words: Sequence[CommandWord]) -> int:
     """Return the index from which only options follow. Inside a wish, an option is a word like any other."""
     first = len(words)
     for start in reversed(range(len(words))):
-        has_value = start + 1 < first or words[start].text.lower() == "no-plan"
+        has_value = start + 1 < first or words[start].text.lower() in _SPLIT_FLAGS
         if has_value and _find_end_of_option(words, start) == first:
             first = start
     return first
@@ -153,6 +159,25 @@ def _parse_profile(filling: ArgumentParser, option: CommandWord, values: Sequenc
     if not (values and AGENT_NAME_PATTERN.fullmatch(values[0].text.lower())):
         raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, f"--{option.text.lower()} <profile>")
     return values[0].text.lower()
+
+
+def _parse_period(filling: ArgumentParser, option: CommandWord, values: Sequence[CommandWord]) -> RepeatPeriod:
+    if not (values and values[0].text.lower() in PERIOD_BY_WORD):
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--every day|week")
+    return PERIOD_BY_WORD[values[0].text.lower()]
+
+
+def _require_fitting_options(filling: ArgumentParser, command: Split) -> None:
+    """Refuse ``--look`` or ``--every`` where they have nothing to try or to repeat, and two ways to make a change."""
+
+    def find_option(name: str) -> CommandWord:
+        return next(word for word in reversed(filling.words) if word.option and word.text.lower() == name)
+
+    if command.script and command.copy:
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, find_option("copy"))
+    if (command.looks_first or command.every) and not (command.script or command.copy):
+        option = find_option("look" if command.looks_first else "every")
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--script <profile>")
 
 
 def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
@@ -170,6 +195,14 @@ def _parse_split_options(filling: ArgumentParser, command: Split) -> Split:
                 command = replace(command, agent=_parse_profile(filling, option, values))
             case "script":
                 command = replace(command, script=_parse_profile(filling, option, values), is_plan=False)
+            case "look":
+                command = replace(command, looks_first=True)
+            case "every":
+                command = replace(command, every=_parse_period(filling, option, values))
+            case "copy":
+                if not (values and ":" in values[0].text):
+                    raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--copy <repository>:<path>")
+                command = replace(command, copy=_get_typed_text(filling, values[0].start, values[0].end), is_plan=False)
             case _:  # --repository
                 if not (values and values[0].text):
                     raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--repository <names>")
@@ -205,16 +238,20 @@ def _parse_split(filling: ArgumentParser) -> Split:
         raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, words[-1])
     if wish and not command.is_plan:  # Only a planner reads a wish.
         raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wish[0])
+    _require_fitting_options(filling, command)
     return replace(command, issue=filled.issue or filled.target)
 
 
 def _format_split_arguments(command: Split) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     repositories = (word for names in command.repositories for word in ("--repository", names.words))
-    no_plan = None if command.is_plan or command.script else "--no-plan"
+    no_plan = None if command.is_plan or command.script or command.copy else "--no-plan"
     script = ("--script", command.script) if command.script else ()
     agent = ("--agent", command.agent) if command.agent else ()
-    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *script, *agent)
+    copy = ("--copy", command.copy.words) if command.copy else ()
+    look = "--look" if command.looks_first else None
+    every = ("--every", command.every.value) if command.every else ()
+    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *script, *copy, look, *every, *agent)
 
 
 SPLIT_SPEC = CommandSpec(
@@ -226,12 +263,14 @@ SPLIT_SPEC = CommandSpec(
     build=lambda _: Split(),
     read=_parse_split,
     words=_format_split_arguments,
-    usage="/ecos split [[--issue] <item>] [--repository <names>] [--no-plan] [--script <profile>] [<wish>]",
+    usage="/ecos split [[--issue] <item>] [--repository <names>] [--no-plan] [--script <profile>] [--look] "
+    "[--copy <repository>:<path>] [--every day|week] [<wish>]",
     examples=(
         "/ecos split",
         "/ecos split --issue acme/api#29",
         "/ecos split merge N2 and N3",
         "/ecos split --repository all --no-plan",
+        "/ecos split --copy tools:.githooks/pre-commit --every week",
     ),
 )
 

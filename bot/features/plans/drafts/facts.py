@@ -6,7 +6,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
 from bot.record.action import Action, Aspect
 from bot.record.detail import FeatureDetail, WriteOutcomeDetail
-from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
+from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage, RepeatPeriod
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -113,6 +113,10 @@ class DraftAsked(Fact):
     """False for a split with ``--no-plan``."""
     script: str = ""
     """The value of ``--script``."""
+    copy: Span | str = ""
+    """The value of ``--copy``."""
+    looks_first: bool = False
+    every: RepeatPeriod | None = None
 
 
 @kind("crew-answered")

@@ -77,6 +77,9 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
         repositories=fact.repositories,
         is_plan=fact.is_plan,
         script=fact.script,
+        copy=fact.copy,
+        looks_first=fact.looks_first,
+        every=fact.every,
     )
     OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 

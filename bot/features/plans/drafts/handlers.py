@@ -49,7 +49,7 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
-from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
+from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose, RepeatPeriod
 from bot.record.fact import Fact
 from bot.record.link import Provenance
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
@@ -101,6 +101,9 @@ def handle_docs(
     repositories: tuple[Span | str, ...] = (),
     is_plan: bool = True,
     script: str = "",
+    copy: Span | str = "",
+    looks_first: bool = False,
+    every: RepeatPeriod | None = None,
 ) -> CommandAnswer:
     """Handle `/ecos docs`: request a draft, stop the updates of a section, or turn the ticking of boxes on or off."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
@@ -160,6 +163,9 @@ def handle_docs(
         repositories=repositories,
         is_plan=is_plan,
         script=script,
+        copy=copy,
+        looks_first=looks_first,
+        every=every,
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)

@@ -16,7 +16,7 @@ from bot.features.plans.drafts.facts import (
     SectionEnded,
     StatusMark,
 )
-from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage, RepeatPeriod
 from bot.record.link import Provenance
 from bot.record.session import SessionId
 from bot.record.text import Span
@@ -79,6 +79,9 @@ class Draft:
     repositories: tuple[Span | str, ...] = ()
     is_plan: bool = True
     script: str = ""
+    copy: Span | str = ""
+    looks_first: bool = False
+    every: RepeatPeriod | None = None
 
     @property
     def is_master_issue_update(self) -> bool:

@@ -1,0 +1,80 @@
+"""Defines what a look asks and finds.
+
+In a *look*, a runner reads the default branches of some repositories in scratch checkouts. It writes nothing on GitHub.
+"""
+
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
+
+LOOK_KIND = "look"
+COPY_PROFILE = "ecos-copy"
+"""The script that comes with ecos, and makes copies."""
+
+
+@dataclass(frozen=True, slots=True)
+class CopySource:
+    """A file or folder that is copied to the same ``path`` in other repositories."""
+
+    repo: RepoId
+    path: str
+    commit: str = ""
+    """The commit that has the version to copy. A look that gets none takes the head of the default branch."""
+
+
+@dataclass(frozen=True, slots=True)
+class CopyTask:
+    """The copy that one issue asks for."""
+
+    source: CopySource
+    overwrites: str = ""
+    """The ``copy_version`` with local changes that a person has agreed to lose, if any."""
+
+
+class CopyState(StrEnum):
+    """How a repository's copy relates to the source. Line ends and modes make no difference."""
+
+    EQUAL = "equal"
+    BEHIND = "behind"
+    """It is an earlier version of the source."""
+    MISSING = "missing"
+    CHANGED = "changed"
+    """It is no version of the source, so copying loses what somebody wrote there."""
+
+
+@dataclass(frozen=True, slots=True)
+class LookQuestion:
+    """What a look finds out about each repository. It has ``searches``, a ``script`` or a ``copy``."""
+
+    searches: tuple[str, ...] = ()
+    """Selectors as a person types them, such as ``file:setup.py``, ``language:python`` or ``text:sync.py``."""
+    script: str = ""
+    copy: CopySource | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Sighting:
+    """What a look has found in one repository."""
+
+    repo: RepoId
+    fault: str = ""
+    """Why nothing is known of it, in words for the operator. They may have a script's output."""
+    found: tuple[str, ...] = ()
+    """The searches that match."""
+    change: str = ""
+    """The digest of the diff that the script or the copy would make. It is empty if nothing would change."""
+    diff: str = ""
+    """That diff without secrets. A long one is cut."""
+    copy_state: CopyState | None = None
+    copy_version: str = ""
+    """A short name for the present content of the copy, which changes with it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Look:
+    """The answer to a ``LookQuestion``, with a sighting for each repository that was asked about."""
+
+    sightings: tuple[Sighting, ...]
+    source: CopySource | None = None
+    """The source of a copy, with its commit."""
