@@ -57,8 +57,7 @@ class ScriptStage:
             unpushed_turn=None, is_announced=False, text_digest=job.text_digest, misses_edit=False
         )
         self._claim.begin_stage("agent", "working")
-        launch_job = self._tester.build_launch_job(workspace, surroundings)
-        ending = await supervise.run_agent(launch_job, "", self._claim.progress)
+        ending = await self._make_change(workspace, surroundings)
         if self._claim.stopped.done():
             return self._claim.stopped.result()
         if ending.kind != "exited":
@@ -73,3 +72,8 @@ class ScriptStage:
         if await post_question(self._parts, job, workspace, str(say.script_unchanged())):
             return AttemptResult(AgentAttemptEnding.ASKED, "it needs no change")
         return result
+
+    async def _make_change(self, workspace: Workspace, surroundings: Surroundings) -> supervise.ProgramEnding:
+        """Run the profile's command in the workspace, and return how it ended."""
+        launch_job = self._tester.build_launch_job(workspace, surroundings)
+        return await supervise.run_agent(launch_job, "", self._claim.progress)
