@@ -16,6 +16,7 @@ from bot.features.agents.runs.steering.feature import STEERING
 from bot.features.agents.runs.workflows.feature import WORKFLOW_APPROVAL
 from bot.features.agents.sessions.feature import SHARING
 from bot.features.agents.split.feature import SPLITTING
+from bot.features.agents.split.orders.feature import ORDERING
 from bot.features.oversight.awareness.feature import AWARENESS
 from bot.features.oversight.preflight.feature import PREFLIGHT
 from bot.features.oversight.review.feature import REVIEW
@@ -87,6 +88,7 @@ FEATURES: tuple[Feature, ...] = (
     WORKFLOW_APPROVAL,
     PLAN_COMMENT,
     HEAD_TESTS,
+    ORDERING,
 )
 
 
