@@ -27,6 +27,8 @@ class Batch:
 
 BATCH_ISSUES = FeatureTable("batch-issues", IssueId, Batch)
 """The batch of each issue that is in one."""
+PLANS_BEING_FILED = FeatureTable("plans-being-filed", IssueId, DraftId)
+"""The approved proposal of each plan whose issues are not all filed and linked yet."""
 
 
 def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | None:

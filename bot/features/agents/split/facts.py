@@ -14,7 +14,7 @@ from bot.record.link import Link, Provenance
 from bot.record.looks import CopyTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
-from bot.state.feature_tables.batches import BATCH_ISSUES, Batch
+from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED, Batch
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.facts import FactFold
@@ -217,6 +217,7 @@ def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: 
         agent=fact.agent,
     )
     SPLITS.put(branch, fact.item, split, index)
+    PLANS_BEING_FILED.put(branch, fact.item, fact.draft, index)
     PLAN_APPROVERS.put(branch, fact.item, Actor(fact.provenance.by, fact.provenance.login), index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)
     served = FILED_LINES.of(branch).get(fact.item)
@@ -268,6 +269,7 @@ def _fold_split_ended(branch: State, fact: SplitEnded, index: Index, now: Instan
     """Mark a split as no longer underway, and forget the lines for which no issue was filed."""
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, underway=False), index)
+        PLANS_BEING_FILED.drop(branch, fact.item, index)
     if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
         filed_lines = tuple(line for line in served.lines if line.item)
         FILED_LINES.put(branch, fact.item, replace(served, lines=filed_lines), index)

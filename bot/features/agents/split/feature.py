@@ -23,7 +23,7 @@ from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, Purpose
 from bot.orchestrator.feature import Extension, Feature
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
-from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED
 from bot.state.feature_tables.plans import FILED_LINES
 from bot.state.feature_tables.wishes import WISHES
 
@@ -46,6 +46,7 @@ SPLITTING = Feature(
         STORED_FILES,
         WISHES,
         BATCH_ISSUES,
+        PLANS_BEING_FILED,
     ),
     message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS, lost_proposals.MESSAGE_RENDERER),
     log_descriptions=(
