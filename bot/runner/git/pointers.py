@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.runner.git.program import Git, split_nul_separated
 
-_LFS_POINTER_PREFIX = b"version https://git-lfs.github.com/spec/"
+LFS_POINTER_PREFIX = b"version https://git-lfs.github.com/spec/"
 _LFS_PATHSPEC = ":(attr:filter=lfs)"
 
 
@@ -50,7 +50,7 @@ def _hash_lfs_content(path: Path) -> str | None:
     if path.is_symlink() or not path.is_file():
         return None
     with path.open("rb") as file:
-        if file.read(len(_LFS_POINTER_PREFIX)) in (_LFS_POINTER_PREFIX, b""):
+        if file.read(len(LFS_POINTER_PREFIX)) in (LFS_POINTER_PREFIX, b""):
             return None
         file.seek(0)
         return hashlib.file_digest(file, "sha256").hexdigest()

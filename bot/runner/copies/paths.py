@@ -1,0 +1,41 @@
+"""Decides which paths may be copied, and what is in their way in a repository. Pure."""
+
+import re
+from collections.abc import Collection, Mapping
+
+from bot.runner.git.diff import SUBMODULE_MODE
+from bot.runner.git.disk_limits.mode_rules import EXECUTABLE_MODE, FILE_MODE, LINK_MODE
+from bot.runner.git.disk_limits.name_rules import list_prefixes
+
+REGULAR_MODES = (FILE_MODE, EXECUTABLE_MODE)
+NOUNS_BY_SPECIAL_MODE = {LINK_MODE: "a symbolic link", SUBMODULE_MODE: "a submodule"}
+_UNSAFE_NAME_PATTERN = re.compile(r"[. ]*|(?:\.git|git~1)[. ]*(?::.*)?|.*[\x00-\x1f\\].*", re.IGNORECASE | re.DOTALL)
+"""Matches a name that leaves its folder or means ``.git``, also as Windows reads it."""
+
+
+def tidy_path(typed_path: str) -> str:
+    """Return ``typed_path`` as git writes it: with slashes, and without ``./`` before or a slash after it."""
+    return typed_path.replace("\\", "/").removeprefix("./").removesuffix("/")
+
+
+def is_safe_path(path: str) -> bool:
+    """Return whether ``path`` names something inside a checkout, and outside of its ``.git``."""
+    return not any(map(_UNSAFE_NAME_PATTERN.fullmatch, path.split("/")))
+
+
+def find_obstacle(paths: Collection[str], modes: Mapping[str, str]) -> str | None:
+    """Say what keeps files from being written at ``paths``. ``modes`` has the mode of each file of the repository."""
+    folders = {folder for path in modes for folder in list_prefixes(path)[:-1]}
+    spellings = {path.lower(): path for path in (*folders, *modes)}
+    for path in paths:
+        for prefix in list_prefixes(path):
+            if noun := NOUNS_BY_SPECIAL_MODE.get(modes.get(prefix, "")):
+                return f"{prefix} is {noun} here"
+            if prefix != path and prefix in modes:
+                return f"{prefix} is a file here, but a folder in the source"
+            if prefix == path and prefix in folders:
+                return f"{prefix} is a folder here, but a file in the source"
+            if prefix not in folders and prefix not in modes and prefix.lower() in spellings:
+                # Windows and macOS would write over the other file.
+                return f"{prefix} is spelled {spellings[prefix.lower()]} here"
+    return None

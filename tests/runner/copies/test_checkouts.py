@@ -1,0 +1,145 @@
+"""Tests how a source is read from real git, and how its copy is written into a checkout."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from bot.record.looks import CopySource, CopyState
+from bot.runner.copies.errors import CopyRefused, SourceMissing, SourceTooLarge
+from bot.runner.copies.source import MAX_COPY_BYTES, MAX_COPY_FILES, load_source
+from bot.runner.copies.target import apply_copy
+from bot.runner.git.program import Git
+from tests.runner.git.origin import (
+    ISOLATED_GIT_ENVIRONMENT,
+    FakeGitOrigin,
+    commit_files,
+    run_git_command,
+    write_files,
+)
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+
+GIT = Git.from_user_environment(ISOLATED_GIT_ENVIRONMENT)
+HOOK = "hooks/pré commit"
+FIRST, SECOND, THIRD = ("#!/bin/sh\n" + "echo vérifié\n" * 9 + f"exit {number}\n" for number in range(3))
+LIKE_WINDOWS = {"core.autocrlf": "true", "core.fileMode": "false", "core.symlinks": "false"}
+
+
+@pytest.fixture
+def origin(tmp_path):
+    return FakeGitOrigin(tmp_path)
+
+
+async def load(origin, path, commit="", repo=7):
+    parts = SimpleNamespace(pulls=origin, workspaces=origin.runner())
+    return await load_source(parts, "acme/api", CopySource(repo, path, commit))
+
+
+def push_with_mode(origin, path, mode):
+    blob = run_git_command(origin.person, "rev-parse", f"HEAD:{path}")
+    run_git_command(origin.person, "update-index", "--cacheinfo", f"{mode},{blob},{path}")
+    run_git_command(origin.person, "commit", "-m", "Change a mode")
+    run_git_command(origin.person, "push", str(origin.bare), "HEAD:main")
+
+
+def make_checkout(folder, files, settings=None):
+    folder.mkdir()
+    run_git_command(folder, "init", "--template=")
+    commit_files(folder, files)
+    for name, value in (settings or {}).items():
+        run_git_command(folder, "config", name, value)
+    return folder
+
+
+async def read_staged(checkout, path):
+    """Return the mode and the content that ``path`` has after ``git add``."""
+    git = GIT.in_folder(checkout)
+    await git("add", "--all")
+    return (await git("ls-files", "--stage", "--", path))[:6], await git("cat-file", "blob", f":{path}")
+
+
+@pytest.mark.parametrize("settings", [{}, LIKE_WINDOWS], ids=["plain", "like Windows"])
+async def test_hook_arrives_executable_with_the_line_ends_of_each_repository(origin, tmp_path, settings):
+    origin.push("main", {HOOK: FIRST})
+    origin.push("main", {HOOK: SECOND.replace("\n", "\r\n")})
+    push_with_mode(origin, HOOK, "100755")
+    source = await load(origin, HOOK)
+    assert source.source.commit == origin.history("main")[0]
+    cases = [
+        ({HOOK: FIRST}, CopyState.BEHIND, "\n"),
+        ({HOOK: FIRST.replace("\n", "\r\n")}, CopyState.BEHIND, "\r\n"),
+        ({HOOK: FIRST.replace("é", "e")}, CopyState.CHANGED, "\n"),
+        ({}, CopyState.MISSING, "\r\n"),
+        ({".gitattributes": "* text=auto\n"}, CopyState.MISSING, "\n"),
+    ]
+    for number, (files, state, line_end) in enumerate(cases):
+        checkout = make_checkout(tmp_path / str(number), files, settings)
+        assert (await apply_copy(GIT, checkout, source)).state is state
+        assert await read_staged(checkout, HOOK) == ("100755", SECOND.replace("\n", line_end))
+        assert (await apply_copy(GIT, checkout, source)).state is CopyState.EQUAL
+
+
+async def test_folder_gets_new_files_loses_deleted_ones_and_keeps_its_own(origin, tmp_path):
+    picture = "\0\r\n\n"
+    origin.push("main", {HOOK: FIRST, "hooks/gone": "old\n", "hooks-old/x": "other\n"})
+    origin.push("main", {HOOK: SECOND, "hooks/gone": None, "hooks/lib/[a].png": picture, "hooks/empty": ""})
+    checkout = make_checkout(tmp_path / "web", {HOOK: FIRST, "hooks/gone": "old\n", "hooks/own": "mine\n"})
+    assert (await apply_copy(GIT, checkout, await load(origin, "hooks/"))).state is CopyState.BEHIND
+    files = {path.name: path.read_bytes().decode() for path in checkout.glob("hooks*/**/*") if path.is_file()}
+    assert files == {"pré commit": SECOND, "[a].png": picture, "empty": "", "own": "mine\n"}
+
+
+async def test_versions_count_from_before_a_rename_and_up_to_the_commit(origin, tmp_path):
+    origin.push("main", {"check": FIRST})
+    origin.push("main", {"check": SECOND})
+    origin.push("main", {"check": None, HOOK: SECOND})
+    commit = origin.push("main", {"check": "another file\n"})
+    origin.push("main", {HOOK: THIRD})
+    source = await load(origin, HOOK, commit)
+    cases = {FIRST: "behind", SECOND: "equal", THIRD: "changed", "another file\n": "changed"}
+    for number, (text, state) in enumerate(cases.items()):
+        checkout = make_checkout(tmp_path / str(number), {HOOK: text})
+        assert (await apply_copy(GIT, checkout, source)).state == state
+
+
+async def test_source_that_cannot_be_copied_is_refused(origin):
+    many = {f"many/{number}": "" for number in range(MAX_COPY_FILES + 1)}
+    pointer = "version https://git-lfs.github.com/spec/v1\n"
+    origin.push("main", {"big": "x" * (MAX_COPY_BYTES + 1), "lfs/data": pointer, "links/one": "../a.txt", **many})
+    push_with_mode(origin, "links/one", "120000")
+    cases = [
+        (("a.tx",), SourceMissing, "acme/api has no a.tx on main"),
+        (("a.txt", "1" * 40), SourceMissing, "commit 1111111 is no longer on main"),
+        (("a.txt", "", 8), SourceMissing, "another repository is called acme/api now"),
+        (("big",), SourceTooLarge, "has 5,000,001 bytes"),
+        (("many",), SourceTooLarge, "has 201 files"),
+        (("lfs",), CopyRefused, "lfs/data is in Git LFS"),
+        (("links",), CopyRefused, "links/one is a symbolic link"),
+        (("../a.txt",), CopyRefused, "from the repository's root"),
+    ]
+    for arguments, error, message in cases:
+        with pytest.raises(error, match=message):
+            await load(origin, *arguments)
+
+
+async def test_target_with_something_in_the_way_is_refused_and_unchanged(origin, tmp_path):
+    origin.push("main", {HOOK: FIRST})
+    source = await load(origin, HOOK)
+    cases = {
+        "hooks is a file here": {"hooks": "text\n"},
+        f"git ignores {HOOK} here": {".gitignore": "hooks/\n"},
+        "such as Git LFS": {".gitattributes": "hooks/* filter=lfs\n"},
+    }
+    for number, (message, files) in enumerate(cases.items()):
+        checkout = make_checkout(tmp_path / str(number), files)
+        with pytest.raises(CopyRefused, match=message):
+            await apply_copy(GIT, checkout, source)
+        assert not run_git_command(checkout, "status", "--porcelain", "--ignored")
+
+
+async def test_ignore_list_of_the_user_does_not_stop_a_copy(origin, tmp_path):
+    origin.push("main", {HOOK: FIRST})
+    write_files(tmp_path, {"ignore": "hooks\n"})
+    checkout = make_checkout(tmp_path / "web", {}, {"core.excludesFile": (tmp_path / "ignore").as_posix()})
+    await apply_copy(GIT, checkout, await load(origin, HOOK))
+    assert (checkout / HOOK).read_bytes() == FIRST.encode()
