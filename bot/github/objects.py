@@ -119,6 +119,7 @@ class GitHubRepository(GitHubShape):
     topics: tuple[str, ...] | None = None
     description: str | None = None
     has_issues: object = None
+    has_pull_requests: object = None
 
     def to_candidate(self) -> RepositoryCandidate:
         """Return the facts by which the policy's selection decides whether this repository is served."""
@@ -134,6 +135,7 @@ class GitHubRepository(GitHubShape):
             visibility=resolve_visibility(self.visibility, self.private),
             archived=bool(self.archived),
             enterprise=enterprise.id if enterprise else None,
+            has_pull_requests=self.has_pull_requests is not False,
         )
 
 

@@ -35,6 +35,8 @@ class Actor:
 class RepositorySnapshot:
     """A repository as GitHub showed it at one time."""
 
+    OMITS_DEFAULTS = True  # most entries of the log have a repository
+
     id: RepoId
     name: RepoName
     owner: UserId
@@ -42,6 +44,8 @@ class RepositorySnapshot:
     archived: bool = False
     enterprise: int | None = None
     """GitHub's id of the enterprise, if the payload names one. Internal repositories need it."""
+    has_pull_requests: bool = True
+    """False if they are turned off in its settings."""
 
 
 @dataclass(frozen=True, slots=True)

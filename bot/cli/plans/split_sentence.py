@@ -32,6 +32,7 @@ _LEFT_OUT_REASONS = {
     LeftOutReason.ARCHIVED: "as archived",
     LeftOutReason.FORK: "as forks",
     LeftOutReason.NO_ISSUES: "as issues are turned off",
+    LeftOutReason.NO_PULL_REQUESTS: "as pull requests are turned off",
     LeftOutReason.FAILING: "as GitHub keeps failing there",
     LeftOutReason.UNREAD: "as ecos has not read yet what they use",
 }

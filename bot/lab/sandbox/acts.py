@@ -368,6 +368,13 @@ class ArchiveRepository:
 
 
 @dataclass(frozen=True, slots=True)
+class SetPullRequests:
+    by: str
+    repo: RepoName
+    enabled: bool
+
+
+@dataclass(frozen=True, slots=True)
 class SetTopics:
     by: str
     repo: RepoName
@@ -493,7 +500,7 @@ ItemAct = (
 )  # fmt: skip
 RepositoryAct = (
     OpenIssue | OpenPull | RenameRepository | ChangeVisibility | ArchiveRepository
-    | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole | SetTopics
+    | UnarchiveRepository | TransferRepository | DeleteRepository | SetRole | SetTopics | SetPullRequests
 )  # fmt: skip
 RelationAct = AddSubIssue | RemoveSubIssue | Block | Unblock
 CommentAct = EditComment | DeleteComment | PinComment | UnpinComment | DismissReview | ResolveThread

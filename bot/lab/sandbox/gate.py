@@ -68,6 +68,8 @@ def _repository(call: Call) -> Repository:
         rest = call.path.split("/", 4)[4:]
         url = "/".join([f"{call.store.links.api}/repositories/{repo.id}", *rest])
         raise Refusal(301, "Moved Permanently", {"location": url})
+    if not repo.has_pull_requests and call.path.split("/")[4:5] == ["pulls"]:
+        raise not_found()
     return repo
 
 

@@ -102,7 +102,7 @@ def perform(store: Store, act: acts.Act, now: Instant) -> Change:
             acts.OpenIssue() | acts.OpenPull() | acts.RenameRepository()
             | acts.ChangeVisibility() | acts.ArchiveRepository() | acts.UnarchiveRepository()
             | acts.TransferRepository() | acts.DeleteRepository() | acts.SetRole()
-            | acts.SetTopics()
+            | acts.SetTopics() | acts.SetPullRequests()
         ):  # fmt: skip
             return _on_repository(store, user, act, now)
         case acts.AddSubIssue() | acts.RemoveSubIssue() | acts.Block() | acts.Unblock():
@@ -195,6 +195,8 @@ def _on_repository(store: Store, user: User, act: acts.RepositoryAct, now: Insta
             return repositories.archive(store, by, repo)
         case acts.SetTopics():
             return repositories.set_topics(store, by, repo, act.topics)
+        case acts.SetPullRequests():
+            return repositories.set_pull_requests(store, by, repo, enabled=act.enabled)
         case acts.UnarchiveRepository():
             return repositories.unarchive(store, by, repo)
         case acts.TransferRepository():

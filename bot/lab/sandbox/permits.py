@@ -52,6 +52,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.TransferRepository: Permission.ADMIN,
     acts.DeleteRepository: Permission.ADMIN,
     acts.SetRole: Permission.ADMIN,
+    acts.SetPullRequests: Permission.ADMIN,
     acts.SetTopics: Permission.MAINTAIN,
 }
 OWN = (
@@ -72,5 +73,7 @@ def allow(store: Store, user: User, repo: Repository, act: type[acts.Act], own: 
         raise RepositoryBlocked(repo.block_reason)
     if repo.archived and act not in _EVEN_ARCHIVED:
         raise Refusal(403, "Repository was archived so is read-only.")
+    if act is acts.OpenPull and not repo.has_pull_requests:
+        raise not_found()
     if not role.is_at_least(_NEEDED[act]) and not (own and act in OWN):
         raise Refusal(403, f"{user.login} may not do this in {store.full_name(repo)}")

@@ -170,6 +170,7 @@ def _record_source_repository(
             name=known_repository.snapshot.name,
             visibility=max(visibilities, key=_VISIBILITIES_BY_STRICTNESS.index),
             archived=known_repository.snapshot.archived,
+            has_pull_requests=known_repository.snapshot.has_pull_requests,
         )
         installation = known_repository.installation or installation
     if installation is not None and installation not in situation.known.installations:

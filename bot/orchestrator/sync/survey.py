@@ -250,11 +250,16 @@ def _is_installation_up_to_date(installation: FetchedInstallation, state: State)
 
 
 def has_same_listed_fields(stored: RepositorySnapshot, listed: RepositorySnapshot) -> bool:
-    """Return whether two snapshots of a repository have the same name, visibility and archived flag.
+    """Return whether two snapshots of a repository have the same name, visibility and settings.
 
     The enterprise is not compared, since lists do not contain it.
     """
-    return stored.name == listed.name and stored.visibility is listed.visibility and stored.archived == listed.archived
+    return (
+        stored.name == listed.name
+        and stored.visibility is listed.visibility
+        and stored.archived == listed.archived
+        and stored.has_pull_requests == listed.has_pull_requests
+    )
 
 
 def _build_change(installation: FetchedInstallation, added: tuple[RepositorySnapshot, ...]) -> InstallationChanged:

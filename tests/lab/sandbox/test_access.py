@@ -165,6 +165,14 @@ def test_what_becomes_private_vanishes_for_strangers_and_is_told(world: World) -
     assert hooks == [("repository", "privatized"), ("repository", "publicized"), ("repository", "archived")]
 
 
+def test_repository_without_pull_requests_says_so_and_has_nothing_below_pulls(world: World, client: Client) -> None:
+    me = client.signed_in()
+    world.act(acts.SetPullRequests("anna", WAZAA, enabled=False), START)
+
+    assert me.json("GET", "/repos/gerivdb/WAZAA")["has_pull_requests"] is False
+    assert [me.status("GET", f"/repos/gerivdb/WAZAA/{path}") for path in ("pulls", "issues")] == [404, 200]
+
+
 def test_installations_come_change_and_go(world: World, client: Client) -> None:
     me = client.signed_in()
     world.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)), START)

@@ -32,7 +32,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "state": ("open",),
     "value": ("open",),
     "fault": ("late",),
-    "left_out_reason": ("archived", "fork", "no-issues", "failing", "unread"),
+    "left_out_reason": ("archived", "fork", "no-issues", "no-pull-requests", "failing", "unread"),
     "ending": ("stale", "rejected"),
     "engine": ("crew",),
     "author": ("crew", ""),

@@ -240,6 +240,7 @@ def build_payload_envelope(snapshot: RepositorySnapshot, installation: int, defa
         "private": snapshot.visibility is not Visibility.PUBLIC,
         "visibility": snapshot.visibility.value,
         "archived": snapshot.archived,
+        "has_pull_requests": snapshot.has_pull_requests,
         "default_branch": default_branch,
     }
     enterprise = {"id": snapshot.enterprise} if snapshot.enterprise else None

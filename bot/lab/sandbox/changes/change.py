@@ -22,7 +22,7 @@ EffectKind = Literal[
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",
     "status-created",
     "repository-renamed", "repository-visibility", "repository-archived",
-    "repository-topics",
+    "repository-topics", "repository-pull-requests",
     "repository-unarchived", "repository-transferred", "repository-deleted", "role-set",
     "installed", "uninstalled", "installation-changed", "suspended", "unsuspended",
     "account-renamed",

@@ -50,6 +50,13 @@ def set_topics(store: Store, by: By, repo: Repository, topics: tuple[str, ...]) 
     return Change(store, effect, happenings)
 
 
+def set_pull_requests(store: Store, by: By, repo: Repository, *, enabled: bool) -> Change:
+    """GitHub documents no webhook for this setting, so none is sent."""
+    after = replace(repo, has_pull_requests=enabled)
+    effect = _effect(store, "repository-pull-requests", after, "on" if enabled else "off", by)
+    return Change(store.with_repository(after), effect)
+
+
 def archive(store: Store, by: By, repo: Repository) -> Change:
     return _archived(store, by, repo, ("archived", "repository-archived"))
 

@@ -74,6 +74,7 @@ class Repository:
     description: str | None = None
     default_branch: str = MAIN
     has_issues: bool = True
+    has_pull_requests: bool = True
     merge_methods: tuple[str, ...] = MERGE_METHODS
     closes_issues_on_merge: bool = True
     """The setting "Auto-close issues with merged linked pull requests", which no API shows."""

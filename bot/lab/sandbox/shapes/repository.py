@@ -88,6 +88,7 @@ def repository(store: Store, repo: Repository) -> Json:
         "archived": repo.archived,
         "disabled": False,
         "has_issues": repo.has_issues,
+        "has_pull_requests": repo.has_pull_requests,
         "default_branch": repo.default_branch,
         "topics": list(repo.topics),
         "is_template": False,

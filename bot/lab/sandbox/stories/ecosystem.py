@@ -57,6 +57,7 @@ class SeedRepository:
     default_branch: str = MAIN
     merge_methods: tuple[str, ...] = MERGE_METHODS
     block_reason: str | None = None
+    has_pull_requests: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -142,7 +143,7 @@ def _user(login: str, one: Table) -> SeedUser:
 
 def _repository(name: str, one: Table) -> SeedRepository:
     optional = ("roles", "issues", "installed", "fork", "archived", "topics", "description")
-    one.allow(("visibility",), (*optional, "default-branch", "merge-methods", "blocked"))
+    one.allow(("visibility",), (*optional, "default-branch", "merge-methods", "blocked", "pull-requests"))
     owner, slash, short = name.partition("/")
     if not slash or not owner or not short:
         raise one.entry.build_mistake(f"{name} is not owner/name")
@@ -161,6 +162,7 @@ def _repository(name: str, one: Table) -> SeedRepository:
         default_branch=one.maybe("default-branch") or MAIN,
         merge_methods=tuple(methods) or MERGE_METHODS,
         block_reason=one["blocked"].parse_choice(STATUS_BY_BLOCK_REASON) if one.maybe("blocked") else None,
+        has_pull_requests=one.flag("pull-requests", default=True),
     )
 
 

@@ -89,6 +89,7 @@ def _with_repository(store: Store, one: SeedRepository, born: Instant) -> Store:
     owner = _known(store, one.name.owner)
     repo = Repository(RepoId(fresh), owner.id, one.name.name, one.visibility, born)
     repo = replace(repo, archived=one.archived, fork=one.fork, default_branch=one.default_branch)
+    repo = replace(repo, has_pull_requests=one.has_pull_requests)
     repo = replace(repo, block_reason=one.block_reason)
     repo = replace(repo, topics=one.topics, description=one.description)
     repo = replace(repo, merge_methods=one.merge_methods)

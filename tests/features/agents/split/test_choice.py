@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import PinKind, RepoName, Visibility
 from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.placement import build_typed_scope, place_typed_plan
@@ -26,6 +27,7 @@ def place(text="add a licence", given="", *, more=(), hidden=()):
     for name, repo in ids.items():
         visibility = Visibility.PUBLIC if name == "core" else Visibility.PRIVATE
         snapshot = RepositorySnapshot(repo, RepoName("acme", name), OWNER.id, visibility, "archived" in name)
+        snapshot = replace(snapshot, has_pull_requests=name != "mirror")
         topics = ("backend",) if name in ("api", "core") else ()
         listed[repo] = ListedRepository(snapshot, is_fork="fork" in name, has_issues=name != "mute", topics=topics)
         if "unserved" not in name:
@@ -129,6 +131,17 @@ def test_repositories_that_get_no_work_are_named_with_the_reason():
     }
 
 
+@pytest.mark.parametrize("given", ["all", "api mirror archived"])
+def test_repository_that_can_get_no_pull_request_is_left_out_even_if_it_is_named(given):
+    names, choice = place(given=given, more=("archived", "mirror"))
+
+    assert {*names}.isdisjoint(("archived", "mirror"))
+    assert [(group.reason, group.shown_names) for group in choice.left_out] == [
+        ("archived", "acme/archived"),
+        ("no-pull-requests", "acme/mirror"),
+    ]
+
+
 def test_repositories_that_may_be_users_are_named_until_their_manifests_are_read():
     (group,) = place(given="users:core except shop-till", hidden=("docs",))[1].left_out
 
@@ -158,7 +171,7 @@ def test_hidden_repository_is_neither_chosen_nor_named_nor_a_way_to_its_users():
         ("", "users:", "knows no repository"),
         ("", "except docs", "no repository is left"),
         ("", "arch*", "archived: acme/archived"),
-        ("", "archived", "knows no repository"),
+        ("", "archived", "archived: acme/archived"),
         ("", "all", "201 repositories are meant"),
     ],
 )

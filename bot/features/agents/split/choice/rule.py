@@ -187,8 +187,10 @@ class _Matcher:
     def _match_name(self, selector: Selector) -> list[RepoId]:
         repo = self._scope.resolve(selector.value)
         needs_issues = selector.kind is SelectorKind.NAME and not (selector.is_exception or selector.is_from_prose)
-        if repo is not None and repo in self.candidates and (self._is_usable(repo) or not needs_issues):
-            return [repo]
+        if repo is not None and repo in self.candidates:
+            is_left_out_later = self.candidates[repo].snapshot.archived
+            if self._is_usable(repo) or is_left_out_later or not needs_issues:
+                return [repo]
         namesakes = [other for other, row in self.candidates.items() if _does_match(selector, row)]
         if namesakes and selector.is_exception:
             return namesakes
@@ -209,10 +211,12 @@ class _Matcher:
 
     def find_reason_to_leave_out(self, repo: RepoId, *, is_named: bool) -> LeftOutReason | None:
         row = self.candidates[repo]
-        if is_named and self._is_usable(repo):
-            return None
         if row.snapshot.archived:
             return LeftOutReason.ARCHIVED
+        if not row.snapshot.has_pull_requests:
+            return LeftOutReason.NO_PULL_REQUESTS
+        if is_named and self._is_usable(repo):
+            return None
         if row.is_fork:
             return LeftOutReason.FORK
         if not row.has_issues:

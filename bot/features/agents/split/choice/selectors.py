@@ -44,6 +44,7 @@ class LeftOutReason(StrEnum):
     ARCHIVED = "archived"
     FORK = "fork"
     NO_ISSUES = "no-issues"
+    NO_PULL_REQUESTS = "no-pull-requests"
     FAILING = "failing"
     UNREAD = "unread"
     """Users were asked for, and it may be one, since its manifests are not read yet."""
