@@ -119,8 +119,12 @@ class WorkingTree:
         self._limits = DiskLimits.from_git_config(config)
         config += format_settings({**user_settings, **_TREE_SETTINGS})
         # The address of a submodule may be relative to that of the branch's remote.
-        remote = {"remote.github.url": url, "remote.github.pushurl": NULL_DEVICE}
-        config += format_settings({**remote, f"branch.{self._branch}.remote": "github"})
+        remote = {
+            "remote.origin.url": url,
+            "remote.origin.pushurl": NULL_DEVICE,
+            "remote.origin.fetch": f"+refs/heads/*:{ORIGIN_REF_PREFIX}*",
+        }
+        config += format_settings({**remote, f"branch.{self._branch}.remote": "origin"})
         self.converts_line_ends = user_settings["core.autocrlf"] != "false"
         self._write_git_file("config", config)
         # A whole path, since some libraries, such as aider's, cannot follow a relative one.
@@ -149,6 +153,11 @@ class WorkingTree:
         for ref in (ORIGIN_REF_PREFIX + branch for branch in branches):
             if ref in refs:
                 self._write_git_file(ref, f"{refs[ref]}\n")
+
+    def write_default_branch(self, refs: Mapping[str, str], branch: str) -> None:
+        """Write the ref of GitHub's default ``branch``, and let ``origin/HEAD`` name it, as in any clone."""
+        self.write_remote_refs(refs, branch)
+        self._write_git_file(f"{ORIGIN_REF_PREFIX}HEAD", f"ref: {ORIGIN_REF_PREFIX}{branch}\n")
 
     def write_dependency_files(self, served: Iterable[ServedCopy], link_files: Mapping[str, str]) -> None:
         """Write exactly these ``served`` copies, and the files of a link, which are in ``.git`` or beside the tree."""

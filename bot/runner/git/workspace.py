@@ -378,6 +378,7 @@ class Workspace:
             record.sent = ""
             await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
         tree.write_remote_refs(refs, self.base, self.branch)
+        tree.write_default_branch(refs, record.remote.default_branch)
         self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)
 
     async def place_siblings(self, copies: Sequence[Copy], stand_ins: Sequence[Copy] = ()) -> None:

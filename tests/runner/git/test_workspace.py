@@ -369,3 +369,17 @@ async def test_cleanup_after_tests_skips_file_named_nul(origin):
         write_files(work.path, {"out/NUL": "", "out/report.xml": ""})
     assert [path.name for path in (work.path / "out").iterdir()] == ["NUL"]
     assert (await work.collect_changes()).files == ("b.txt",)
+
+
+@pytest.mark.guard
+async def test_workspace_has_origin_as_a_clone_does_but_cannot_push_to_it(origin):
+    work = await origin.open_prepared_workspace()
+
+    assert run_git_command(work.path, "remote", "get-url", "origin") == origin.url
+    assert run_git_command(work.path, "rev-parse", "--abbrev-ref", "origin/HEAD") == "origin/main"
+    assert run_git_command(work.path, "rev-parse", "origin/main") == origin.history("main")[0]
+    assert TOKEN not in (work.path / ".git/config").read_text("utf-8")
+    for target in (("origin", "HEAD:refs/heads/other"), ()):
+        with pytest.raises(AssertionError):
+            run_git_command(work.path, "-c", "push.default=current", "push", *target)
+    assert origin.branches() == ["main"]
