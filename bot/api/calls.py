@@ -12,6 +12,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS, append_with_retry
+from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.runtime.ports import Ports
 from bot.record import codec
 from bot.record.clients import ApiTokenGrant
@@ -21,6 +22,7 @@ from bot.record.payload import Done, Failed, Received, UnparkChoice, Unparked
 from bot.record.text import Place, Text, make_salted_text
 from bot.replica.assembly import Replica
 from bot.state.feature_tables.claims import Claim, list_agent_claims
+from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.fingerprints import Fingerprint
 
@@ -83,6 +85,18 @@ class Calls:
     replica: Replica
     ports: Ports
     salt: Callable[[], bytes]
+
+    @property
+    def state(self) -> State:
+        return self.replica.state
+
+    @property
+    def job_board(self) -> JobBoard:
+        return self.ports.job_board
+
+    def create_signal(self) -> asyncio.Event:
+        """Return what a handler waits for. The scheduler would count a wait for its own signal as a worker's."""
+        return asyncio.Event()
 
     def build_text(self, words: str, item: IssueId) -> Text:
         """Wrap ``words`` as a salted text for the side table, which is erased together with ``item``."""

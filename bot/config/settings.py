@@ -89,14 +89,7 @@ class Settings:
 
     @property
     def github_host(self) -> str:
-        """The host of GitHub's web pages, as in their URLs. It includes the port only if that is not the default."""
-        parts = urlsplit(self.github_api_url)
-        host = parts.hostname or ""
-        if host == "api.github.com" or (host.startswith("api.") and host.endswith(".ghe.com")):
-            host = host.removeprefix("api.")
-        host = f"[{host}]" if ":" in host else host
-        has_default_port = parts.port in (None, _DEFAULT_PORT_BY_SCHEME.get(parts.scheme))
-        return host if has_default_port else f"{host}:{parts.port}"
+        return derive_github_host(self.github_api_url)
 
     @property
     def github_url(self) -> str:
@@ -110,6 +103,17 @@ class Settings:
         the linked item.
         """
         return "https://redirect.github.com" if self.github_host == "github.com" else self.github_url
+
+
+def derive_github_host(api_url: str) -> str:
+    """Return the host of GitHub's web pages, as in their URLs. It includes the port only if that is not the default."""
+    parts = urlsplit(api_url)
+    host = parts.hostname or ""
+    if host == "api.github.com" or (host.startswith("api.") and host.endswith(".ghe.com")):
+        host = host.removeprefix("api.")
+    host = f"[{host}]" if ":" in host else host
+    has_default_port = parts.port in (None, _DEFAULT_PORT_BY_SCHEME.get(parts.scheme))
+    return host if has_default_port else f"{host}:{parts.port}"
 
 
 def build_github_web_url(host: str, api_url: str) -> str:

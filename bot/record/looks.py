@@ -51,6 +51,8 @@ class LookQuestion:
     """Selectors as a person types them, such as ``file:setup.py``, ``language:python`` or ``text:sync.py``."""
     script: str = ""
     copy: CopySource | None = None
+    task: str = ""
+    """The words that the script's issues would have. A change of only line ends counts if they speak of those."""
 
 
 @dataclass(frozen=True, slots=True)

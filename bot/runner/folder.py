@@ -190,6 +190,10 @@ class Folder:
         """Return the lock and the scratch folder with which the runners of ``profile`` have plans reviewed."""
         return IssueFiles(self.root, f"{profile}#plan")
 
+    def get_look_files(self, profile: str, slot: int) -> IssueFiles:
+        """Return the lock and the scratch folder with which one slot of ``profile`` looks at repositories."""
+        return IssueFiles(self.root, f"{profile}#look{slot}")
+
     def get_issue_files(self, item: str) -> IssueFiles:
         """Return the files of the issue ``item``, which is written as ``owner/name#12``."""
         return IssueFiles(self.root, item)

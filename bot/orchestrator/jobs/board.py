@@ -6,6 +6,7 @@ agents use. Silence is counted in checks, so that a laptop's sleep counts as one
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from itertools import count
 from typing import Any
 
 from bot.basics.backoff import compute_backoff
@@ -78,6 +79,8 @@ class JobBoard:
         """The functions that list the jobs which follow from the state, in the order in which they are done."""
         self.on_change: Callable[[], None] = lambda: None
         """Wakes the worker that calls :meth:`check`."""
+        self.wake_runner: Callable[[], None] | None = None
+        """Makes the runner in the bot's own process ask for jobs, if there is one."""
         self.collect_live_facts: Callable[[], object] = lambda: None
         """Returns what the service of the runners knows beyond the log. Workers call ``get_live_facts`` for it."""
         self.proposal_checker: object = None
@@ -85,6 +88,7 @@ class JobBoard:
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}
         self._term: Term | None = None
+        self._subject_numbers = count(1)
         self._connections: dict[TakerKey, _Connection] = {}
         self._unleased_checks: dict[tuple[tuple[str, str], str], int] = {}
         """How many checks are left for each version of a job that was given out without a lease."""
@@ -104,11 +108,17 @@ class JobBoard:
             self._term = term
             self.leases.clear()
 
+    def name_subject(self, kind: str) -> str:
+        """Return a new subject for a posted job that is about no item."""
+        return f"{kind} {next(self._subject_numbers)}"
+
     @contextmanager
     def post(self, posted: PostedJob[Any]) -> Iterator[None]:
         """Offer a job to runners. When the block ends, its runner is told to stop."""
         self.posted.append(posted)
         self.on_change()
+        if self.wake_runner:
+            self.wake_runner()
         try:
             yield
         finally:
@@ -250,7 +260,7 @@ class JobBoard:
             if posted.checks > 1:  # The first one may come at once.
                 posted.job = replace(posted.job, readiness=Readiness.READY)
             posted.idle_checks = posted.idle_checks + 1 if self.explain_wait(posted.job) else 0
-            if posted.idle_checks > MAX_SILENT_CHECKS:
+            if posted.idle_checks > (MAX_SILENT_CHECKS if posted.waits_for_runner or self.wake_runner else 0):
                 posted.end(CrewFault.AGENT_STOPPED if posted.agent else CrewFault.NO_RUNNER)
 
 

@@ -33,6 +33,8 @@ class PostedJob(Generic[Result]):
     """Is called when the job is taken, has a result, or has ended."""
     uses_agent: bool = False
     """Whether its time and money count against the limits of the taker's agent."""
+    waits_for_runner: bool = True
+    """Whether it waits a minute for a runner to come. Otherwise it waits only for one in the bot's own process."""
     order_number: int = 1
     result: Result | None = None
     """The newest result of the newest order."""

@@ -427,6 +427,9 @@ class WorkerContext:
             return parse_texts(request, contents)
         return await asyncio.get_running_loop().run_in_executor(self._parse_executor, parse_texts, request, contents)
 
+    def create_signal(self) -> WakeSignal:
+        return WakeSignal(self.scheduler)
+
     async def run_in_thread(self, work: Callable[[], Result]) -> Result:
         return await run_in_thread(work)
 

@@ -71,6 +71,18 @@ def is_passing_git_failure(failure: GitFailed) -> bool:
     return _PASSING_FAILURE_PATTERN.search(failure.errors) is not None
 
 
+async def read_remote(git: Git, *arguments: str) -> str:
+    """Run a command that only reads from GitHub, and repeat it after an error that may pass."""
+    for seconds in READ_PAUSES_SECONDS:
+        try:
+            return await git(*arguments)
+        except GitFailed as failure:
+            if not is_passing_git_failure(failure):
+                raise
+        await asyncio.sleep(seconds)
+    return await git(*arguments)
+
+
 class PushRejected(GitFailed):
     """GitHub answered a push, and did not accept the commit."""
 
@@ -122,16 +134,7 @@ class BareClone:
         return add_credentials(self._bind_to_clone(git), remote, self._get_token())
 
     async def _read_remote(self, git: Git, remote: RemoteRepository, *arguments: str) -> str:
-        """Run a command that only reads from GitHub, and repeat it after an error that may pass."""
-        remote_git = self._bind_with_credentials(git, remote)
-        for seconds in READ_PAUSES_SECONDS:
-            try:
-                return await remote_git(*arguments)
-            except GitFailed as failure:
-                if not is_passing_git_failure(failure):
-                    raise
-            await asyncio.sleep(seconds)
-        return await remote_git(*arguments)
+        return await read_remote(self._bind_with_credentials(git, remote), *arguments)
 
     async def fetch(self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = "") -> dict[str, str]:
         """Fetch from GitHub, and return the commit of each ref of the clone.

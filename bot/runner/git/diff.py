@@ -13,6 +13,8 @@ from bot.text.equal_diffs import digest_diff
 ABSENT_MODE = "000000"
 """The file mode that git reports for a path that one of the two commits lacks."""
 SUBMODULE_MODE = "160000"
+COMPARABLE_DIFF_OPTIONS = ("--patch", "--unified=3", "--full-index", "--no-renames", "--ignore-submodules=none")
+"""The options of ``git diff-tree`` with which equal changes have equal digests."""
 _HUNK_HEADER = re.compile(r"^@@ -(\d+)(?:,(\d+))? \+(\d+)(?:,(\d+))? @@", re.MULTILINE)
 
 
@@ -68,9 +70,8 @@ async def read_patch(git: Git, change: FileChange) -> str | None:
 
 async def read_diff_digest(git: Git, base: str, head: str) -> str:
     """Return the digest of what ``head`` has changed since it diverged from ``base``, or "" if that is unknown."""
-    options = ("--patch", "--unified=3", "--full-index", "--no-renames", "--ignore-submodules=none")
     try:
-        diff = await git("diff-tree", "--merge-base", *options, base, head)
+        diff = await git("diff-tree", "--merge-base", *COMPARABLE_DIFF_OPTIONS, base, head)
     except GitFailed:  # They may have several merge bases.
         return ""
     return digest_diff(diff) if diff else ""

@@ -7,13 +7,14 @@ from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.record.looks import LOOK_KIND
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
-from bot.runner.profiles.recorded import load_local_profile
+from bot.runner.profiles.recorded import load_local_profile, load_local_script
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
@@ -21,7 +22,8 @@ from bot.runner_api.runs import MAX_OUTPUT_CHARS
 if TYPE_CHECKING:
     from bot.runner.parts import RunnerParts
 
-MACHINE_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)
+_CHECK_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)
+MACHINE_KINDS = (*_CHECK_KINDS, LOOK_KIND)
 
 
 @dataclass(slots=True, kw_only=True)
@@ -53,7 +55,7 @@ class LocalProfiles:
             return profiles
         recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
         # Nobody has chosen the profile of such a job, so one of that name here would be a guess.
-        waiting = [job for job in waiting if job.kind not in MACHINE_KINDS]
+        waiting = [job for job in waiting if job.kind not in _CHECK_KINDS]
         # A connected runner comes first: a profile of its name that has never run here may lack its wrapper.
         chosen = [
             job.profile for job in waiting if job.is_personal and (job.obstacle or job.subject in self.own_subjects)
@@ -61,8 +63,10 @@ class LocalProfiles:
         loaded: dict[str, AgentLaunchProfile] = {}
         for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(profiles)]:
             own_jobs = [job for job in waiting if job.profile == name]
+            must_be_script = name not in recorded and all(job.kind == LOOK_KIND for job in own_jobs)
+            load = load_local_script if must_be_script else load_local_profile
             try:
-                profile = await asyncio.to_thread(load_local_profile, name, self.folder, self.environment)
+                profile = await asyncio.to_thread(load, name, self.folder, self.environment)
                 if name in chosen:
                     await self._enroll(profile)
             except (Misconfigured, Outage, UserMistake, OSError) as error:

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Coroutine
 from contextlib import asynccontextmanager, closing, suppress
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
@@ -18,7 +18,6 @@ if TYPE_CHECKING:
     from bot.runner.agents.profiles import AgentLaunchProfile
     from bot.runner.folder import IssueFiles
     from bot.runner.parts import RunnerParts
-    from bot.runner.reading.agent import ReadingAgent
 
 Order = TypeVar("Order")
 Memory = TypeVar("Memory")
@@ -27,6 +26,16 @@ ORDER_POLL_SECONDS = 0.1
 LOCK_POLL_SECONDS = 0.5
 MAX_FAILED_REPORTS = 60
 """After this many reports in a row that do not reach the bot, a job stops, since nobody counts what it uses."""
+
+
+class CountedAgent(Protocol):
+    """The runs of an agent or a script, which count against the limits of its profile."""
+
+    @property
+    def seconds_used(self) -> float: ...
+
+    @property
+    def dollars_to_charge(self) -> float | None: ...
 
 
 class JobSession:
@@ -40,7 +49,7 @@ class JobSession:
         self._bot = bot
         self._order = job.order
         self._memory = memory
-        self._agent: ReadingAgent | None = None
+        self._agent: CountedAgent | None = None
 
     def read_order(self, order_type: type[Order]) -> Order:
         """Return the current order. Raises Misconfigured if it is of a version that this runner does not know."""
@@ -54,7 +63,7 @@ class JobSession:
         memory: Memory = self._memory.setdefault(memory_type, memory_type())
         return memory
 
-    def count_agent(self, agent: "ReadingAgent") -> None:
+    def count_agent(self, agent: CountedAgent) -> None:
         """Report the time and the cost of ``agent`` from now on."""
         self._agent = agent
 

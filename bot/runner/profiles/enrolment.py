@@ -18,14 +18,14 @@ NO_SANDBOX_WARNING = (
 
 
 async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: Callable[[str], None]) -> None:
-    """Register ``profile`` with the default daily limit, unless it has its own or the bot already knows it.
+    """Register ``profile`` with the default daily limit, unless it has its own, is known or is a script.
 
     A known profile keeps its limits, even if the user has removed the daily one. Raises Outage.
     """
     agent = profile.name
     is_known = any(row.name == agent for row in (await bot.call(LIST, runs.List())).profiles)
     await bot.call(ENROLL, runs.Enroll(agent))
-    if is_known or "daily_minutes" in profile.limits:
+    if is_known or profile.script or "daily_minutes" in profile.limits:
         return
     await bot.call(SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES)))
     tell(

@@ -1,8 +1,7 @@
 """Has runners check their machines, and starts the tests that they name. Only the leader runs this."""
 
 import asyncio
-from collections.abc import Callable, Mapping
-from itertools import count
+from collections.abc import Mapping
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -39,12 +38,9 @@ class MachineChecks:
     """The checks that wait for a runner, and the reports that nobody has read yet."""
 
     def __init__(self, calls: Calls, base_tests: BaseTestJobs) -> None:
-        self.wake_runner: Callable[[], None] | None = None
-        """Makes the runner in the bot's own process ask for jobs, if there is one."""
         self._calls = calls
         self._board = calls.ports.job_board
         self._base_tests = base_tests
-        self._numbers = count(1)
         self._checks: dict[tuple[str, tuple[str, ...], bool, tuple[str, ...]], _Check] = {}
 
     async def check_machines(self, caller: Caller, order: MachineOrder) -> Preflight:
@@ -74,7 +70,7 @@ class MachineChecks:
         that job waits for any runner that comes by.
         """
         takers = self._board.takers
-        has_machine = self.wake_runner is not None or any(taker.agent == MACHINE_PROFILE for taker in takers)
+        has_machine = self._board.wake_runner is not None or any(taker.agent == MACHINE_PROFILE for taker in takers)
         shares: dict[str, Mapping[str, RepoId]] = {MACHINE_PROFILE: repos} if has_machine else {}
         for taker in takers:
             share = {name: repo for name, repo in repos.items() if repo in taker.works}
@@ -99,10 +95,10 @@ class MachineChecks:
         return check
 
     def _has_runner(self, check: _Check) -> bool:
-        return self.wake_runner is not None or self._board.explain_wait(check.job) is None
+        return self._board.wake_runner is not None or self._board.explain_wait(check.job) is None
 
     def _post_check(self, owner: str, order: MachineOrder, repos: Mapping[str, RepoId]) -> _Check:
-        check = _Check(_build_job(f"preflight {next(self._numbers)}", owner, repos), self._calls.ports.now())
+        check = _Check(_build_job(self._board.name_subject(PREFLIGHT_KIND), owner, repos), self._calls.ports.now())
 
         def record_report(reported: MachineReport, taker: Taker) -> None:
             report = check.report = select_rows(reported, order, None if taker.is_operators else taker.agent)
@@ -118,8 +114,6 @@ class MachineChecks:
             check.has_ended.set()
 
         OneResultJob(self._board, check.job, order, MachineReport, on_result=record_report, on_failure=record_failure)
-        if self.wake_runner:
-            self.wake_runner()
         return check
 
 

@@ -79,7 +79,8 @@ class PreflightService:
         calls = run_service.jobs.calls
         self.base_tests = run_service.jobs.add_kind(BaseTestJobs)
         self._checks = MachineChecks(calls, self.base_tests)
-        self._searches = CommandSearches(calls.ports.job_board)
+        self._board = calls.ports.job_board
+        self._searches = CommandSearches(self._board)
         self._check_machine = leader.wrap("preflight.machine", MachineOrder, Preflight, self._checks.check_machines)
         self._fetch_results = leader.wrap("preflight.results", Nothing, LaterResults, self._list_results)
         self.list_base_tests = leader.wrap("preflight.base_tests", Nothing, tuple[BaseTest, ...], self._list_tests)
@@ -92,7 +93,7 @@ class PreflightService:
     ) -> None:
         """Say that this process also does jobs, as ``ecos up`` does. ``tell`` prints the results that come later."""
         self.editor = editor
-        self._checks.wake_runner = wake_runner
+        self._board.wake_runner = wake_runner
         self.base_tests.tell = self._searches.tell = tell
 
     async def check_work(self, caller: Caller, params: PreflightRequest, *, leaves_job: bool = True) -> Preflight:

@@ -1,0 +1,1 @@
+"""Has a runner look at repositories before anything is written."""

@@ -1,0 +1,125 @@
+"""Posts a look as a job, and collects what its runner reports."""
+
+from collections.abc import Sequence
+
+from bot.basics.errors import UserMistake
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import RepoId
+from bot.orchestrator.jobs.job import Job
+from bot.orchestrator.jobs.posted import PostedJob
+from bot.orchestrator.jobs.poster import JobPoster
+from bot.record.draft import CrewFault
+from bot.record.looks import LOOK_KIND, Look, LookQuestion, Sighting
+from bot.runner_api.looks import LookFailure, LookOrder, LookReport, LookTarget
+from bot.state.feature_tables.attempts import get_profile_account
+
+
+class LookFailed(UserMistake):
+    """Raised when a whole look cannot be made. Its words are for the operator, and a thread gets only ``reason``."""
+
+    def __init__(self, reason: LookFailure, explanation: str) -> None:
+        super().__init__(explanation)
+        self.reason = reason
+
+
+async def look_at(repos: Sequence[RepoId], question: LookQuestion, ports: JobPoster) -> Look:
+    """Have a runner answer ``question`` for each of ``repos``, and return the sightings in that order.
+
+    The caller decides who may ask this, and who may learn the answer. Raises LookFailed.
+    """
+    if not (repos or question.copy):
+        return Look(())
+    return await _Asking(repos, question, ports).wait_for_look()
+
+
+def build_look_job(subject: str, repos: Sequence[RepoId], question: LookQuestion) -> Job:
+    """Say who may look: for a script only its own profile, and otherwise any runner that takes others' jobs."""
+    needed = frozenset((*repos, *([question.copy.repo] if question.copy else ())))
+    owners = (question.script,) if question.script else ()
+    return Job(kind=LOOK_KIND, subject=subject, owners=owners, is_personal=bool(owners), repos=needed, own_repos=needed)
+
+
+class _Asking:
+    """One look, from its job to its answer."""
+
+    def __init__(self, repos: Sequence[RepoId], question: LookQuestion, ports: JobPoster) -> None:
+        self._question = question
+        self._state = ports.state
+        self._board = ports.job_board
+        self._has_ended = ports.create_signal()
+        self._repos = dict.fromkeys(repos)
+        self._sightings: dict[RepoId, Sighting] = {}
+        self._diffs: dict[str, str] = {}
+        self._refusal: LookFailed | None = None
+        self._posted = PostedJob(
+            job=build_look_job(self._board.name_subject(LOOK_KIND), repos, question),
+            order=lambda _: self._build_order(),
+            result_type=LookReport,
+            on_change=self._note_change,
+            uses_agent=bool(question.script),
+            waits_for_runner=False,
+        )
+
+    async def wait_for_look(self) -> Look:
+        with self._board.post(self._posted):
+            await self._has_ended.wait()
+        if not self._is_complete:
+            raise self._refusal or self._explain_failure()
+        sightings = (self._sightings[repo] for repo in self._repos)
+        with_diffs = (replace(sighting, diff=self._diffs.get(sighting.change, "")) for sighting in sightings)
+        return Look(tuple(with_diffs), self._question.copy)
+
+    @property
+    def _is_complete(self) -> bool:
+        copy = self._question.copy
+        return len(self._sightings) == len(self._repos) and (copy is None or bool(copy.commit))
+
+    def _build_order(self) -> LookOrder:
+        question = self._question
+        left = (repo for repo in self._repos if repo not in self._sightings)
+        return LookOrder(
+            question=question,
+            targets=tuple(LookTarget(repo, self._get_name(repo)) for repo in left),
+            source_name=self._get_name(question.copy.repo) if question.copy else "",
+            slots=dict(get_profile_account(question.script, self._state).chosen).get("slots"),
+        )
+
+    def _get_name(self, repo: RepoId) -> str:
+        return str(self._state.repositories[repo].snapshot.name)
+
+    def _note_change(self) -> None:
+        if report := self._posted.result:
+            self._add_report(report)
+        if self._is_complete or self._refusal or self._posted.failure:
+            self._has_ended.set()
+
+    def _add_report(self, report: LookReport) -> None:
+        if report.failure:
+            self._refusal = LookFailed(report.failure, report.detail)
+        if report.source and (copy := self._question.copy):
+            # A runner that takes over must compare with the same version.
+            self._question = replace(self._question, copy=replace(copy, commit=report.source.commit))
+        if (sighting := report.sighting) and sighting.repo in self._repos:
+            self._sightings[sighting.repo] = sighting
+            if sighting.change and sighting.diff:
+                self._diffs.setdefault(sighting.change, sighting.diff)
+
+    def _explain_failure(self) -> LookFailed:
+        failure = self._posted.failure
+        assert failure
+        script = self._question.script
+        match failure.fault:
+            case CrewFault.NO_RUNNER:
+                command = f"ecos run --agent {script}" if script else "ecos run"
+                advice = f"start `ecos up`, or `{command}` with a token for all of them"
+                return LookFailed(LookFailure.NO_RUNNER, f"no runner is there to look at the repositories: {advice}")
+            case CrewFault.AGENT_PAUSED | CrewFault.AGENT_LIMIT:
+                explanation = (
+                    f"the script {script} is paused, or has reached a daily limit: `ecos run status` says which"
+                )
+                return LookFailed(LookFailure.SCRIPT_PAUSED, explanation)
+            case CrewFault.AGENT_FAILED if not self._posted.agent:  # The operator's machine cannot load the profile.
+                return LookFailed(LookFailure.UNKNOWN_SCRIPT, failure.detail)
+            case _:
+                cause = failure.detail or "its runner has stopped"
+                return LookFailed(LookFailure.RUNNER_FAILED, f"ecos could not look at the repositories: {cause}")

@@ -1,0 +1,119 @@
+"""Looks at the default branches of many repositories, as many at once as there are slots. Nothing is pushed."""
+
+import asyncio
+from dataclasses import replace
+
+from bot.basics.errors import Outage
+from bot.record.looks import CopyState, Sighting
+from bot.runner.agents.launch import CannotStart
+from bot.runner.copies.errors import CopyRefused, SourceMissing, SourceTooLarge
+from bot.runner.copies.rules import SourceFiles
+from bot.runner.copies.source import load_source
+from bot.runner.copies.target import apply_copy
+from bot.runner.folder import IssueFiles
+from bot.runner.git.intent import WorkIntent
+from bot.runner.jobs.session import JobSession
+from bot.runner.looks.scratch_clone import ScratchClone, clone_tip
+from bot.runner.looks.script_trial import ScriptTrials
+from bot.runner.looks.searching import find_matching_searches, needs_contents
+from bot.runner.looks.trial_tree import TrialTree
+from bot.runner_api.looks import LookFailure, LookOrder, LookReport, LookTarget
+from bot.system.private_files import make_private_folder
+from bot.system.tasks import cancel_and_wait
+
+MIN_READING_SLOTS = 4
+"""Searches and copies run no code, so they need not keep to a profile's single slot."""
+_MAX_FAULT_CHARS = 2_000
+_FAILURES_BY_REFUSAL: dict[type[CopyRefused], LookFailure] = {
+    SourceMissing: LookFailure.SOURCE_MISSING,
+    SourceTooLarge: LookFailure.SOURCE_TOO_LARGE,
+}
+
+
+async def run_job(session: JobSession) -> None:
+    """Report a sighting for each repository, or why there can be none. Raises Misconfigured, Outage and OSError."""
+    parts = session.parts
+    order = session.read_order(LookOrder)
+    question = order.question
+    source = None
+    if question.script:
+        if not parts.profile.script:
+            detail = f"{question.script} is an agent, and no script: name a profile with `script: true`"
+            await session.report(LookReport(failure=LookFailure.UNKNOWN_SCRIPT, detail=detail))
+            return
+        await asyncio.to_thread(parts.check_programs)
+    elif question.copy:
+        try:
+            source = await load_source(parts, order.source_name, question.copy)
+        except CopyRefused as refusal:
+            failure = _FAILURES_BY_REFUSAL.get(type(refusal), LookFailure.SOURCE_UNFIT)
+            await session.report(LookReport(failure=failure, detail=str(refusal)))
+            return
+        await session.report(LookReport(source=source.source))
+    await _Looker(session, order, source).look_at_all()
+
+
+class _Looker:
+    """The slots of one look, which take the repositories from one queue."""
+
+    def __init__(self, session: JobSession, order: LookOrder, source: SourceFiles | None) -> None:
+        self._session = session
+        self._parts = session.parts
+        self._order = order
+        self._source = source
+        self._targets = iter(order.targets)
+        self._sent_changes: set[str] = set()
+        self._script = ScriptTrials(session.parts, order.question.task, session.job.seconds)
+        session.count_agent(self._script)
+
+    async def look_at_all(self) -> None:
+        slots = self._order.slots or int(self._parts.profile.limits.get("slots", 1))
+        slots = max(slots, 1 if self._order.question.script else MIN_READING_SLOTS)
+        tasks = [asyncio.create_task(self._run_slot(slot)) for slot in range(min(slots, len(self._order.targets)))]
+        try:
+            await asyncio.gather(*tasks)
+        finally:
+            await cancel_and_wait(*tasks, repeat_seconds=5)
+
+    async def _run_slot(self, slot: int) -> None:
+        files = self._parts.folder.get_look_files(self._parts.profile.name, slot)
+        async with self._session.use_files(files):
+            make_private_folder(files.scratch)
+            for target in self._targets:
+                sighting = await self._look_at(target, files)
+                if sighting.change in self._sent_changes:
+                    sighting = replace(sighting, diff="")
+                self._sent_changes.add(sighting.change)
+                if not await self._session.report(LookReport(sighting=sighting)):
+                    return
+
+    async def _look_at(self, target: LookTarget, files: IssueFiles) -> Sighting:
+        searches = self._order.question.searches
+        has_contents = not searches or needs_contents(searches)
+        # Each repository has a new folder, since Windows may refuse to delete the last one.
+        folder = files.scratch / str(target.repo)
+        try:
+            async with clone_tip(self._parts, target, folder, has_contents=has_contents) as clone:
+                return await self._answer_question(clone, files)
+        except (Outage, CannotStart, CopyRefused, OSError) as error:
+            fault = self._parts.gather_secrets().mask(str(error) or repr(error))
+            return Sighting(target.repo, fault=fault[:_MAX_FAULT_CHARS].encode(errors="replace").decode())
+
+    async def _answer_question(self, clone: ScratchClone, files: IssueFiles) -> Sighting:
+        question = self._order.question
+        if not clone.commit:  # No pull request can change an empty repository.
+            return Sighting(clone.target.repo, copy_state=CopyState.MISSING if self._source else None)
+        if question.script:
+            return await self._script.try_script(TrialTree(self._parts, clone), files)
+        if self._source:
+            return await _try_copy(TrialTree(self._parts, clone), self._source)
+        return Sighting(clone.target.repo, found=await find_matching_searches(clone, question.searches))
+
+
+async def _try_copy(trial: TrialTree, source: SourceFiles) -> Sighting:
+    tree = await trial.check_out()
+    outcome = await apply_copy(tree.git, trial.path, source)
+    sighting = Sighting(trial.clone.target.repo)
+    if outcome.state is not CopyState.EQUAL:
+        sighting = await trial.read_change(WorkIntent(changes_line_ends=True, changes_modes=True))
+    return replace(sighting, copy_state=outcome.state, copy_version=outcome.version)

@@ -1,0 +1,100 @@
+"""Runs a script in scratch checkouts as an attempt would, with its wrapper, its variables and its set-up."""
+
+import asyncio
+from collections.abc import Collection
+
+from bot.record.looks import Sighting
+from bot.record.proof import UnpublishedReason
+from bot.runner.agents import supervise
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.summary import SummaryStore
+from bot.runner.folder import IssueFiles
+from bot.runner.git.intent import WorkIntent
+from bot.runner.git.project_files import read_project_files
+from bot.runner.git.unpublished.ignored import judge_ignored_files
+from bot.runner.libraries.private import fetch_git_dependencies
+from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.looks.trial_tree import NO_ISSUE, TrialFailed, TrialTree
+from bot.runner.parts import RunnerParts
+from bot.runner.testing.set_up import run_set_up
+
+_MAX_OUTPUT_CHARS = 1_000
+
+
+class ScriptTrials:
+    """All runs of the profile's script for one look. Each may take ``most_seconds``."""
+
+    dollars_to_charge: float | None = 0
+
+    def __init__(self, parts: RunnerParts, task: str, most_seconds: float) -> None:
+        self._parts = parts
+        self._intent = WorkIntent().add_words(task)
+        self._most_seconds = most_seconds
+        self._runs: list[supervise.ProgramProgress] = []
+
+    @property
+    def seconds_used(self) -> float:
+        return sum(run.seconds for run in self._runs)
+
+    async def try_script(self, trial: TrialTree, files: IssueFiles) -> Sighting:
+        """Run the script in ``trial``, and return its change. Raises Outage, CannotStart and OSError."""
+        await trial.check_out()
+        job = self._build_launch_job(trial, files)
+        installed: Collection[str] = ()
+        if job.setup_commands:
+            job = await self._set_up(trial, job)
+            installed = await (await trial.open_tree()).list_untracked("--ignored")
+        summary = SummaryStore(job.folder)
+        summary.begin_turn(0)
+        progress = supervise.ProgramProgress()
+        self._runs.append(progress)
+        ending = await supervise.run_agent(job, "", progress)
+        if ending.kind != "exited":
+            raise TrialFailed(_add_output(ending.detail, ending.output))
+        sighting = await trial.read_change(self._intent.add_words("\n".join(summary.read_with_names(0))))
+        if not sighting.change:
+            await _refuse_ignored_work(trial, installed)
+        return sighting
+
+    def _build_launch_job(self, trial: TrialTree, files: IssueFiles) -> LaunchJob:
+        repository = trial.clone.target.name
+        return LaunchJob(
+            profile=self._parts.profile,
+            repository=repository,
+            workspace=trial.path,
+            clone=trial.clone.bare.path / "objects",
+            folder=files.scratch,
+            log=files.log,
+            environment=self._parts.environment,
+            variables={"ECOS_ITEM": f"{repository}#{NO_ISSUE}", "ECOS_ATTEMPT": "1", "ECOS_TURN": "0"},
+            minutes=self._most_seconds / 60,
+            tokens=(self._parts.pulls.token(),),
+        )
+
+    async def _set_up(self, trial: TrialTree, job: LaunchJob) -> LaunchJob:
+        """Run the set-up, of which nothing is part of the change, and return ``job`` with its private dependencies."""
+        clone = trial.clone
+        project = await read_project_files(clone.bare.git, clone.commit)
+        dependencies = await fetch_git_dependencies(self._parts, job.repository, [(clone.remote, project)])
+        surroundings = Surroundings(project, siblings=(), stand_ins=(), dependencies=dependencies)
+        job = surroundings.add_to_job(job)
+        (await trial.open_tree()).write_dependency_files(surroundings.served_copies, job.link.files)
+        if failure := (await run_set_up(job, surroundings)).failure:
+            raise TrialFailed(_add_output(failure.detail + failure.cause, failure.output))
+        tree = await trial.open_tree()
+        await tree.check_out(clone.commit, clean=False)
+        tree.ignore_paths(await tree.list_untracked())
+        return job
+
+
+async def _refuse_ignored_work(trial: TrialTree, installed: Collection[str]) -> None:
+    """Raise TrialFailed if the script has made a file that git ignores, and that may have been its purpose."""
+    ignored = {*await (await trial.open_tree()).list_untracked("--ignored")}.difference(installed)
+    reasons = await asyncio.to_thread(judge_ignored_files, trial.path, ignored)
+    if paths := sorted(path for path, reason in reasons.items() if reason is not UnpublishedReason.BY_PRODUCT):
+        raise TrialFailed(f"the script changed only files that are not published, such as {paths[0]}")
+
+
+def _add_output(detail: str, output: str) -> str:
+    printed = "\n".join(line for line in output.splitlines() if not line.startswith("--- the "))  # The log's own lines.
+    return f"{detail}: {printed[-_MAX_OUTPUT_CHARS:]}" if printed.strip() else detail
