@@ -62,7 +62,8 @@ class RunnerParts:
         root = self.folder.root
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
-        for command in (job.build_agent_command(), *(job.wrap_command(first.words) for first in first_commands)):
+        commands = (job.build_agent_command(), *(job.wrap_command(first.words) for first in first_commands))
+        for command in filter(None, commands):
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(command)
 

@@ -335,6 +335,7 @@ def _render_planned_job(job: PlannedJob) -> Iterator[str]:
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"
     yield from (f"  set-up   {line}" for line in _format_commands(job["setup"], job["setup_folders"]))
-    yield f"  command  {shell_join(job['command'])}"
+    if job["command"]:
+        yield f"  command  {shell_join(job['command'])}"
     yield from (f"  test     {line}" for line in _format_commands(job["test"], job["test_folders"]))
     yield f"  prompt\n{indent(job['prompt'], '    ')}"

@@ -57,8 +57,9 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
     if name != NO_AGENT:
         profile = load_profile(name, None, environment)
         if profile.script:
+            option = "--copy" if profile.makes_copies else f"--script {name}"
             raise Misconfigured(
-                f"{name} is a script, which `ecos up` starts by itself after a split with --script {name}. "
+                f"{name} is a script, which `ecos up` starts by itself after a split with {option}. "
                 "As the agent, choose a coding agent, or none"
             )
         check_git_version()

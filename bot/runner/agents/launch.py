@@ -188,7 +188,9 @@ class LaunchJob:
         return not any("{prompt_file}" in word for word in words)
 
     def build_agent_command(self) -> Command:
-        """Build the command that starts the agent inside its wrapper. The program need not exist."""
+        """Build the command that starts the agent inside its wrapper, if it has one. The program need not exist."""
+        if self.profile.makes_copies:
+            return ()
         return self.wrap_command((*self.profile.command, *self.profile.arguments), agent=True)
 
     def wrap_command(self, command: Command, *, agent: bool = False) -> Command:

@@ -16,6 +16,7 @@ from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_docum
 from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.github.writes.marker import hash_text
+from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.profile_keys import (
@@ -85,6 +86,11 @@ class AgentLaunchProfile:
     def is_shipped(self) -> bool:
         """Whether the profile comes with ecos, and no file of the user defines or changes it."""
         return self.file == _SHIPPED_PROFILES_FILE
+
+    @property
+    def makes_copies(self) -> bool:
+        """Whether this is the script that comes with ecos. It has no command: the runner makes the copy itself."""
+        return self.name == COPY_PROFILE
 
     @property
     def has_wrapper(self) -> bool:
@@ -232,6 +238,8 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
+    if script.makes_copies:  # The user has not written this profile, and so has not chosen to do without a wrapper.
+        script = _keep_wrapped(script, agent)
     if agent.script or (agent.has_wrapper and not script.has_wrapper):
         return script
     return replace(script, predecessor=agent, siblings=script.siblings or agent.siblings)
@@ -320,7 +328,7 @@ def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositoryS
 def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
     """List the names of the profiles in the user's file. Raises Misconfigured."""
     profiles = load_profiles(None, environment).values()
-    return [profile.name for profile in profiles if not profile.is_shipped]
+    return [profile.name for profile in profiles if not (profile.is_shipped or profile.makes_copies)]
 
 
 def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> AgentLaunchProfile:
@@ -343,7 +351,8 @@ def load_script(name: str, environment: Mapping[str, str]) -> AgentLaunchProfile
     """Load the user's script ``name``. Raises UnknownScript, or Misconfigured if a file has a mistake."""
     scripts = {key: profile for key, profile in load_profiles(None, environment).items() if profile.script}
     if name not in scripts:
-        choice = f"take one of {', '.join(sorted(scripts))}, or " if scripts else ""
+        names = sorted(scripts.keys() - {COPY_PROFILE})
+        choice = f"take one of {', '.join(names)}, or " if names else ""
         location = locate_user_profiles(environment) or "profiles.yml"
         raise UnknownScript(
             f"there is no script {quote_for_error(name)}: {choice}define it with `script: true` in {location}"
@@ -444,7 +453,9 @@ def _parse_profile(
             elif isinstance(parsed_value, dict):
                 parsed_value = {**getattr(profile, key), **parsed_value}
             profile = replace(profile, **{key: parsed_value})
-    if not profile.command and len(mistakes) == earlier_mistake_count:
+    if profile.makes_copies and (profile.command or not profile.script):
+        raise entry.build_key_mistake(f"{name} comes with ecos, and starts no command: choose another name")
+    if not (profile.command or profile.makes_copies) and len(mistakes) == earlier_mistake_count:
         raise entry.build_key_mistake("say what to start, such as command: [my-agent, --yes], or extends: claude")
     if profile.script and (profile.reviewer or profile.fallback or profile.acp):
         raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")

@@ -76,3 +76,8 @@ mini:
   output: mini
   variables: [MSWEA_MODEL_NAME, ANTHROPIC_API_KEY, OPENAI_API_BASE, OPENAI_API_KEY]
   environment: {MSWEA_CONFIGURED: "true"} # or it asks for a model
+
+# It makes the copies of `ecos split --copy`, inside the runner.
+ecos-copy:
+  script: true
+  limits: {slots: 4}

@@ -5,6 +5,7 @@ from contextlib import suppress
 
 from bot.basics.errors import Misconfigured
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
+from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_script
 from bot.runner.folder import Folder
 
@@ -41,7 +42,8 @@ def list_likely_profile_names(folder: Folder, environment: Mapping[str, str]) ->
     chosen = environment.get(AGENT_VARIABLE, "").strip()
     if chosen not in ("", NO_AGENT):
         return [chosen]
-    return folder.list_recorded_profiles() or list_user_profile_names(environment)
+    recorded = [name for name in folder.list_recorded_profiles() if name != COPY_PROFILE]
+    return recorded or list_user_profile_names(environment)
 
 
 def load_local_profile(name: str, folder: Folder, environment: Mapping[str, str]) -> AgentLaunchProfile:

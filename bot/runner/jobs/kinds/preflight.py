@@ -62,7 +62,7 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
         problem = Problem.NO_SCRIPT if isinstance(error, UnknownScript) else Problem.BROKEN_PROFILE
         return MachineReport(findings=(*findings, PreflightFinding(problem, detail=str(error))))
     # No code runs on a guess, which may lack a wrapper.
-    is_only_profile = len(profiles) == 1 and bool(profiles[0].command)
+    is_only_profile = len(profiles) == 1 and bool(profiles[0].name)
     is_choice_known = is_only_profile or not is_operators_machine or order.are_connected
     checker = _ProfileChecker(replace(order, test_bases=order.test_bases and is_choice_known and not findings))
     findings += chain.from_iterable(
@@ -172,7 +172,7 @@ async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | 
 
 def _check_programs(parts: RunnerParts) -> list[PreflightFinding]:
     try:
-        if parts.profile.command:
+        if parts.profile.command or parts.profile.makes_copies:
             parts.check_programs()
     except Misconfigured as error:
         return [PreflightFinding(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
