@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
 from bot.findings.judged_commit import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
+from bot.record.looks import CopyTask
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner_api.pins import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
@@ -202,6 +203,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
     can_repair_persons_pulls: bool = False
     """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
+    makes_copies: bool = False
+    """Whether the profile is ``COPY_PROFILE`` as ecos ships it, and the runner knows ``RunnerJob.copy``."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""
@@ -230,6 +233,14 @@ class EarlierPush(Struct, frozen=True, kw_only=True):
     summary: str = ""
     broke_off: bool = False
     proof: CommitProof | None = None
+
+
+class CopyJob(Struct, frozen=True, kw_only=True):
+    """The copy that an attempt is to make."""
+
+    repository: str
+    """The present name of the source's repository."""
+    task: CopyTask
 
 
 class RunnerJob(Struct, frozen=True, kw_only=True):
@@ -319,6 +330,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """As in the ``MergeTestJob`` of ``pull_request``, if its last test has failed."""
     tries_pins: bool = False
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
+    copy: CopyJob | None = None
 
     @property
     def is_persons_pull(self) -> bool:

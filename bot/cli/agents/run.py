@@ -175,6 +175,7 @@ class _WorkRequestFields(TypedDict):
     skills: list[str]
     limits: dict[str, float]
     is_script: bool
+    makes_copies: bool
     together: NotRequired[bool | None]
     plan: NotRequired[str]
     issue: NotRequired[str]
@@ -189,6 +190,7 @@ def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str)
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
         "is_script": profile.script,
+        "makes_copies": profile.makes_copies,
     }
 
 

@@ -4,6 +4,7 @@ from bot.basics.vocabulary import Language
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.copying import make_copy
 from bot.runner.attempt.intent import record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import post_question
@@ -57,9 +58,11 @@ class ScriptStage:
             unpushed_turn=None, is_announced=False, text_digest=job.text_digest, misses_edit=False
         )
         self._claim.begin_stage("agent", "working")
-        ending = await self._make_change(workspace, surroundings)
+        ending = await self._make_change(workspace, surroundings, context)
         if self._claim.stopped.done():
             return self._claim.stopped.result()
+        if isinstance(ending, AttemptResult):
+            return ending
         if ending.kind != "exited":
             return AttemptResult(_ENDINGS_BY_EXIT.get(ending.kind, AgentAttemptEnding.CRASHED), ending.detail)
         await record_summary(self._parts, job, workspace)
@@ -73,7 +76,11 @@ class ScriptStage:
             return AttemptResult(AgentAttemptEnding.ASKED, "it needs no change")
         return result
 
-    async def _make_change(self, workspace: Workspace, surroundings: Surroundings) -> supervise.ProgramEnding:
-        """Run the profile's command in the workspace, and return how it ended."""
+    async def _make_change(
+        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport
+    ) -> supervise.ProgramEnding | AttemptResult:
+        """Run the profile's command in the workspace, and return how it ended. A copy may end the attempt."""
+        if self._parts.profile.makes_copies:
+            return await make_copy(self._parts, self._claim, workspace, context) or supervise.ProgramEnding("exited")
         launch_job = self._tester.build_launch_job(workspace, surroundings)
         return await supervise.run_agent(launch_job, "", self._claim.progress)

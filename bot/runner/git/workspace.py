@@ -489,6 +489,16 @@ class Workspace:
             await rebasing.mark_conflicts_in_index(await self._sync_tree_and_record(git), self._record)
             self._save_record(busy=False)
 
+    @asynccontextmanager
+    async def edit_index(self) -> AsyncIterator[Git]:
+        """Yield a ``Git`` for changes of index and files, and commit the index as it is, with no guess at modes."""
+        async with self._run_locked_step("change the files of") as git:
+            tree = await self._sync_tree_and_record(git)
+            self._save_record(busy=True)
+            yield tree.git
+            commit = await tree.commit_index("Unpublished work", self._record.commit, ())
+            await self._store_commit_and_record(git, replace(self._record, commit=commit))
+
     async def collect_changes(self) -> CheckedChanges:
         """Commit what the agent has left, fetch it into the clone, and check it there."""
         async with self._run_locked_step("collect the work on") as git:

@@ -288,7 +288,7 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
     review = render_remarks(word_review(commits[-1].review, language), language, length)
     summary = _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary()
     return _join_blocks(
-        texts.script_summary() if report.is_script else summary,
+        _render_script_summary(job) if report.is_script else summary,
         byline,
         render_report_marker(job, report),
         render_verdict_block(job.number, verdict, language, length, covers_pull=job.is_persons_pull),
@@ -298,6 +298,15 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
         render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
+    )
+
+
+def _render_script_summary(job: RunnerJob) -> str:
+    if job.copy is None:
+        return _get_texts(job).script_summary()
+    source = job.copy.task.source
+    return _get_texts(job).copy_summary(
+        path=disarm_words(source.path), repository=job.copy.repository, commit=source.commit[:12]
     )
 
 

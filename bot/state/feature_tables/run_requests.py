@@ -60,6 +60,11 @@ def find_script(item: IssueId, state: State) -> str:
     return "" if is_labelled else request.profile
 
 
+def find_copy_task(item: IssueId, state: State) -> CopyTask | None:
+    """Return what ``item`` is to copy, unless it was given to agents since."""
+    return RUN_REQUESTS.of(state)[item].copy if find_script(item, state) else None
+
+
 def is_run_requested(item: IssueId, agent: str, state: State) -> bool:
     """Return whether a request lets ``agent`` work on ``item`` without the required label.
 

@@ -57,6 +57,8 @@ SKIP_REASON_TEXTS = {
     TurnCause.ELSEWHERE: "with a pull request in another repository",
     TurnCause.MERGING: "with a pull request that waits to be merged",
     TurnCause.OTHER_PROFILE: "meant for another profile",
+    TurnCause.HIDDEN_SOURCE: "with a source whose code its readers may not see (`ecos why` says what to do)",
+    TurnCause.UNSEEN_SOURCE: "with a source that this runner's token does not cover",
     TurnCause.FIRST_AHEAD: "waiting until the same change has worked in one repository",
     TurnCause.FAILED_ALIKE: "waiting since the same change has failed in three repositories (answer a question there)",
     TurnCause.RUNNING: "still running",

@@ -28,8 +28,9 @@ from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State
-from bot.state.visibility import may_readers_know
+from bot.state.visibility import may_readers_know, may_show_code
 from bot.work.joint import list_unmerged_prerequisites
 
 MAX_DEPENDENCIES_PER_JOB = 20
@@ -119,7 +120,16 @@ def add_attempt_to_job(
         fallback=attempt.profile if attempt.profile in run.chain[1:] else "",
         taken_over=_describe_hand_over(run),
         is_last_today=not budget.has_attempts_left_today,
+        copy=_describe_copy(caller, state, booking.item),
     )
+
+
+def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopyJob | None:
+    """Describe the copy of ``issue``, if runner and readers may still see its source. A resumed attempt may not."""
+    task = find_copy_task(issue, state)
+    if task is None or task.source.repo not in caller.sees or not may_show_code(state, task.source.repo, issue.repo):
+        return None
+    return types.CopyJob(repository=str(state.repositories[task.source.repo].snapshot.name), task=task)
 
 
 def _describe_hand_over(run: Run) -> tuple[str, str] | None:

@@ -3,10 +3,12 @@
 from collections.abc import Callable, Iterable, Iterator
 
 from bot.api.caller import Caller
+from bot.basics.errors import UserMistake
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.agents.runs.turns.live_facts import Runner
+from bot.record.looks import COPY_PROFILE
 from bot.runner_api import runs as types
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
@@ -23,13 +25,16 @@ MAX_TIME_PASSED_OVER = Duration(5 * 60_000)
 
 
 def describe_runner(caller: Caller, request: types.Next) -> Runner:
-    """Describe the runner that sends ``request``. Raises UserMistake if its plan or issue is unknown."""
+    """Describe the runner that sends ``request``. Raises UserMistake if it, its plan or its issue is unknown."""
+    if request.is_script and caller.holder.agent == COPY_PROFILE and not request.makes_copies:
+        raise UserMistake(f"{COPY_PROFILE} is the script that comes with ecos: upgrade this runner, or rename yours")
     return Runner(
         profile=caller.holder.agent,
         name=request.runner,
         plan=caller.resolve_item(request.plan) if request.plan else None,
         issue=caller.resolve_item(request.issue) if request.issue else None,
         repos=caller.works,
+        visible_repos=caller.sees,
         skills=tuple(sorted(map(hash_label_as_skill, request.skills))),
         is_operators=caller.for_terminal,
         declared_limits=convert_limits_to_settings(request.limits),

@@ -9,8 +9,9 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.state.feature_tables.claims import GIVEN_BACK_BY, ClaimHolder
-from bot.state.feature_tables.run_requests import find_script
+from bot.state.feature_tables.run_requests import find_copy_task, find_script
 from bot.state.model import State
+from bot.state.visibility import may_show_code
 
 
 class Eligibility:
@@ -36,6 +37,11 @@ class Eligibility:
         runner = self._runner
         if find_script(issue, self._state) != runner.script:
             return TurnCause.OTHER_PROFILE
+        if task := find_copy_task(issue, self._state):
+            if not may_show_code(self._state, task.source.repo, issue.repo):
+                return TurnCause.HIDDEN_SOURCE
+            if not runner.sees(task.source.repo):
+                return TurnCause.UNSEEN_SOURCE
         if barrier := self.barriers.find_barrier(issue):
             return TurnCause(barrier.value)
         if text_obstacle := self._find_text_obstacle(issue):

@@ -35,6 +35,8 @@ class Runner:
     fallbacks: tuple["Runner", ...] = ()
     """The same process with each fallback of its profile. These take only what is handed over."""
     is_script: bool = False
+    visible_repos: frozenset[RepoId] | None = None
+    """The repositories that its agent may see, or None for all."""
 
     @property
     def chain(self) -> tuple["Runner", ...]:
@@ -55,6 +57,9 @@ class Runner:
 
     def works_in(self, repo: RepoId) -> bool:
         return self.repos is None or repo in self.repos
+
+    def sees(self, repo: RepoId) -> bool:
+        return self.visible_repos is None or repo in self.visible_repos
 
 
 @dataclass(frozen=True, slots=True)
