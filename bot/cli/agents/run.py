@@ -340,4 +340,5 @@ def _render_planned_job(job: PlannedJob) -> Iterator[str]:
     if job["command"]:
         yield f"  command  {shell_join(job['command'])}"
     yield from (f"  test     {line}" for line in _format_commands(job["test"], job["test_folders"]))
-    yield f"  prompt\n{indent(job['prompt'], '    ')}"
+    if job["command"]:
+        yield f"  prompt\n{indent(job['prompt'], '    ')}"

@@ -6,13 +6,15 @@ import pytest
 
 from bot.record.looks import CopySource, CopyState
 from bot.runner.copies.errors import CopyRefused, SourceMissing, SourceTooLarge
+from bot.runner.copies.rules import RegularFile, SourceFiles
 from bot.runner.copies.source import MAX_COPY_BYTES, MAX_COPY_FILES, load_source
-from bot.runner.copies.target import apply_copy
+from bot.runner.copies.target import apply_copy, compare_copy, write_copy
 from bot.runner.git.program import Git
 from tests.runner.git.origin import (
     ISOLATED_GIT_ENVIRONMENT,
     FakeGitOrigin,
     commit_files,
+    publish_workspace,
     run_git_command,
     write_files,
 )
@@ -143,3 +145,22 @@ async def test_ignore_list_of_the_user_does_not_stop_a_copy(origin, tmp_path):
     checkout = make_checkout(tmp_path / "web", {}, {"core.excludesFile": (tmp_path / "ignore").as_posix()})
     await apply_copy(GIT, checkout, await load(origin, HOOK))
     assert (checkout / HOOK).read_bytes() == FIRST.encode()
+
+
+async def test_workspace_on_a_disk_like_that_of_windows_publishes_modes_and_line_ends_exactly(origin):
+    origin.configure("[core]\nautocrlf = true\n")
+    await origin.open_prepared_workspace(2)
+    run_git_command(origin.folder / "runner/7/git", "config", "core.filemode", "false")
+    workspace = await origin.open_prepared_workspace()
+    files = {
+        "hooks/no-shebang": RegularFile(b"exit 0\n", is_executable=True),
+        "hooks/library.sh": RegularFile(FIRST.encode()),
+        "hooks/check.cmd": RegularFile(b"@echo off\r\n"),
+    }
+
+    async with workspace.edit_index() as git:
+        await write_copy(git, await compare_copy(git, SourceFiles(CopySource(7, "hooks"), files, {})))
+    await publish_workspace(workspace)
+
+    origin.default_branch = workspace.branch
+    assert (await load(origin, "hooks")).files == files

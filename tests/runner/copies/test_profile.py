@@ -1,0 +1,34 @@
+"""The script that makes copies needs no entry in the user's profiles."""
+
+import json
+
+import pytest
+
+from bot.basics.errors import Misconfigured
+from bot.record.looks import COPY_PROFILE
+from bot.runner.agents.profiles import load_script
+
+
+def load(folder, profiles, name=COPY_PROFILE):
+    file = folder / "ecos/profiles.yml"
+    file.parent.mkdir(exist_ok=True)
+    file.write_text(json.dumps(profiles), "utf-8")
+    return load_script(name, {"XDG_CONFIG_HOME": str(folder), "ECOS_AGENT": "kilo"})
+
+
+def test_copies_are_tested_with_the_commands_and_in_the_wrapper_of_the_agent(tmp_path):
+    profile = load(tmp_path, {"kilo": {"test": ["check"], "wrapper": ["box"]}})
+
+    assert [command.words for command in profile.test_commands_for("shop/api")] == [("check",)]
+    assert (profile.wrapper, profile.limits["slots"]) == (("box",), 4)
+
+
+def test_user_may_give_it_limits_but_no_command(tmp_path):
+    assert load(tmp_path, {COPY_PROFILE: {"limits": {"slots": 8}}}).limits["slots"] == 8
+    with pytest.raises(Misconfigured, match="comes with ecos, and starts no command"):
+        load(tmp_path, {COPY_PROFILE: {"command": ["cp"]}})
+
+
+def test_it_is_not_offered_in_place_of_an_unknown_script(tmp_path):
+    with pytest.raises(Misconfigured, match="no script 'fix': define it"):
+        load(tmp_path, {"kilo": {"test": ["check"]}}, "fix")
