@@ -23,6 +23,7 @@ from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import RunnerJob
 from bot.system.clock import wall_clock
+from bot.system.limited_process import LimitedProcessPool
 from bot.text.secrets import SecretScanner
 
 
@@ -55,6 +56,8 @@ class RunnerParts:
     report: Callable[[RunnerEvent], None]
     settings: Mapping[str, str] = field(default_factory=dict)
     """The environment together with the saved settings, with which profiles are read."""
+    limited_processes: LimitedProcessPool = field(default_factory=LimitedProcessPool)
+    """The processes in which changed files are parsed."""
 
     def check_programs(self) -> None:
         """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""

@@ -1,13 +1,14 @@
 """A call that hangs, crashes or grows ends only its own process."""
 
+import asyncio
 import os
 import sys
 import time
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 
 import pytest
 
-from bot.system.limited_process import LimitedProcess, LimitExceeded
+from bot.system.limited_process import LimitedProcess, LimitedProcessPool, LimitExceeded
 from bot.system.limited_program import MAX_MEMORY_BYTES
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -41,3 +42,25 @@ async def test_call_whose_process_cannot_start_fails_like_one_past_a_limit(monke
 
     with pytest.raises(LimitExceeded):
         await LimitedProcess(60).call(len, "")
+
+
+async def test_pool_lends_an_idle_process_again_but_never_to_two_users() -> None:
+    async with aclosing(LimitedProcessPool(max_idle=1)) as pool:
+        async with pool.borrow(600) as process:
+            first_pid = await process.call(os.getpid)
+        async with pool.borrow(600) as process, pool.borrow(600) as other:
+            assert await process.call(os.getpid) == first_pid != await other.call(os.getpid)
+    assert not process.is_running
+    assert not other.is_running
+
+
+async def test_pool_ends_a_process_whose_call_was_cancelled() -> None:
+    async with aclosing(LimitedProcessPool(max_idle=1)) as pool:
+        with suppress(asyncio.CancelledError):
+            async with pool.borrow(600) as process:
+                await process.call(os.getpid)
+                call = asyncio.create_task(process.call(len, "an answer that nobody reads"))
+                asyncio.get_running_loop().call_soon(call.cancel)
+                await call
+        async with pool.borrow(600) as process:
+            assert await process.call(len, "") == 0

@@ -20,6 +20,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
+from bot.system.limited_process import LimitedProcessPool
 
 
 @asynccontextmanager
@@ -37,7 +38,8 @@ async def open_runner_parts(
     refuse_token_redirect(settings, terminal.environment)
     auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api = settings.github_api_url
-    async with aclosing(bot), RunnerGitHub(api, auth) as github:
+    limited_processes = LimitedProcessPool(max_idle=2)
+    async with aclosing(bot), aclosing(limited_processes), RunnerGitHub(api, auth) as github:
         pulls = PullRequestClient(github, api, lambda: auth.token.value)
         yield RunnerParts(
             profile=profile,
@@ -48,4 +50,5 @@ async def open_runner_parts(
             environment=terminal.environment,
             report=partial(print_event, terminal.redaction),
             settings=environment,
+            limited_processes=limited_processes,
         )

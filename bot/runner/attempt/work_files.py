@@ -4,20 +4,20 @@ from bot.basics.frozen import replace
 from bot.record.proof import MAX_PROOF_ROWS, FileCheck
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git
-from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.parts import RunnerParts
 from bot.runner.testing.changed_files import check_changed_files
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner_api.runs import RunnerJob
 
 
-async def check_work_files(workspaces: WorkspaceStore, job: RunnerJob, target: CheckoutTarget) -> FileCheck:
+async def check_work_files(parts: RunnerParts, job: RunnerJob, target: CheckoutTarget) -> FileCheck:
     """Return the check of the commit ``target``, with the faults that remain of its issue. Raises Outage, OSError."""
-    git = workspaces.get_clone(target.base.remote).git
+    git = parts.workspaces.get_clone(target.base.remote).git
     if job.is_persons_pull:  # Its repair is to mend what the person has broken too.
         return await _check_whole_branch(git, target)
-    starts = await StartFinder(workspaces, target).find_starts(target.commit)
+    starts = await StartFinder(parts.workspaces, target).find_starts(target.commit)
     # A merge with conflicts has two starts, and what either had broken is not the agent's doing.
-    checks = [await check_changed_files(git, start, target.commit) for start in starts]
+    checks = [await check_changed_files(git, start, target.commit, parts.limited_processes) for start in starts]
     own = min(checks, key=lambda check: check.broken_count)
     earlier = get_earlier_check(job)
     if not (earlier and earlier.broken):

@@ -181,7 +181,7 @@ class WorkTester:
 
     async def check_files(self, workspace: Workspace, commit: str) -> FileCheck:
         """Hold the files that ``commit`` changes against their earlier versions."""
-        return await check_work_files(self._parts.workspaces, self._job, self._build_target(workspace, commit))
+        return await check_work_files(self._parts, self._job, self._build_target(workspace, commit))
 
     def _build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
         base = self._blame.get_base(workspace)

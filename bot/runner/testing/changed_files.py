@@ -7,14 +7,13 @@ import asyncio
 import codecs
 import posixpath
 from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
-from contextlib import aclosing
 from itertools import islice
 from typing import NamedTuple
 
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
 from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git, split_nul_separated
-from bot.system.limited_process import LimitedProcess, LimitExceeded
+from bot.system.limited_process import LimitedProcess, LimitedProcessPool, LimitExceeded
 from bot.toolchains.file_checks.contents import check_content
 from bot.toolchains.file_checks.dead_links import FileTree, LinkCheck
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix, is_document
@@ -46,7 +45,9 @@ class _Versions(NamedTuple):
 _Contents = tuple[_Versions, bytes, bytes]
 
 
-async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
+async def check_changed_files(
+    git: Git, before: str, commit: str, processes: LimitedProcessPool | None = None
+) -> FileCheck:
     """Return the faults that ``commit`` has in its files, and ``before`` had not. Raises Outage and OSError."""
     changes = await read_diff(git, before, commit)
     former_paths = await _read_former_paths(git, before, commit, changes.values())
@@ -56,7 +57,7 @@ async def check_changed_files(git: Git, before: str, commit: str) -> FileCheck:
         if change.new_mode.startswith(_FILE_MODE_PREFIX) and not has_binary_suffix(path)
     ]
     deleted_paths = {path for path, change in changes.items() if change.new_mode == ABSENT_MODE}
-    async with aclosing(LimitedProcess(MAX_SECONDS_PER_FILE)) as process:
+    async with (processes or LimitedProcessPool()).borrow(MAX_SECONDS_PER_FILE) as process:
         inspection = _Inspection(git, process)
         await inspection.check_contents(files)
         if inspection.garbled:  # The words may come from a file that was deleted.

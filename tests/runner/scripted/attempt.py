@@ -180,7 +180,7 @@ class ScriptedAttempt:
             return ModelReview("judge", ReviewFailure.FAILED)
         return ModelReview("judge", findings=(ReviewFinding(words),) if words else ())
 
-    async def check_work_files(self, workspaces, job, target):
+    async def check_work_files(self, parts, job, target):
         """Find a fault in the work `broken`."""
         broken = (BrokenFile("a.json", FileFault.DOES_NOT_PARSE, 2),) if "broken" in target.commit else ()
         return FileCheck(1, broken, len(broken))

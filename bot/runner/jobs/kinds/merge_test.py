@@ -126,7 +126,9 @@ class _MergeTestRun:
         base = await self._fetch_base()
         commit = await self._merger.merge_heads(base)
         start = await self._merger.merge_dependencies(base)
-        files = await check_changed_files(parts.workspaces.get_clone(base.remote).git, start, commit)
+        files = await check_changed_files(
+            parts.workspaces.get_clone(base.remote).git, start, commit, parts.limited_processes
+        )
         if not parts.profile.test_commands_for(job.repository):
             self._proof = CommitProof(files=files)
             return "no-command"
