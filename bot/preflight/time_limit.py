@@ -7,12 +7,22 @@ from bot.runner_api.preflight import PreflightFinding, Problem
 from bot.system.tasks import wait_for
 
 QUICK_CHECK_SECONDS = 15
+REPOSITORIES_PER_FURTHER_SECOND = 5
+MAX_CHECK_SECONDS = 40
+"""The terminal waits a minute for the whole preflight."""
 
 
-async def run_quick_check(subject: str, check: Awaitable[list[PreflightFinding]]) -> list[PreflightFinding]:
+def compute_check_seconds(repository_count: int) -> int:
+    """Return the time for the checks of so many repositories, of which only a few run at once."""
+    return min(QUICK_CHECK_SECONDS + repository_count // REPOSITORIES_PER_FURTHER_SECOND, MAX_CHECK_SECONDS)
+
+
+async def run_quick_check(
+    subject: str, check: Awaitable[list[PreflightFinding]], seconds: int = QUICK_CHECK_SECONDS
+) -> list[PreflightFinding]:
     """Return the findings of ``check``. If it fails or takes too long, say that ``subject`` was not checked."""
     try:
-        return await wait_for(check, QUICK_CHECK_SECONDS)
+        return await wait_for(check, seconds)
     except (Outage, OSError) as error:
-        reason = str(error) or f"no answer within {QUICK_CHECK_SECONDS} s"
+        reason = str(error) or f"no answer within {seconds} s"
         return [PreflightFinding(Problem.NOT_CHECKED, subject, reason)]

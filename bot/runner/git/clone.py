@@ -324,7 +324,8 @@ class BareClone:
 
         Nothing is sent: GitHub refuses before it lists its branches.
         """
-        await self._create_if_missing(self.unbound_git)
+        async with self._lock:
+            await self._create_if_missing(self.unbound_git)
         no_refs = "refs/none/*:refs/none/*"
         await self._bind_with_credentials(self.unbound_git, remote)(
             "push", "--dry-run", "--", remote.clone_url, no_refs

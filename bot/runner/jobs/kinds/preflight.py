@@ -17,8 +17,9 @@ from bot.github import reader
 from bot.github.files.git_objects import read_tree_entries
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
+from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.preflight.rights import check_token_scopes
-from bot.preflight.time_limit import QUICK_CHECK_SECONDS, run_quick_check
+from bot.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
@@ -35,7 +36,6 @@ from bot.runner_api.preflight import BaseTest, PlannedReviewer, PreflightFinding
 from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.system.tasks import wait_for
 from bot.toolchains.file_checks.file_kinds import is_document
 
 MAX_PARALLEL_REPOSITORIES = 8
@@ -64,10 +64,13 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
     # No code runs on a guess, which may lack a wrapper.
     is_only_profile = len(profiles) == 1 and bool(profiles[0].name)
     is_choice_known = is_only_profile or not is_operators_machine or order.are_connected
-    checker = _ProfileChecker(replace(order, test_bases=order.test_bases and is_choice_known and not findings))
-    findings += chain.from_iterable(
-        await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
-    )
+    test_bases = order.test_bases and is_choice_known and not findings
+    with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
+        empty_clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
+        checker = _ProfileChecker(replace(order, test_bases=test_bases), empty_clone)
+        findings += chain.from_iterable(
+            await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
+        )
     if await asyncio.to_thread(is_on_battery):
         findings.append(PreflightFinding(Problem.ON_BATTERY))
     return MachineReport(
@@ -99,10 +102,13 @@ def _load_likely_profiles(parts: RunnerParts, order: MachineOrder) -> list[Agent
 class _ProfileChecker:
     """Checks profiles in the repositories of ``order``, and collects the default branches to test."""
 
-    def __init__(self, order: MachineOrder) -> None:
+    def __init__(self, order: MachineOrder, empty_clone: BareClone) -> None:
         self.bases: list[BaseState] = []
         self._order = order
+        self._empty_clone = empty_clone
+        self._seconds = compute_check_seconds(len(order.repositories))
         self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
+        self._request_slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
 
     async def check_profile(self, parts: RunnerParts) -> list[PreflightFinding]:
         """Check the profile's commands and programs, and what the runner's token may do."""
@@ -110,9 +116,10 @@ class _ProfileChecker:
         checks = asyncio.gather(
             asyncio.to_thread(_check_programs, parts),
             run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
-            *(run_quick_check(name, self._check_repository(parts, name)) for name in names),
+            *(run_quick_check(name, self._check_repository(parts, name), self._seconds) for name in names),
         )
-        lacks = asyncio.gather(*(_note_lack_of_tests(parts, name) for name in names if parts.profile.lacks_tests(name)))
+        without_tests = filter(parts.profile.lacks_tests, names)
+        lacks = asyncio.gather(*(self._note_lack_of_tests(parts, name) for name in without_tests))
         results, untested = await asyncio.gather(checks, lacks)
         secrets = parts.gather_secrets()
         return [
@@ -124,35 +131,32 @@ class _ProfileChecker:
         """Check that git may push to the repository ``name``, and note its default branch."""
         profile = parts.profile
         try:
-            remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
-            branch = remote.default_branch
-            is_to_be_tested = self._order.test_bases and has_base_commands(profile, name)
-            if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
-                test = BaseTest(profile.name, name, branch)
-                self.bases.append(BaseState(test, digest_conditions(profile, name, commit)))
-            with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
-                clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
-                async with self._git_slots:
-                    await clone.check_push_access(remote)
+            async with self._request_slots:
+                remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
+                branch = remote.default_branch
+                is_to_be_tested = self._order.test_bases and has_base_commands(profile, name)
+                if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
+                    test = BaseTest(profile.name, name, branch)
+                    self.bases.append(BaseState(test, digest_conditions(profile, name, commit)))
+            async with self._git_slots:
+                await self._empty_clone.check_push_access(remote)
         except (GitFailed, UnreadableRepository) as refusal:
             if isinstance(refusal, GitFailed) and not _REFUSAL_PATTERN.search(str(refusal)):
                 raise
             return [PreflightFinding(Problem.NO_PUSH, name, str(refusal))]
         return []
 
-
-async def _note_lack_of_tests(parts: RunnerParts, repository: str) -> PreflightFinding:
-    """Return the finding for a repository without a test command. If GitHub does not list its files, it has code."""
-    path = f"/repos/{repository}/git/trees/HEAD"
-    paths: list[str] = []
-    with suppress(Outage, TimeoutError):
-        outcome = await wait_for(
-            parts.pulls.github.send(Call(None, "GET", path, (("recursive", "1"),))), QUICK_CHECK_SECONDS
-        )
-        paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
-    # Hidden files and folders have the settings and hooks of tools, which no test is expected to cover.
-    has_only_documents = bool(paths) and all(is_document(path) or "/." in f"/{path}" for path in paths)
-    return PreflightFinding(Problem.NO_TESTS, repository, has_only_documents=has_only_documents)
+    async def _note_lack_of_tests(self, parts: RunnerParts, repository: str) -> PreflightFinding:
+        """Return the finding for a repository without a test command. If GitHub lists no files, it has code."""
+        call = Call(None, "GET", f"/repos/{repository}/git/trees/HEAD", (("recursive", "1"),))
+        paths: list[str] = []
+        with suppress(Outage, TimeoutError):
+            async with asyncio.timeout(self._seconds), self._request_slots:
+                outcome = await parts.pulls.github.send(call)
+            paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
+        # Hidden files and folders have the settings and hooks of tools, which no test is expected to cover.
+        has_only_documents = bool(paths) and all(is_document(path) or "/." in f"/{path}" for path in paths)
+        return PreflightFinding(Problem.NO_TESTS, repository, has_only_documents=has_only_documents)
 
 
 class _BranchCommit(GitHubShape):

@@ -14,13 +14,14 @@ from bot.features.oversight.preflight.tools.repositories import resolve_reposito
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.orchestrator.jobs.rights import find_job_obstacle
-from bot.preflight.time_limit import QUICK_CHECK_SECONDS
+from bot.preflight.time_limit import compute_check_seconds
 from bot.runner_api.jobs import MACHINE_PROFILE
 from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
 from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineOrder, MachineReport
 from bot.system.tasks import wait_for
 
-MAX_WAIT_SECONDS = QUICK_CHECK_SECONDS + 5
+SECONDS_TO_REPORT = 5
+"""The time that a runner has beyond that for its checks."""
 UNREAD_LIFETIME = Duration(600_000)
 """How long a report that came too late is kept for the next request, as when a runner with ``--once`` has come by."""
 
@@ -86,10 +87,11 @@ class MachineChecks:
         if check is None or (check.has_ended.is_set() and (check.report is None or self._has_runner(check))):
             check = self._checks[key] = self._post_check(owner, replace(order, repositories=tuple(repos)), repos)
         if self._has_runner(check):
+            seconds = compute_check_seconds(len(repos)) + SECONDS_TO_REPORT
             try:
-                await wait_for(check.has_ended.wait(), MAX_WAIT_SECONDS)
+                await wait_for(check.has_ended.wait(), seconds)
             except TimeoutError:
-                return _Check(check.job, check.posted_at, fault=f"no answer within {MAX_WAIT_SECONDS} s")
+                return _Check(check.job, check.posted_at, fault=f"no answer within {seconds} s")
         if check.has_ended.is_set() and self._checks.get(key) is check:
             del self._checks[key]
         return check

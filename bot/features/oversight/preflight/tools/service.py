@@ -31,7 +31,7 @@ from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.preflight.rights import check_app_permissions, check_token_scopes
-from bot.preflight.time_limit import run_quick_check
+from bot.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.runner_api import runs
 from bot.runner_api.preflight import (
     BaseTest,
@@ -241,7 +241,8 @@ async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[Preflig
         async with slots:
             return await check_branch_rules(remote)
 
-    checks = [run_quick_check(str(remote.name), check_in_turn(remote)) for remote in remotes]
+    seconds = compute_check_seconds(len(remotes))
+    checks = [run_quick_check(str(remote.name), check_in_turn(remote), seconds) for remote in remotes]
     if _acts_as_user(state):
         checks.append(run_quick_check("GitHub", check_token_scopes(send)))
     else:
