@@ -162,8 +162,17 @@ def _list_plans_whose_joint_run_contains_item(item: IssueId, work: WorkModel) ->
     """List the plans whose joint run contains all open work of ``item``."""
     if not (JOINT_RUNS.of(work.state) or JOINT_RUN_MEMBERS.of(work.state)):
         return []
+    # Most large plans have such a part, which saves a walk through all the others.
+    if any(_is_open_leaf_outside_joint_runs(part, work) for part in work.find_parts(item)):
+        return []
     plans = set(filter(None, map(work.find_joined_plan, work.list_leaf_items(item))))
     return sorted(plan for plan in plans if work.is_work_on_joint_run_branches(item, plan))
+
+
+def _is_open_leaf_outside_joint_runs(part: IssueId, work: WorkModel) -> bool:
+    if not work.is_open(part) or work.find_joined_plan(part):
+        return False
+    return not (work.find_child_work_items(part) or list_pull_members(part, work.state))
 
 
 def find_affected_items(

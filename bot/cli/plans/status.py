@@ -189,7 +189,7 @@ def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotRepor
 def _describe_next_round(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
     """Yield a sentence for each issue that waits for the next round of a plan whose issues run together."""
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
-    for issue in finder.joint_runs.startable_blocked_issues:
+    for issue in finder.joint_runs.list_startable_blocked_issues():
         plan = finder.joint_runs.find_plan(issue)
         if plan and finder.find_turn(issue).cause is TurnCause.NEXT_ROUND:
             yield (

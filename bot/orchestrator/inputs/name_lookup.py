@@ -213,7 +213,7 @@ def get_thread_grammar(state: State, app: AppIdentitySeen, where: RepositorySnap
     return thread_grammar
 
 
-MAX_CACHED_GRAMMARS = 64
+MAX_CACHED_GRAMMARS = 512
 _GRAMMAR_CACHE: dict[tuple[AppIdentitySeen, RepositorySnapshot | None], tuple[tuple[object, ...], GrammarSettings]] = {}
 """A cache of the last grammar for each repository, with the objects that it was made from."""
 

@@ -5,9 +5,11 @@ number or a gap. The module is pure.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from typing import Any, Generic, TypeVar
+
+from immutables import Map
 
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.orchestrator.inputs.name_lookup import is_in_ecosystem
@@ -50,6 +52,25 @@ def _can_name_repo_ignoring_reach(state: State, where: RepositorySnapshot | None
     return where is None or may_name_repository(repository.snapshot, where, state.policy, state.repositories)
 
 
+_last_views: tuple[object, object, dict[RepositorySnapshot | None, bytes]] = None, None, {}
+"""The table of repositories and the policy that were last asked about, and the views that follow from them."""
+
+
+def _describe_view(state: State, where: RepositorySnapshot | None) -> object:
+    """Return a value that two threads of one state share only if they may name the same repositories."""
+    global _last_views  # noqa: PLW0603 a cache
+    # Other kinds of table change in place, or have only a part of the repositories.
+    if not isinstance(state.repositories, Map) or state.include_unreachable_repos() is not state:
+        return where
+    repositories, policy, views = _last_views
+    if repositories is not state.repositories or policy is not state.policy:
+        views = {}
+        _last_views = state.repositories, state.policy, views
+    if where not in views:
+        views[where] = bytes(_can_name_repo_ignoring_reach(state, where, repo) for repo in state.repositories)
+    return views[where]
+
+
 @dataclass(frozen=True, slots=True)
 class Audience:
     """The readers of one text by ecos. It tells what they may see, and renders the names of items for them."""
@@ -70,6 +91,7 @@ class Audience:
     prepared: Mapping[Message, Any] = field(default_factory=dict, compare=False)
     """Maps a message to the session that was read for it, or to the result of its search."""
     _work: list[WorkModel] = field(default_factory=list, compare=False, init=False)
+    _work_by_view: dict[object, WorkModel] = field(default_factory=dict, compare=False, init=False)
 
     @property
     def work(self) -> WorkModel:
@@ -80,6 +102,20 @@ class Audience:
             would_see = partial(_can_name_repo_ignoring_reach, full_state, self.where)
             self._work.append(WorkModel(self.state, can_see, self.now, would_see))
         return self._work[0]
+
+    def move_to_repo(self, repo: RepoId) -> "Audience":
+        """Return the readers of a thread in ``repo``.
+
+        Those who see the same repositories share one model of work, so that a plan's links are not read again
+        for each of its repositories.
+        """
+        moved = replace(self, where=self.state.repositories[repo].snapshot)
+        self._work_by_view.setdefault(_describe_view(self.state, self.where), self.work)
+        view = _describe_view(self.state, moved.where)
+        if view in self._work_by_view:
+            moved._work.append(self._work_by_view[view])  # noqa: SLF001 of the same class
+        self._work_by_view[view] = moved.work
+        return moved
 
     def get_entry_texts(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
         """Return the words of each of these ``entries`` of ``plan``, or an ellipsis for each once they are erased."""

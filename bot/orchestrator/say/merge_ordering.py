@@ -129,7 +129,6 @@ def _collect_steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueI
 
 
 def _build_step(item: IssueId, audience: Audience) -> MergeStep:
-    state = audience.state
     work = audience.work
     waits = tuple(
         dependency for dependency in list_dependencies(item, audience) if not dependency.done and not dependency.waived
@@ -138,7 +137,7 @@ def _build_step(item: IssueId, audience: Audience) -> MergeStep:
         closers = work.get_neighbours(item).closed_by
         return MergeStep(item, waits, 0, tuple(closer for closer in closers if audience.is_open(closer)))
     # a short name such as #12 means an item of the repository where it was written
-    home_audience = replace(audience, where=state.repositories[item.repo].snapshot)
+    home_audience = audience.move_to_repo(item.repo)
     misread = collect_dependency_findings(
         item, home_audience, {dependency.item for dependency in list_dependencies(item, home_audience)}
     ).misread

@@ -7,16 +7,17 @@ merge too early.
 import re
 from collections.abc import Iterator
 from enum import StrEnum
+from hashlib import sha256
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId, Permission, Relation, TextId
+from bot.basics.vocabulary import IssueId, Permission, Relation, RepoId, TextId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import blank_out_details
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State
-from bot.text.links import read_links
+from bot.text.links import ParsedLinks, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings
@@ -64,6 +65,22 @@ class UnresolvedDependency:
     """A suggested correction of the words."""
     inverse: bool = False
     """Whether the words name an item that waits for the pull request, which only causes a warning."""
+
+
+@dataclass(frozen=True, slots=True)
+class _ParsedText:
+    """What a text says when it is read with ``grammar``. The text is not kept, since it may be erased."""
+
+    digest: bytes
+    grammar: GrammarSettings
+    statements: ParsedLinks
+    cut_at: int | None
+    """The offset at which reading ended, if the rest may state a dependency."""
+
+
+MAX_PARSED_TEXTS = 2_000
+_PARSED_TEXTS: dict[tuple[Origin, RepoId | None], _ParsedText] = {}
+"""The last reading of each text for the threads of each repository. A look at a plan asks about all pull requests."""
 
 
 def find_dependency_texts(item: IssueId, state: State) -> dict[Origin, TextId]:
@@ -120,8 +137,8 @@ def _find_unresolved_in_text(
     source: str, origin: Origin, grammar: GrammarSettings, audience: Audience
 ) -> Iterator[UnresolvedDependency]:
     """Parse the text ``source``, and yield its dependencies that lead to no link, in the order of the text."""
-    document = parse_markdown(source)
-    statements = read_links(document, grammar, description=not origin.comment)
+    parsed = _parse_once(source, origin, grammar, audience.where.id if audience.where else None)
+    statements = parsed.statements
 
     def build_unresolved(
         start: int, end: int, cause: UnresolvedCause, meant: str | None, *, inverse: bool
@@ -146,8 +163,27 @@ def _find_unresolved_in_text(
                     mention.start, mention.end, cause, None, inverse=claim.inverse
                 )
     yield from (by_start[start] for start in sorted(by_start))
-    if _may_state_dependency_after(source, document.read_to, grammar):
-        yield build_unresolved(document.read_to, document.read_to, UnresolvedCause.CUT, None, inverse=False)
+    if parsed.cut_at is not None:
+        yield build_unresolved(parsed.cut_at, parsed.cut_at, UnresolvedCause.CUT, None, inverse=False)
+
+
+def _parse_once(source: str, origin: Origin, grammar: GrammarSettings, thread_repo: RepoId | None) -> _ParsedText:
+    """Parse ``source``, unless the last text at ``origin`` was the same and was read with the same grammar."""
+    digest = sha256(source.encode(errors="surrogatepass")).digest()
+    parsed = _PARSED_TEXTS.get((origin, thread_repo))
+    if parsed and parsed.digest == digest and parsed.grammar is grammar:
+        return parsed
+    document = parse_markdown(source)
+    parsed = _ParsedText(
+        digest=digest,
+        grammar=grammar,
+        statements=read_links(document, grammar, description=not origin.comment),
+        cut_at=document.read_to if _may_state_dependency_after(source, document.read_to, grammar) else None,
+    )
+    if len(_PARSED_TEXTS) >= MAX_PARSED_TEXTS:
+        _PARSED_TEXTS.clear()
+    _PARSED_TEXTS[origin, thread_repo] = parsed
+    return parsed
 
 
 def _may_state_dependency_after(source: str, read_to: int, grammar: GrammarSettings) -> bool:

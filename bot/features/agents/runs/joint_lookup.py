@@ -1,5 +1,6 @@
 """Looks up the joint run that an issue belongs to."""
 
+from collections.abc import Collection
 from functools import cached_property
 
 from bot.basics.vocabulary import IssueId
@@ -26,13 +27,13 @@ class JointRunLookup:
             return JOINT_RUN_MEMBERS.of(state)[issue].plan
         return self._plan_by_issue.get(issue)
 
-    @cached_property
-    def startable_blocked_issues(self) -> list[IssueId]:
-        """The blocked issues that may begin anyway, since their blockers have joined the same joint run."""
+    def list_startable_blocked_issues(self, among: Collection[IssueId] | None = None) -> list[IssueId]:
+        """List the blocked issues that may begin anyway, since their blockers have joined the same joint run."""
         work = self._work
         return [
             issue
             for issue, plan in self._plan_by_issue.items()
+            if among is None or issue in among
             if work.sees(issue.repo) and work.get_status(issue) is WorkStatus.BLOCKED
             if can_begin_in_joint_run(issue, plan, work)
         ]

@@ -4,7 +4,6 @@ It asks the pull request's gate, which is the check of its dependencies.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.say.audience import Audience
@@ -43,7 +42,7 @@ def _list_finished_for(pull: IssueId, merged: Collection[IssueId], audience: Aud
 
 def evaluate_gate_after(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
     """Return the findings of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
-    repo_audience = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
+    repo_audience = audience.move_to_repo(pull.repo)
     return collect_dependency_findings(pull, repo_audience, _list_finished_for(pull, merged, audience))
 
 
@@ -52,8 +51,8 @@ def list_visible_dependencies(pull: IssueId, merged: Collection[IssueId], audien
 
     That includes the ones that are hidden from the pull request's own gate.
     """
-    gate = collect_dependency_findings(pull, audience, _list_finished_for(pull, merged, audience))
-    return [dependency.item for dependency in gate.open]
+    dependencies = list_dependencies(pull, audience, _list_finished_for(pull, merged, audience))
+    return [dependency.item for dependency in dependencies if not (dependency.done or dependency.waived)]
 
 
 def list_merge_obstacles(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:

@@ -38,13 +38,13 @@ def select_pulls(
     ``side_pulls`` go into side branches, and so finish nothing.
     """
     taken: list[IssueId] = []
+    ahead: list[IssueId] = []
     left_out = []
     all_obstacles = set[IssueId]()
     for pull in pulls:
         if pull in refused:
             left_out.append(refused[pull])
             continue
-        ahead = [other for other in taken if other not in side_pulls]
         obstacles = {
             *list_merge_obstacles(pull, ahead, audience),
             *list_visible_dependencies(pull, ahead, audience),
@@ -55,6 +55,8 @@ def select_pulls(
             left_out.append(LeftOut(pull, OmissionReason.WAITS, awaited))
         else:
             taken.append(pull)
+            if pull not in side_pulls:
+                ahead.append(pull)
     return MergeSelection(tuple(taken), tuple(left_out), frozenset(all_obstacles))
 
 

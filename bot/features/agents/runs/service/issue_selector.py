@@ -26,7 +26,7 @@ from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.joint_runs import list_run_members
+from bot.state.feature_tables.joint_runs import JOINT_RUNS, list_run_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repairs import RepairReason, is_persons_pull, list_flaw_names
 from bot.state.feature_tables.taken import find_taken_reason
@@ -118,6 +118,7 @@ class IssueSelector:
         if is_preview and params.together is not None:
             work = WorkModel(build_preview_state(caller, params), work.sees, caller.ports.now())
         self.joint_runs = JointRunLookup(work)
+        self._has_joint_runs = bool(JOINT_RUNS.of(work.state))
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
         now = caller.ports.now()
@@ -169,10 +170,11 @@ class IssueSelector:
     @cached_property
     def _startable_blocked_issues(self) -> list[IssueId]:
         """The selected issues that are blocked for everybody else, but may begin in their joint run."""
-        if not self.joint_runs.startable_blocked_issues:
+        if not self._has_joint_runs:
             return []
-        selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection).others
-        return [issue for issue in self.joint_runs.startable_blocked_issues if issue in selected_issues]
+        # The board keeps each status, while the lookup would compute those of all issues anew.
+        selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection)
+        return self.joint_runs.list_startable_blocked_issues({*selected_issues.list_with_status(WorkStatus.BLOCKED)})
 
     def _should_delay_retest(self, item: IssueId, plan: IssueId) -> bool:
         """Return whether the repair of ``item`` would only run the tests again, while more commits are about

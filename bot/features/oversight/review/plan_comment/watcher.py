@@ -41,6 +41,8 @@ from bot.state.repo_settings import find_master_issues
 CAUSE_PREFIX = "outlook:"
 LOOKS_PER_EDIT = 15
 """How often ecos looks at most in the time between two edits of a roll-up."""
+PAUSE_PER_ISSUE = Duration(50)
+"""A look takes longer the more issues the plans have. Longer pauses keep its share of the CPU the same."""
 RUNNER_CHECK_INTERVAL = Duration(30_000)
 """How often ecos looks for runners that have come or gone, which the log does not show."""
 IDLE_INTERVAL = Duration(10 * MINUTE)
@@ -106,8 +108,9 @@ class OutlookWatcher(FeatureWorker):
                 seen = live
                 due_at = Instant(context.now + IDLE_INTERVAL)
                 await self._look_at_plans()
-                pause = context.limits.roll_up_gap // LOOKS_PER_EDIT
-                await context.scheduler.sleep_until(Instant(context.now + min(pause, 2_000)))
+                issue_count = sum(outlook.position.counts.total for outlook in PLAN_OUTLOOKS.of(context.state).values())
+                pause = compute_pause(issue_count, context.limits.roll_up_gap)
+                await context.scheduler.sleep_until(Instant(context.now + pause))
             is_watching = PLAN_OUTLOOKS.of(context.state) or (live.is_starting and _may_have_agents(context.state))
             await self._wake.wait(Instant(context.now + RUNNER_CHECK_INTERVAL) if is_watching else None)
 
@@ -165,6 +168,12 @@ class OutlookWatcher(FeatureWorker):
             lifetime = RUNNER_CHECK_INTERVAL
         self._cache[plan] = _CachedFindings(threads, findings, Instant(context.now + lifetime))
         return findings
+
+
+def compute_pause(issue_count: int, roll_up_gap: Duration) -> Duration:
+    """Return the pause after a look at plans with so many issues. Each edit of a roll-up has at least three looks."""
+    shortest = min(roll_up_gap // LOOKS_PER_EDIT, 2_000)
+    return Duration(max(shortest, min(issue_count * PAUSE_PER_ISSUE, roll_up_gap // 3)))
 
 
 def _needs_comments(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> bool:
