@@ -5,6 +5,7 @@ A shape lists only the fields that are read. A field with a default may be missi
 an old GitHub Enterprise Server. A field of the type ``object`` accepts any value.
 """
 
+from collections.abc import Container
 from datetime import UTC, datetime
 from typing import Annotated, TypeVar
 
@@ -121,10 +122,14 @@ class GitHubRepository(GitHubShape):
     has_issues: object = None
     has_pull_requests: object = None
 
-    def to_candidate(self) -> RepositoryCandidate:
-        """Return the facts by which the policy's selection decides whether this repository is served."""
+    def to_candidate(self, kept: Container[RepoId] = ()) -> RepositoryCandidate:
+        """Return the facts by which the policy's selection decides whether this repository is served.
+
+        One of ``kept`` does not count as archived.
+        """
         name = RepoName(self.owner.login, self.name)
-        return RepositoryCandidate(name, bool(self.fork), bool(self.archived), self.topics or ())
+        is_archived = bool(self.archived) and self.id not in kept
+        return RepositoryCandidate(name, bool(self.fork), is_archived, self.topics or ())
 
     def to_snapshot(self, enterprise: ObjectWithId | None = None) -> RepositorySnapshot:
         """Convert the repository to its snapshot for the log. Only a webhook names the ``enterprise``."""

@@ -8,6 +8,7 @@ returned as people wrote them, without sections by ecos.
 
 import dataclasses
 import re
+from collections.abc import Container
 from typing import TypeVar
 from urllib.parse import parse_qsl, quote, urlsplit
 
@@ -19,6 +20,7 @@ from bot.basics.vocabulary import (
     Instant,
     IssueRef,
     Permission,
+    RepoId,
     RepoName,
     UserId,
 )
@@ -207,10 +209,10 @@ def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
     return None if repository is None else repository.to_snapshot()
 
 
-def read_is_repository_selected(outcome: Outcome, selection: RepositorySelection) -> bool:
+def read_is_repository_selected(outcome: Outcome, selection: RepositorySelection, kept: Container[RepoId]) -> bool:
     """Return whether the outcome shows a repository that ``selection`` includes."""
     repository = parse_if_present(outcome, GitHubRepository, "a repository")
-    return repository is not None and is_selected(selection, repository.to_candidate())
+    return repository is not None and is_selected(selection, repository.to_candidate(kept))
 
 
 def build_app_call() -> Call:
@@ -263,7 +265,9 @@ def build_installation_repositories_call(installation: InstallationId) -> Call:
     return Call(installation, "GET", "/installation/repositories", _PAGE_SIZE_QUERY)
 
 
-def read_repositories(outcome: Outcome, selection: RepositorySelection | None = None) -> tuple[RepositorySnapshot, ...]:
+def read_repositories(
+    outcome: Outcome, selection: RepositorySelection | None = None, kept: Container[RepoId] = ()
+) -> tuple[RepositorySnapshot, ...]:
     """Return the repositories of one page that ``selection`` includes. :func:`build_next_page_call` leads to
     the next page.
     """
@@ -271,7 +275,7 @@ def read_repositories(outcome: Outcome, selection: RepositorySelection | None = 
     return tuple(
         repository.to_snapshot()
         for repository in page.repositories
-        if is_selected(selection, repository.to_candidate())
+        if is_selected(selection, repository.to_candidate(kept))
     )
 
 

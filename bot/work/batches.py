@@ -5,6 +5,9 @@ from bot.state.feature_tables.batches import PLANS_BEING_FILED, find_accepted_no
 from bot.state.model import State
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 
+MAX_NAMED_OPEN_ISSUES = 10
+"""The most issues that a text names of a batch that has not ended."""
+
 
 def has_batch_ended(plan: IssueId, state: State) -> bool:
     """Return whether each issue that was approved for ``plan`` is merged, unchanged, dropped or left out.

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.basics.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.branches import contains_change_of
@@ -11,7 +11,7 @@ from bot.state.feature_tables.drops import list_dropped_bases
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
-from bot.work.endings import get_end_reason, is_done, is_dropped
+from bot.work.endings import get_end_reason, is_done, is_dropped, is_open
 from bot.work.graph import Graph, find_reachable, list_proofs_written_in_source_item
 from bot.work.reasons import STATUS_BY_REASON, WorkStatus
 from bot.work.references import (
@@ -73,8 +73,7 @@ class DependencyGraph(Graph):
         return self._final_statuses[item]
 
     def is_open(self, item: IssueId) -> bool:
-        snapshot = self.state.items.get(item)
-        return snapshot is not None and snapshot.state is ItemState.OPEN
+        return is_open(item, self.state)
 
     def resolve_duplicate(self, item: IssueId) -> IssueId:
         """Return the original of ``item`` if it was closed as a duplicate, and otherwise ``item`` itself."""

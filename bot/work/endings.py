@@ -1,6 +1,7 @@
 """Determines whether an item has ended as done or as dropped."""
 
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
@@ -10,13 +11,47 @@ from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
     """Return how ``item`` ended, or None while it is open, unknown, or merged only into a side branch."""
     snapshot = state.items.get(item)
-    if snapshot is None or snapshot.state is ItemState.OPEN:
+    if snapshot is None:
         return None
+    if snapshot.state is ItemState.OPEN:
+        return _find_reason_left_out(item, state)
     if snapshot.kind is ItemKind.PULL_REQUEST:
         if is_on_side_branch(item, state):
             return None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
     return ReasonKind.NOT_PLANNED if get_stored_marks(item, state).marks.not_planned else ReasonKind.COMPLETED
+
+
+def is_open(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is open on GitHub, and its batch has not left it out."""
+    snapshot = state.items.get(item)
+    return snapshot is not None and snapshot.state is ItemState.OPEN and _find_reason_left_out(item, state) is None
+
+
+def is_left_out(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is open on GitHub, and its batch goes on without it."""
+    return get_end_reason(item, state) in (ReasonKind.LEFT_OUT_ARCHIVED, ReasonKind.LEFT_OUT_NO_PULLS)
+
+
+def _find_reason_left_out(item: IssueId, state: State) -> ReasonKind | None:
+    """Return why ``item`` can never be merged, if it is an issue of a batch or the pull request of one."""
+    reason = find_reason_to_leave_out(item.repo, state)
+    if reason is None or item in BATCH_ISSUES.of(state):
+        return reason
+    closed = (
+        link.target for link in state.links_of.get(item, ()) if link.source == item and link.relation is Relation.CLOSES
+    )
+    return reason if any(issue in BATCH_ISSUES.of(state) for issue in closed) else None
+
+
+def find_reason_to_leave_out(repo: RepoId, state: State) -> ReasonKind | None:
+    """Return why a batch goes on without ``repo``, or None if a pull request can be merged there."""
+    repository = state.repositories.get(repo)
+    if repository is None:
+        return None
+    if repository.snapshot.archived:
+        return ReasonKind.LEFT_OUT_ARCHIVED
+    return None if repository.snapshot.has_pull_requests else ReasonKind.LEFT_OUT_NO_PULLS
 
 
 def is_done(item: IssueId, state: State) -> bool:
@@ -25,5 +60,5 @@ def is_done(item: IssueId, state: State) -> bool:
 
 
 def is_dropped(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` was closed as not planned, as a duplicate, or without being merged."""
+    """Return whether ``item`` is left out, or was closed as not planned, as a duplicate, or without a merge."""
     return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is WorkStatus.DROPPED

@@ -6,6 +6,7 @@ from operator import attrgetter
 from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.action import BLOCKED_LABEL
 from bot.state import repo_settings
+from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
@@ -48,7 +49,8 @@ def find_hold_reasons(item: IssueId, work: DependencyGraph, get_hold_labels: Hol
             yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
         if dropped_ancestors := work.find_dropped_ancestors(item):
             yield StatusReason(ReasonKind.PARENT_DROPPED, dropped_ancestors)
-    if work.state.repositories[item.repo].snapshot.archived:
+    # A plan that is split goes on in the repositories of its issues.
+    if work.state.repositories[item.repo].snapshot.archived and item not in PLAN_APPROVERS.of(work.state):
         yield StatusReason(ReasonKind.ARCHIVED)
 
 

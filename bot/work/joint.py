@@ -10,7 +10,7 @@ from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
 from bot.work.reasons import ReasonKind
 from bot.work.runnable import list_issues_to_run
-from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, build_work_for_readers, can_work_go_on, is_open_issue_in_served_repo
 
 
 def map_issues_to_joint_plans(work: WorkModel) -> dict[IssueId, IssueId]:
@@ -21,7 +21,7 @@ def map_issues_to_joint_plans(work: WorkModel) -> dict[IssueId, IssueId]:
     state = work.state
     plans: dict[IssueId, IssueId] = {}
     for plan, joint_run in sorted(JOINT_RUNS.of(state).items()):
-        if joint_run.is_ended or not is_open_issue_in_served_repo(plan, state):
+        if joint_run.is_ended or not can_work_go_on(plan, state):
             continue
         model = work if work.sees(plan.repo) else build_work_for_readers(state, None)
         for item in find_contained_work(plan, model):

@@ -36,6 +36,10 @@ class ReasonKind(StrEnum):
     UNMERGED = "unmerged"
     REPLACED = "replaced"
     """The item was closed as a duplicate."""
+    LEFT_OUT_ARCHIVED = "left-out-archived"
+    """The item is open on GitHub, but its batch goes on without it, since its repository is archived."""
+    LEFT_OUT_NO_PULLS = "left-out-no-pulls"
+    """The same, since its repository has pull requests turned off."""
     QUESTION = "question"
     DROP_PROPOSED = "drop-proposed"
     GIVEN_BACK = "given-back"
@@ -85,6 +89,8 @@ STATUS_BY_REASON = {
     ReasonKind.NOT_PLANNED: WorkStatus.DROPPED,
     ReasonKind.UNMERGED: WorkStatus.DROPPED,
     ReasonKind.REPLACED: WorkStatus.DROPPED,
+    ReasonKind.LEFT_OUT_ARCHIVED: WorkStatus.DROPPED,
+    ReasonKind.LEFT_OUT_NO_PULLS: WorkStatus.DROPPED,
     ReasonKind.QUESTION: WorkStatus.ON_HOLD,
     ReasonKind.DROP_PROPOSED: WorkStatus.ON_HOLD,
     ReasonKind.GIVEN_BACK: WorkStatus.ON_HOLD,

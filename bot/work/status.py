@@ -8,6 +8,7 @@ from bot.basics.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Re
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
+from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -21,7 +22,7 @@ from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.skills import hash_label_as_skill
 from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
-from bot.work.endings import get_end_reason
+from bot.work.endings import get_end_reason, is_open
 from bot.work.graph import find_reachable
 from bot.work.hold_reasons import find_hold_reasons
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
@@ -40,11 +41,17 @@ def is_open_issue_in_served_repo(item: IssueId, state: State) -> bool:
 
 def is_open_in_served_repo(item: IssueId, state: State) -> bool:
     """Return whether the issue or pull request ``item`` is open, in an unarchived repository with ecos."""
-    snapshot = state.items.get(item)
     repository = state.repositories.get(item.repo)
-    if snapshot is None or repository is None or repository.installation is None or repository.snapshot.archived:
+    if repository is None or repository.installation is None or repository.snapshot.archived:
         return False
-    return snapshot.state is ItemState.OPEN
+    return is_open(item, state)
+
+
+def can_work_go_on(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is an open issue with ecos. The repository of a split plan may be archived."""
+    if item not in PLAN_APPROVERS.of(state):
+        return is_open_issue_in_served_repo(item, state)
+    return is_open(item, state) and state.repositories[item.repo].installation is not None
 
 
 class WorkModel(DependencyGraph):
@@ -75,7 +82,7 @@ class WorkModel(DependencyGraph):
     def open_items_including_hidden(self) -> list[ItemSnapshot]:
         """All open items, including those that the viewer cannot see. Computing it reads all items."""
         open_state = ItemState.OPEN
-        return [item for item in self.state.items.values() if item.state is open_state]
+        return [item for item in self.state.items.values() if item.state is open_state and self.is_open(item.id)]
 
     @cached_property
     def unreachable_repos(self) -> frozenset[RepoId]:

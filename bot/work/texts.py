@@ -1,14 +1,17 @@
 """Renders statuses and their reasons as text for people."""
 
-from collections.abc import Callable, Iterable
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
 
-from bot.basics.vocabulary import IssueId, Language
+from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, TakenReason
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
-from bot.work.reasons import ExplainedStatus, StatusReason, WorkStatus
+from bot.work.endings import find_reason_to_leave_out
+from bot.work.graph import Graph
+from bot.work.reasons import ExplainedStatus, ReasonKind, StatusReason, WorkStatus
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_ITEMS = 3
@@ -20,6 +23,17 @@ ItemNamer = Callable[[IssueId], Markdown]
 
 def render_status(status: WorkStatus, language: Language) -> Markdown:
     return TEXTS[language].status(value=status.value)
+
+
+def describe_left_out(repos: Iterable[RepoId], work: Graph, language: Language) -> Iterator[Markdown]:
+    """Yield a phrase for each reason why a batch goes on without some of ``repos``. Hidden ones are not named."""
+    names_by_reason = defaultdict[ReasonKind, set[str]](set)
+    for repo in filter(work.sees, repos):
+        if reason := find_reason_to_leave_out(repo, work.state):
+            names_by_reason[reason].add(str(work.state.repositories[repo].snapshot.name))
+    for reason, names in sorted(names_by_reason.items()):
+        is_archived = reason is ReasonKind.LEFT_OUT_ARCHIVED
+        yield TEXTS[language].left_out(names=", ".join(sorted(names)), is_archived=is_archived)
 
 
 def render_who_took_issue(taken: TakenReason, language: Language) -> Markdown:

@@ -25,6 +25,7 @@ from bot.features.agents.plan_files.typed_text import clean_typed_text
 from bot.features.agents.split.choice.selectors import LeftOutReason, split_repository_names
 from bot.runner_api.preflight import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
+from bot.work.batches import MAX_NAMED_OPEN_ISSUES
 
 _YES = ("y", "yes", "o", "oui")
 _NO = ("", "n", "no", "non")
@@ -54,7 +55,7 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
         return _start_without_plan(environment, confirmed)
     is_repeated = (preview.draft or preview.is_filed) and not wish
     if preview.issue and is_repeated and not should_plan_again(environment, preview.issue, options):
-        return _report_repetition(environment, preview.issue, preview.draft, options)
+        return _report_repetition(environment, preview.issue, preview, options)
     if wish and not preview.has_planner:
         raise UserMistake(
             "Nothing was written: the words after the sentence are a wish, which needs a planner. "
@@ -159,20 +160,29 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
 
 
 def _report_repetition(
-    environment: Mapping[str, str], item: str, draft: str | None, options: SplitOptions
+    environment: Mapping[str, str], item: str, preview: TypedPlanPreview, options: SplitOptions
 ) -> CommandReply:
-    """Say that ``item`` was made from the same text, and where its proposal waits."""
+    """Say that ``item`` was made from the same text, and where its proposal waits or what is still open."""
+    draft = preview.draft
     command = shell_join((get_program_name(), "split", item, *options.last_words))
     paragraphs = [f"{item} has this text already, so nothing was written."]
     if draft:
         paragraphs.append(describe_proposal_address(environment, draft))
         paragraphs.append(f"`ecos approve {draft}` accepts it, and `{command}` asks for a new one.")
     elif not options.is_plan:
-        undo = shell_join((get_program_name(), "undo", "split", "from", item))
+        drop = shell_join((get_program_name(), "drop", item))
+        paragraphs.append(f"Its batch has not ended. {_describe_open_issues(preview.still_open)}")
         paragraphs.append(
-            f"Its issues keep their script or agent. To choose another, close the untouched ones with `{undo}`. "
-            f"`{command}` proposes an issue for each repository that has none."
+            f"The same command begins a new round once they are merged or dropped. `{drop}` gives them all up. "
+            f"Until then, `{command}` proposes an issue only for each repository that has none."
         )
     else:
         paragraphs.append(f"`{command}` proposes what it still lacks. To start anew, close it.")
     return {"ok": True, "message": "\n\n".join(paragraphs), "item": item}
+
+
+def _describe_open_issues(names: Sequence[str]) -> str:
+    if not names:
+        return "ecos is filing its issues."
+    rest = names[MAX_NAMED_OPEN_ISSUES:]
+    return f"Still open: {', '.join(names[:MAX_NAMED_OPEN_ISSUES])}{f' and {len(rest)} more' if rest else ''}."

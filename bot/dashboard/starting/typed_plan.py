@@ -127,6 +127,8 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
         return await _check_or_start(viewer, request, typed, file, preview)
     if request.form.get("shown") != hash_text(preview.terms):
         return _show_box(viewer, typed, preview=preview)
+    if preview.issue and preview.is_filed and not preview.draft:
+        return f"/issues/{preview.issue.replace('#', '/')}"
     item = await write_master_issue(calls, viewer.user, file)
     if not (preview.draft or preview.is_filed):
         words = ("split",) if typed.is_plan else ("split", "--no-plan")

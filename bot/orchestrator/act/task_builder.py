@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from operator import is_
 
-from bot.basics.vocabulary import HOUR, Instant, UserId
+from bot.basics.vocabulary import HOUR, Instant, RepoId, UserId
 from bot.github.limits import MINUTE
 from bot.github.writes.task import EarlierAttempts, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WritePriority
@@ -20,6 +20,7 @@ from bot.record.message import Message
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_left_to_rival
+from bot.state.model import State
 from bot.state.pending import PendingAction, is_beyond_clock_skew
 from bot.work.changes import get_state_parts_affecting_all_items
 
@@ -45,6 +46,8 @@ def build_task(action: ActionId, pending: PendingAction, own_user: UserId, conte
         return "its repository is gone"
     if repository.installation is None:
         return "ecos is not installed in its repository"
+    if all(_is_archived(repo, state) for repo in pending.action.required_repositories):
+        return "its repository is archived"
     if is_left_to_rival(pending, state):
         return LEFT_TO_RIVAL
     return WriteTask(
@@ -59,6 +62,11 @@ def build_task(action: ActionId, pending: PendingAction, own_user: UserId, conte
         tries=_summarize_attempts(pending, context, state.get_installation_active_since(repository.installation)),
         timeouts=context.limits.timeouts,
     )
+
+
+def _is_archived(repo: RepoId, state: State) -> bool:
+    repository = state.repositories.get(repo)
+    return repository is not None and repository.snapshot.archived
 
 
 def compute_earliest_write_time(action: Action, context: WorkerContext) -> Instant:

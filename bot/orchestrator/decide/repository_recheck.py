@@ -6,12 +6,11 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github import reader
 from bot.github.port import Call, Outcome
-from bot.orchestrator.inputs.admission import get_repository_selection
+from bot.orchestrator.inputs.admission import get_repository_selection, list_kept_repositories
 from bot.orchestrator.inputs.decision_needs import GatherSources, ask_github
 from bot.orchestrator.inputs.incoming_text import is_from_removed_source, is_imported
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
-from bot.record.policy import Policy
 from bot.state.imports import is_token_installation
 from bot.state.model import Repository, State
 
@@ -33,20 +32,21 @@ async def raise_if_repository_returned(asking: GatherSources, inbound: Inbound, 
     async def send(call: Call) -> Outcome:
         return (await ask_github(asking, (call,)))[0]
 
-    if await is_served(send, installation, repository.name, state.policy):
+    if await is_served(send, installation, repository.name, state):
         raise Outage(f"{repository.name} has returned to the App, and ecos has not listed it yet")
 
 
 async def is_served(
-    send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, name: RepoName, policy: Policy
+    send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, name: RepoName, state: State
 ) -> bool:
-    """Ask GitHub whether ``installation`` reaches the repository, and ``policy`` selects it. Raises Outage."""
+    """Ask GitHub whether ``installation`` reaches the repository, and the policy selects it. Raises Outage."""
     actual_installation = reader.read_installation(await send(reader.build_repository_installation_call(name)))
     if actual_installation is None or actual_installation.id != installation:
         return False
-    if (selection := get_repository_selection(policy, installation)) is None:
+    if (selection := get_repository_selection(state.policy, installation)) is None:
         return True
-    return reader.read_is_repository_selected(await send(reader.build_repository_call(installation, name)), selection)
+    outcome = await send(reader.build_repository_call(installation, name))
+    return reader.read_is_repository_selected(outcome, selection, list_kept_repositories(state))
 
 
 async def may_be_out_of_reach(

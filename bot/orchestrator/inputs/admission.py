@@ -4,9 +4,10 @@ installation's owner.
 If the policy selects repositories, only webhooks from those are handled.
 """
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
-from bot.basics.vocabulary import DeliveryId, InstallationId
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import DeliveryId, InstallationId, RepoId
 from bot.github.reader import FetchedInstallation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
@@ -17,6 +18,8 @@ from bot.state.model import State
 
 SURVEY_DELIVERY = DeliveryId("survey")
 """The placeholder delivery id of the inbounds that a survey makes."""
+REPOSITORY_KEEPERS = Registry[Callable[[State], Iterable[RepoId]]]()
+"""Functions that list the repositories of unfinished work. To forget one would take that work along."""
 
 
 def is_admitted(inbound: Inbound, state: State, candidate: RepositoryCandidate | None = None) -> bool:
@@ -39,6 +42,11 @@ def get_repository_selection(policy: Policy, installation: InstallationId | None
     if policy.selection is None and installation is not None and is_token_installation(installation):
         return RepositorySelection()
     return policy.selection
+
+
+def list_kept_repositories(state: State) -> set[RepoId]:
+    """List the repositories that stay served if they are archived, even if the policy selects no archived ones."""
+    return {repo for list_repos in REPOSITORY_KEEPERS.rows for repo in list_repos(state)}
 
 
 def must_await_survey(inbound: Inbound, state: State) -> bool:

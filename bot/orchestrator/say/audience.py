@@ -28,6 +28,7 @@ from bot.state.visibility import may_name_repository, may_show_code
 from bot.text.escape import escape_markdown, quote_as_code
 from bot.text.outline import read_entry_texts
 from bot.text.templates import Markdown
+from bot.work.endings import is_open
 from bot.work.status import WorkModel
 
 MAX_TASK_CHARS = 200
@@ -173,7 +174,7 @@ class Audience:
         return lambda item: filter(self.can_see_item, list_successors(item))
 
     def is_open(self, item: IssueId) -> bool:
-        return self.get_item_state(item) is ItemState.OPEN
+        return is_open(item, self.state)
 
     def get_item_state(self, item: IssueId) -> ItemState | None:
         """Return the state of ``item``, such as open or merged, or None while ecos does not know the item."""

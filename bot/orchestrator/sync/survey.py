@@ -19,10 +19,15 @@ from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import FetchedInstallation, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
-from bot.orchestrator.inputs.admission import SURVEY_DELIVERY, filter_ecosystem_installations, get_repository_selection
+from bot.orchestrator.inputs.admission import (
+    SURVEY_DELIVERY,
+    filter_ecosystem_installations,
+    get_repository_selection,
+    list_kept_repositories,
+)
 from bot.orchestrator.inputs.name_lookup import list_served_owners
 from bot.record.inbound import Actor, InstallationChange, InstallationChanged, RepositorySnapshot, Source
-from bot.record.policy import Policy, RepositorySelection, is_repository_excluded_by_name
+from bot.record.policy import RepositorySelection, is_repository_excluded_by_name
 from bot.state.imports import (
     is_scan_installation,
     is_synthetic_installation,
@@ -65,7 +70,7 @@ async def survey_installations(
     installations = await _fetch_all_pages(send, reader.build_installations_call(), reader.read_installations)
     surveyed: list[Found] = []
     for installation in filter_ecosystem_installations(installations or (), get_state()):
-        listing = await _fetch_installation_repositories(send, installation, get_state().policy, complete)
+        listing = await _fetch_installation_repositories(send, installation, get_state(), complete)
         surveyed.append(await _drop_stale_repositories(send, listing, get_state()))
     all_repositories = {repository.id: repository for result in surveyed for repository in result.repositories}
     for position, result in enumerate(surveyed):
@@ -78,16 +83,17 @@ async def survey_installations(
 
 
 async def _fetch_installation_repositories(
-    send: Send, installation: FetchedInstallation, policy: Policy, complete: bool
+    send: Send, installation: FetchedInstallation, state: State, complete: bool
 ) -> Found:
-    """Return ``installation`` with those of its repositories that ``policy`` selects.
+    """Return ``installation`` with those of its repositories that the policy selects.
 
     An installation for which GitHub gives no token counts as suspended, whatever the list says.
     """
     if installation.suspended:
         return Found(installation, ())
     call = reader.build_installation_repositories_call(installation.id)
-    parse_page = partial(reader.read_repositories, selection=get_repository_selection(policy, installation.id))
+    selection = get_repository_selection(state.policy, installation.id)
+    parse_page = partial(reader.read_repositories, selection=selection, kept=list_kept_repositories(state))
     try:
         repositories = await _fetch_all_pages(send, call, parse_page)
     except NotOffered as refusal:
@@ -109,7 +115,7 @@ async def _drop_stale_repositories(send: Send, surveyed: Found, state: State) ->
         repository
         for repository in surveyed.repositories
         if repository.id not in state.removed_repos
-        or await is_served(send, surveyed.installation.id, repository.name, state.policy)
+        or await is_served(send, surveyed.installation.id, repository.name, state)
     ]
     return replace(surveyed, repositories=tuple(served_repositories))
 
@@ -139,7 +145,7 @@ async def _find_removed_repositories(
             continue
         name = repository.snapshot.name
         # If another repository has this name now, a request by name would ask about that one.
-        if name.casefold() in names_in_use or not await is_served(send, installation.id, name, state.policy):
+        if name.casefold() in names_in_use or not await is_served(send, installation.id, name, state):
             gone.append(repo)
     return tuple(gone)
 
@@ -156,7 +162,8 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
     if snapshot is None or snapshot.id != repo:
         return True
     selection = state.policy.selection or RepositorySelection()
-    return snapshot.owner == repository.snapshot.owner and reader.read_is_repository_selected(outcome, selection)
+    is_selected = reader.read_is_repository_selected(outcome, selection, list_kept_repositories(state))
+    return snapshot.owner == repository.snapshot.owner and is_selected
 
 
 def mark_overdue_as_gone(surveyed: Found, state: State, now: Instant) -> Found:

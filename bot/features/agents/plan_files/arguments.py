@@ -121,6 +121,8 @@ class TypedPlanPreview:
     """The libraries whose users were asked for, and of which ecos knows none."""
     unmatched_exceptions: tuple[str, ...] = ()
     """The words after a sentence's "except" that are no repository. They may be mistyped, or mean a folder."""
+    still_open: tuple[str, ...] = ()
+    """The unfinished issues of ``issue``."""
 
     @property
     def terms(self) -> str:

@@ -47,7 +47,7 @@ class PlanFile:
     given: tuple[RepoId, ...] = ()
     """The repositories that a typed plan is meant for. Such a plan has no ``path``."""
     repetition: int = 0
-    """How many closed master issues have the text of this typed plan."""
+    """How many master issues with the text of this typed plan are closed, or have a batch that has ended."""
     is_plan: bool = True
     """If not, the typed text becomes an ordinary issue, without footer and mark."""
 

@@ -42,7 +42,7 @@ from bot.state.feature_tables.repairs import find_issue_for_repair, is_push_allo
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
-from bot.work.status import is_open_issue_in_served_repo
+from bot.work.status import can_work_go_on
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,7 +98,7 @@ def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> Comma
     item = _resolve_issue_to_stop(item, state)
     withdrawn = [pull for pull in (item, *find_closing_items(item, state)) if pull.repo == item.repo]
     facts = tuple(fact for pull in withdrawn if is_push_allowed(pull, state) for fact in _call_off_repair(pull, state))
-    if not is_open_issue_in_served_repo(item, state):
+    if not can_work_go_on(item, state):
         return CommandAnswer(RepairWithdrawn(item) if facts else WorkRefused(item, WorkRefusalReason.NO_WORK), facts)
     facts += _end_claim_of_runner(item, state)
     return CommandAnswer(RunStopped(item), (*facts, RunLeftToPerson(item, InterventionReason.STOPPED)))

@@ -56,6 +56,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.visibility import may_readers_know
 from bot.text.markdown.blocks import find_line_number
 from bot.text.relations import build_grammar_settings
+from bot.work.endings import find_reason_to_leave_out
 
 MAX_REPORTED_MISTAKES = 20
 """The maximum number of mistakes that one reply lists."""
@@ -177,7 +178,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             repos.update(run_options.repos)
             only_in_batches = {part.repo for part in parts} - {part.repo for part in parts if not part.is_in_batch}
             rights = await fetch_write_rights(sorted(repos), asked, asking, dispensable=only_in_batches)
-            parts = tuple(replace(part, is_left_out=part.repo in rights.failing) for part in parts)
+            parts = tuple(replace(part, is_left_out=part.is_left_out or part.repo in rights.failing) for part in parts)
             mistakes += await _check_issues_enabled(parts, asked, asking)
             reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
             details.append(
@@ -281,6 +282,7 @@ def _parse_and_verify_parts(
                 passages=checked.issue.passages,
                 script=shown_issue.script,
                 hides_plan=not may_readers_know(state, plan.repo, repo),
+                is_left_out=is_batch and find_reason_to_leave_out(repo, state) is not None,
             )
             for position, repo in enumerate(checked.repos, start=1)
         )

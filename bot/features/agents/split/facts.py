@@ -48,7 +48,7 @@ class SplitPart:
     hides_plan: bool = False
     """Whether it was approved for readers who may not know of the plan."""
     is_left_out: bool = False
-    """Whether it is not filed, since GitHub kept failing to tell the approver's rights in its repository."""
+    """Whether it is not filed, since its repository can get no pull request, or GitHub kept failing there."""
     copy: CopyTask | None = None
     """What it copies. Its ``script`` is then ``COPY_PROFILE``."""
 

@@ -14,6 +14,7 @@ from bot.features.agents.split import (
     writes,
 )
 from bot.features.agents.split.copying import complete_outline, complete_passages
+from bot.features.agents.split.kept_repositories import list_repositories_of_open_plans
 from bot.features.agents.split.lost_proposals import rules as lost_proposals
 from bot.features.agents.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.features.agents.split.wishes import rules as wish_rules
@@ -21,6 +22,7 @@ from bot.features.agents.split.wishes import texts as wish_texts
 from bot.features.agents.split.wishes.watcher import WishWatcher
 from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.orchestrator.feature import Extension, Feature
+from bot.orchestrator.inputs.admission import REPOSITORY_KEEPERS
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED
@@ -82,6 +84,7 @@ SPLITTING = Feature(
     final_rules=(rules.list_split_actions,),
     extensions=(
         Extension(PURPOSES, _PURPOSE),
+        Extension(REPOSITORY_KEEPERS, list_repositories_of_open_plans),
         Extension(FULL_TEXT_READERS, complete_passages),
         Extension(FULL_TEXT_READERS, complete_outline),
     ),

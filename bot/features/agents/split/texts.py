@@ -24,6 +24,8 @@ from bot.record.message import Message
 from bot.record.text import Span
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.endings import find_reason_to_leave_out
+from bot.work.texts import describe_left_out
 
 TEXTS = MessageTemplates(__file__)
 
@@ -145,9 +147,12 @@ def _render_filed_entries(parts: Sequence[SplitPart], audience: Audience) -> Ite
         own_parts = [*group]
         if names := Markdown(", ").join(audience.render_item_link(part.item) for part in own_parts if part.item):
             yield texts.filed_part(key=entry, name=names, unticked=", ".join(own_parts[0].unticked))
+        without_issue = (part.repo for part in own_parts if part.item is None and part.is_in_batch)
+        left_out = {repo for repo in without_issue if find_reason_to_leave_out(repo, audience.state)}
+        yield from describe_left_out(left_out, audience.work, audience.language)
         unfiled = defaultdict[bool, list[RepoId]](list)
         for part in own_parts:
-            if part.item is None:
+            if part.item is None and part.repo not in left_out:
                 waits = any(earlier.item is None for earlier in list_awaited_parts(part, parts))
                 unfiled[waits] += [part.repo] if part.is_in_batch and audience.can_name_repo(part.repo) else []
         for waits, repos in unfiled.items():

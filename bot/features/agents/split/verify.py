@@ -47,6 +47,7 @@ from bot.state.visibility import may_readers_know
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import sanitize_quotation, to_plain_line
 from bot.text.skills import normalize_skill_name
+from bot.work.endings import find_reason_to_leave_out
 from bot.work.graph import find_reachable
 
 MAX_SKILLS_PER_ISSUE = 5
@@ -277,7 +278,9 @@ class _ProposalVerifier:
         if len(destinations) > MAX_CHOSEN_REPOSITORIES:
             yield ProposalFlaw.TOO_MANY
             return
-        if not repos or not self._destinations.issuperset(repos):
+        # A batch goes on without a repository that was archived after the choice.
+        unusable = (repo for repo in repos if repo not in self._destinations)
+        if not destinations or not all(repo and find_reason_to_leave_out(repo, self._state) for repo in unusable):
             yield ProposalFlaw.REPOSITORY
         readers = [self._build_readers(repo) for repo in destinations] or [self._audience]
         for text in (issue.title, issue.body, *issue.skills):

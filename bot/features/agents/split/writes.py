@@ -54,6 +54,7 @@ from bot.state.visibility import may_show_code
 from bot.text.section import strip_sections
 from bot.text.skills import normalize_skill_name
 from bot.text.templates import Markdown
+from bot.work.endings import find_reason_to_leave_out
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 
 MAX_RETRIES_IN_BATCH = 3
@@ -193,7 +194,7 @@ def _prepare_filing(task: WriteTask, action: FilePart, audience: Audience) -> Wr
         return task
     part = split.get_part(action.key)
     earlier_issues = [earlier.item for earlier in list_awaited_parts(part, split.parts)]
-    if None in earlier_issues:
+    if None in earlier_issues or (part.is_in_batch and find_reason_to_leave_out(part.repo, audience.state)):
         return task
     prepared = _attach_issue_content(task, action, audience)
     if not isinstance(prepared.plan, NewIssue):

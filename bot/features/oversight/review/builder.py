@@ -65,6 +65,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
 from bot.orchestrator.say.merge_ordering import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
@@ -76,8 +77,9 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
 )
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker
+from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
-from bot.work.endings import get_end_reason
+from bot.work.endings import get_end_reason, is_left_out
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
 from bot.work.pulls import list_issues_worked_on
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind
@@ -152,7 +154,7 @@ def describe_review(
         dropped=[
             name_item(issue, audience)
             for issue in find_contained_work(plan, work)
-            if get_end_reason(issue, audience.state) is ReasonKind.NOT_PLANNED or issue in DROPS.of(audience.state)
+            if _is_given_up(issue, audience.state)
         ],
         lines_without_issue=[
             words
@@ -160,6 +162,13 @@ def describe_review(
             for words in audience.get_entry_texts(parent, tasks)
         ],
     )
+
+
+def _is_given_up(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is an issue that was dropped, or that its batch has left out."""
+    if item in BATCH_ISSUES.of(state) and is_left_out(item, state):
+        return True
+    return get_end_reason(item, state) is ReasonKind.NOT_PLANNED or item in DROPS.of(state)
 
 
 def describe_warnings(

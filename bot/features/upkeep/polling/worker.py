@@ -27,7 +27,11 @@ from bot.github.objects import to_instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.admission import filter_ecosystem_installations, get_repository_selection
+from bot.orchestrator.inputs.admission import (
+    filter_ecosystem_installations,
+    get_repository_selection,
+    list_kept_repositories,
+)
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.freshness import can_repo_change
@@ -187,10 +191,11 @@ class Poller(FeatureWorker):
                 }
                 continue
             selection = get_repository_selection(context.state.policy, installation.id)
+            kept = list_kept_repositories(context.state)
             listed |= {
                 repository.id: repository
                 for repository in reachable
-                if is_selected(selection, repository.to_candidate())
+                if is_selected(selection, repository.to_candidate(kept))
             }
         summary = (installations, {repo: repository.to_snapshot() for repo, repository in listed.items()})
         differs = missing.keys() - listed.keys() or not all(map(self._matches_state, listed.values()))

@@ -1,5 +1,6 @@
 """A plan whose one entry gives an issue in each repository."""
 
+from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from tests.features.agents.runs.joint_harness import JointHarness
@@ -10,10 +11,10 @@ from tests.features.pulls.merging.many_harness import build_wide_store
 class BatchHarness(JointHarness):
     """A private plan has a proposal for ``count`` public repositories."""
 
-    def __init__(self, count=5, *, is_script=True, text="Add a security policy", **more):
+    def __init__(self, count=5, *, is_script=True, text="Add a security policy", home="Vault", **more):
         super().__init__(store=build_wide_store(f"shop-{number}" for number in range(count)), needs_label=True, **more)
         self.is_script = is_script
-        self.plan = self.create_issue("anna", "Vault", "Security policy", text)
+        self.plan = self.create_issue("anna", home, "Security policy", text)
         self.proposal = self.tell(
             f"/ecos split --repository shop-* {f'--script {PROFILE}' if is_script else '--no-plan'}"
         )
@@ -25,7 +26,9 @@ class BatchHarness(JointHarness):
         return self.read_last_reply()
 
     def read_last_reply(self):
-        replies = [text for text in self.list_reply_texts(self.plan) if "waits for the script" not in text]
+        comments = self.world.store.comments_on(self.get_item_id(self.plan))  # With a token, they are anna's.
+        replies = [strip_marker(comment.body) for comment in comments if "<!-- ecos:reply" in comment.body]
+        replies = [text for text in replies if "waits for the script" not in text and "no runner is there" not in text]
         return replies[-1].replace("\\", "")
 
     def approve(self):

@@ -33,7 +33,7 @@ class JointHarness(RunHarness):
     def __init__(self, *, polls=False, **more):
         self.polls, self.pulls, self.bodies, self.commits = polls, {}, {}, 0
         if polls:
-            store = build_seeded_store()
+            store = more.get("store") or build_seeded_store()
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             more["store"] = replace(store, user_tokens=store.user_tokens.update(tokens))
             more["course"] = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")

@@ -7,7 +7,7 @@ from itertools import count
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.vocabulary import IssueId, ItemState, RepoId, Visibility
+from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.agents.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.agents.plan_files.open_work import require_work
@@ -27,7 +27,10 @@ from bot.features.plans.drafts.table import list_open_drafts
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.work.batches import has_batch_ended, list_unfinished_issues
+from bot.work.endings import is_open
 
 _REASONS_TO_ASK = (
     FileRefusalReason.NO_REPOSITORY,
@@ -77,12 +80,13 @@ async def prepare_typed_plan(
     if not typed.is_plan:
         require_one_issue(file)
     if file.is_plan:
-        file, issue = _identify_plan(file, calls)
+        file, issue = _identify_plan(file, calls, visible, is_batch=is_batch)
         issue_count = await asyncio.to_thread(require_work, file, state, has_planner=is_planned or is_batch)
     else:
         issue = find_requested_issue(file, state, calls.ports.history.get_text)
     split = SPLITS.of(state).get(issue) if issue else None
     drafts = [*list_open_drafts(issue, state, DraftPurpose.SPLIT)] if issue else []
+    unfinished = list_unfinished_issues(issue, state) if issue else []
 
     def list_names(repos: Collection[RepoId]) -> tuple[str, ...]:
         return tuple(str(state.repositories[repo].snapshot.name) for repo in repos)
@@ -105,6 +109,7 @@ async def prepare_typed_plan(
         issue=str(get_issue_ref(state, issue)) if issue else None,
         draft=drafts[-1] if drafts else None,
         is_filed=split is not None and not split.undone,
+        still_open=tuple(str(get_issue_ref(state, item)) for item in unfinished if item.repo in visible),
     )
 
 
@@ -119,18 +124,39 @@ async def _place(calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *,
     return place_typed_plan(typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts)
 
 
-def _identify_plan(file: PlanFile, calls: Calls) -> tuple[PlanFile, IssueId | None]:
-    """Return ``file`` with the number of its repetition, and its open master issue if it has one.
+def _identify_plan(
+    file: PlanFile, calls: Calls, visible: Collection[RepoId], *, is_batch: bool
+) -> tuple[PlanFile, IssueId | None]:
+    """Return ``file`` with the number of its repetition, and its current master issue if it has one.
 
-    The same words for the same repositories are the same plan, until its issue is closed: "update the
-    dependencies" is new work each month.
+    The same words for the same repositories are the same plan, until its issue is closed or its batch has ended:
+    "update the dependencies" is new work each month.
     """
     state = calls.replica.state
     issues = list_master_issues(state, calls.ports.history.get_text)
     item_by_key = {issue.mark.key: issue.item for issue in issues if issue.mark.version == file.plan.version}
+    current = [
+        item
+        for item in item_by_key.values()
+        if is_open(item, state) and item.repo in visible and not (is_batch and _is_past_round(item, state))
+    ]
     for repetition in count():
         file = replace(file, repetition=repetition)
         item = item_by_key.get(file.key)
-        if item is None or (state.items[item].state is ItemState.OPEN and item.repo == file.target):
+        if item is None or (item in current and item.repo == file.target):
             break
+    if item is None and is_batch:
+        # "All" means other repositories once one is added or archived. None may get the same change twice.
+        item = next((plan for plan in current if _is_at_work_in(plan, file.given, state)), None)
     return file, item
+
+
+def _is_past_round(plan: IssueId, state: State) -> bool:
+    split = SPLITS.of(state).get(plan)
+    if split is None or split.undone or any(list_open_drafts(plan, state, DraftPurpose.SPLIT)):
+        return False
+    return has_batch_ended(plan, state)
+
+
+def _is_at_work_in(plan: IssueId, repos: Collection[RepoId], state: State) -> bool:
+    return any(issue.repo in repos for issue in list_unfinished_issues(plan, state))

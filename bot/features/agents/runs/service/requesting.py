@@ -19,7 +19,7 @@ from bot.state.feature_tables.run_requests import RunRequest, lacks_required_lab
 from bot.work.joint import find_other_joint_plan, map_issues_to_joint_plans
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.runnable import is_plan, list_issues_to_run
-from bot.work.status import WorkModel, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, can_work_go_on, is_open_issue_in_served_repo
 
 
 class TextNotApproved(UserMistake):
@@ -87,7 +87,7 @@ async def request_run(
 
 def _can_run_together(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` is an open plan, or becomes one when its split is approved."""
-    return is_open_issue_in_served_repo(item, work.state) and (
+    return can_work_go_on(item, work.state) and (
         is_plan(item, work) or any(list_open_drafts(item, work.state, DraftPurpose.SPLIT))
     )
 

@@ -37,7 +37,7 @@ from bot.state.model import State
 from bot.work.manual_steps import is_manual_step
 from bot.work.reasons import WorkStatus
 from bot.work.runnable import is_plan, list_issues_to_request, list_issues_to_run
-from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, build_work_for_readers, can_work_go_on
 from bot.work.stops import find_stopped_plan, has_own_stop
 
 
@@ -105,7 +105,7 @@ def _handle_run(command: RunCommand, speaker: Speaker, situation: Situation) -> 
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.WRITE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "run", "write"))
-    if not is_open_issue_in_served_repo(item, situation.known):
+    if not can_work_go_on(item, situation.known):
         return CommandAnswer(SteeringRefused(item, RefusalReason.NO_OPEN_ISSUE))
     starts = situation.observed.details.get_all(StartListed)
     start = next((start for start in starts if start.item == item), None)

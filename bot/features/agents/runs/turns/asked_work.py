@@ -12,7 +12,7 @@ from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.imports import is_filled_by_scan
 from bot.work.plan import compute_progress, find_remaining_items
-from bot.work.status import WorkModel, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, can_work_go_on, is_open_issue_in_served_repo
 
 
 def find_asked_work(work: WorkModel, runners: Sequence[Runner]) -> set[IssueId]:
@@ -22,9 +22,7 @@ def find_asked_work(work: WorkModel, runners: Sequence[Runner]) -> set[IssueId]:
         return set()
     given = {issue for issue in _list_given_issues(work) if work.sees(issue.repo)}
     plans = {
-        plan
-        for plan in _list_given_plans(given, work, runners)
-        if work.sees(plan.repo) and is_open_issue_in_served_repo(plan, state)
+        plan for plan in _list_given_plans(given, work, runners) if work.sees(plan.repo) and can_work_go_on(plan, state)
     }
     asked = {issue for issue in given if is_open_issue_in_served_repo(issue, state)}
     for plan in plans:

@@ -10,11 +10,13 @@ from bot.features.agents.split.repositories import list_chosen_repositories
 from bot.features.agents.split.text_check import TextChecker
 from bot.features.agents.split.verified import CheckedIssue
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.escape import format_code_block, format_inline_code
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.plain import to_plain_line
-from bot.work.endings import is_dropped
+from bot.work.batches import has_batch_ended
+from bot.work.endings import find_reason_to_leave_out, is_dropped
 
 _ROOM_FOR_FENCES = 20
 _FLAWS_OF_PROSE = {ProposalFlaw.MARKUP, ProposalFlaw.MENTION, ProposalFlaw.UNKNOWN_ITEM}
@@ -56,12 +58,18 @@ def build_entry(brief: Brief, audience: Audience) -> CheckedIssue | None:
 
 
 def _list_repos_without_work(brief: Brief, audience: Audience) -> list[RepoId]:
-    """List the chosen repositories, or else the plan's own, in which the plan has no issue yet."""
+    """List the chosen repositories, or else the plan's own, in which the plan has no issue yet.
+
+    The issues of a batch that has ended do not count, so the same command begins a new round.
+    """
     state = audience.state
     plan = brief.target
-    covered = {part.repo for part in audience.work.find_parts(plan) if not is_dropped(part, state)}
+    earlier_rounds = BATCH_ISSUES.of(state) if has_batch_ended(plan, state) else ()
+    parts = (part for part in audience.work.find_parts(plan) if part not in earlier_rounds)
+    covered = {part.repo for part in parts if not is_dropped(part, state)}
     return [
         repo
         for repo in list_chosen_repositories(brief, audience) or [plan.repo]
         if repo not in covered and may_file_for_plan(repo, plan.repo, state, is_chosen=True)
+        if not find_reason_to_leave_out(repo, state)
     ]

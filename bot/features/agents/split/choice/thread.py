@@ -6,7 +6,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import DraftId, IssueId, Visibility
+from bot.basics.vocabulary import DraftId, IssueId, RepoId, Visibility
 from bot.crews.brief import Brief
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import (
@@ -17,7 +17,14 @@ from bot.features.agents.split.choice.rule import (
     choose_repositories,
     read_selectors,
 )
-from bot.features.agents.split.choice.selectors import Selector, asks_for_users, find_word_position, has_only_names
+from bot.features.agents.split.choice.selectors import (
+    LeftOutReason,
+    LeftOutRepositories,
+    Selector,
+    asks_for_users,
+    find_word_position,
+    has_only_names,
+)
 from bot.features.agents.split.names import resolve_repository_name
 from bot.features.agents.split.repositories import list_given_repositories
 from bot.features.agents.split.texts import TEXTS
@@ -28,7 +35,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
 from bot.state.feature_tables.wishes import find_wish_of_draft
+from bot.state.model import State
 from bot.text.templates import Markdown
+from bot.work.endings import find_reason_to_leave_out
 
 if TYPE_CHECKING:
     from bot.features.agents.split.writer import RenderedProposal
@@ -43,7 +52,7 @@ async def choose_for_draft(draft_id: DraftId, draft: Draft, brief: Brief, contex
     given = [_read_option(value, audience) for value in draft.repositories]
     confirmed = list_given_repositories(draft.item, audience)
     if not given and (confirmed or find_wish_of_draft(draft.item, draft_id, context.state)):
-        return RepositoryChoice(tuple(confirmed))
+        return _confirm_again(confirmed, context.state)
     # The brief has no text unless somebody with rights wrote or approved it.
     text = brief.text and f"{brief.title}\n\n{brief.text}"
     selectors = await context.run_in_thread(partial(read_selectors, given, text, _build_scope(draft.item, context)))
@@ -66,6 +75,22 @@ async def _choose(
         problem = "too-many" if isinstance(refusal, TooManyMatches) else "no-match"
         position = find_word_position(refusal.subject, given)
         raise NoDraft(CrewFault.UNGROUNDED, str(refusal), choice_problem=problem, choice_position=position) from refusal
+
+
+def _confirm_again(repos: Sequence[RepoId], state: State) -> RepositoryChoice:
+    """Return the choice of ``repos`` without those that were archived or lost their pull requests meanwhile."""
+    snapshots = [state.repositories[repo].snapshot for repo in repos]
+    names_by_reason = {
+        LeftOutReason.ARCHIVED: [str(row.name) for row in snapshots if row.archived],
+        LeftOutReason.NO_PULL_REQUESTS: [
+            str(row.name) for row in snapshots if not (row.archived or row.has_pull_requests)
+        ],
+    }
+    return RepositoryChoice(
+        repos=tuple(repo for repo in repos if not find_reason_to_leave_out(repo, state)),
+        left_out=tuple(LeftOutRepositories(reason, tuple(names)) for reason, names in names_by_reason.items() if names),
+        considered=frozenset(repos),
+    )
 
 
 def _read_option(value: Span | str, audience: Audience) -> str:

@@ -58,6 +58,7 @@ def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None 
         unmerged_count=len(unmerged),
         still_open=tuple(_list_open_entries(item, merged, audience)) if is_open_plan else (),
         can_close=is_open_plan
+        and not state.repositories[item.repo].snapshot.archived
         and not unmerged
         and not has_harmful_landing(item, work)
         and not work.has_open_work_in_unreachable_repos(item),

@@ -26,7 +26,7 @@ from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.views import get_issue_ref
-from bot.work.status import WorkModel, is_open_issue_in_served_repo
+from bot.work.status import WorkModel, can_work_go_on
 
 _STAGE_BY_FAILURE = {
     None: PlanReviewStage.DONE,
@@ -42,7 +42,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         for plan in sorted(JOINT_RUNS.of(state)):
-            if not is_open_issue_in_served_repo(plan, state):
+            if not can_work_go_on(plan, state):
                 continue
             heads = list_open_heads(plan, state)
             runs = (AGENT_RUNS.of(state).get(issue) for pull, _ in heads for issue in list_pull_members(pull, state))
