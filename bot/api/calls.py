@@ -94,6 +94,10 @@ class Calls:
     def job_board(self) -> JobBoard:
         return self.ports.job_board
 
+    @property
+    def is_leading(self) -> bool:
+        return self.replica.shell.is_leading
+
     def create_signal(self) -> asyncio.Event:
         """Return what a handler waits for. The scheduler would count a wait for its own signal as a worker's."""
         return asyncio.Event()

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from bot.basics.frozen import dataclass
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.searches import QUOTED_VALUE
 
 _CLOSING_QUOTES = {'"': '"', "“": "”", "”": "”", "„": "“”", "«": "»", "'": "'", "‘": "’", "’": "’"}
 """The characters that may close a quotation, by its opening quote."""
@@ -17,6 +18,7 @@ _OPTION_PATTERN = compile_lazily(r"(?:--|[—–])(?P<name>[^\W\d_][\w-]*)(?P<va
 _MARKDOWN_LINK_PATTERN = compile_lazily(
     r"[*_]{0,3}\[[^\[\]]*\]\(<?(?P<address>[^\s()<>]+)>?(?:\s+\"[^\"]*\")?\)[*_]{0,3}"
 )
+_QUOTED_VALUE_PATTERN = compile_lazily(rf"(?<=\w):{QUOTED_VALUE}")
 _PUNCTUATION_PATTERN = compile_lazily(r"\s*[.,;:!?…]+(?=\s|$)")
 _HTML_COMMENT_PATTERN = compile_lazily(r"<!--.*?(?:-->|\Z)")
 _CLOSING_POLITENESS_PATTERN = compile_lazily(
@@ -119,8 +121,12 @@ def strip_closing_politeness(line: str) -> str:
 
 
 def _find_word_end(line: str, position: int) -> int:
-    """Return the index of the next white space or HTML comment after ``position``, or the length of ``line``."""
+    """Return the index of the next white space or HTML comment after ``position``, or the length of ``line``.
+
+    Quotes after a colon keep a word together, as in ``text:"two words"``.
+    """
     position += 1
     while position < len(line) and not (line[position].isspace() or line.startswith("<!--", position)):
-        position += 1
+        quoted = _QUOTED_VALUE_PATTERN.match(line, position)
+        position = quoted.end() if quoted else position + 1
     return position

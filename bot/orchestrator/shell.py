@@ -47,7 +47,7 @@ class Shell:
 
     @property
     def is_leading(self) -> bool:
-        return self._context.fence is not None
+        return self._context.is_leading
 
     async def run(self, after: Index) -> None:
         """Follow the log after the index ``after``. Return when the replica is stopped, or raise the error

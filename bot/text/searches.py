@@ -11,6 +11,10 @@ class SearchKind(StrEnum):
     TEXT = "text"
 
 
+QUOTES = {'"': '"', "'": "'", "`": "`", "“": "”", "‘": "’", "«": "»"}
+"""The closing quote for each opening one."""
+QUOTED_VALUE = "(?:{})".format("|".join(f"{opening}[^{closing}\n]*{closing}" for opening, closing in QUOTES.items()))
+"""The regular expression for a text in quotes."""
 EXTENSIONS_BY_LANGUAGE = {
     "bash": (".sh", ".bash"),
     "batch": (".bat", ".cmd"),
@@ -57,6 +61,10 @@ EXTENSIONS_BY_LANGUAGE = {
     "zig": (".zig",),
 }
 _LANGUAGES_BY_SHORT_NAME = {"cpp": "c++", "csharp": "c#", "golang": "go", "js": "javascript", "ts": "typescript"}
+
+
+def is_search(word: str) -> bool:
+    return word.lower().startswith(tuple(f"{kind}:" for kind in SearchKind))
 
 
 def find_language(name: str) -> str | None:

@@ -14,9 +14,10 @@ from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
-from bot.features.agents.split.choice.selectors import split_repository_names
+from bot.features.agents.split.choice.words import split_repository_names
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
+from bot.text.searches import is_search
 
 OPTIONS = (
     click.Option(
@@ -25,8 +26,8 @@ OPTIONS = (
         multiple=True,
         help='The repositories that SENTENCE or ITEM is meant for: a name, all, a pattern such as "shop-*", '
         'topic:NAME, or users:LIBRARY. Repeat it for several, or write "all except docs". '
-        "For FILE, the repository that "
-        "gets its master issue. A local file needs this option.",
+        "file:PATH, language:NAME and text:WORDS keep only those that have it, of the others or else of all. "
+        "For FILE, the repository that gets its master issue. A local file needs this option.",
     ),
     click.Option(["--yes"], is_flag=True, help="Write the master issue without asking."),
     click.Option(
@@ -67,10 +68,13 @@ def run_split(
     script: str,
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
+    if repositories:  # Click gives the option only one word of `--repository "shop-*" file:package.json`.
+        repositories = (*repositories, *filter(is_search, words))
+        words = [word for word in words if not is_search(word)]
     if not words:
         return _ask_what_to_split("An argument is missing.")
     options = SplitOptions(
-        split_repository_names(",".join(repositories)), agent.lower(), yes, not (no_plan or script), script.lower()
+        split_repository_names(*repositories), agent.lower(), yes, not (no_plan or script), script.lower()
     )
     if script:
         from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long

@@ -22,7 +22,8 @@ from bot.cli.terminal import require_confirmation
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.agents.plan_files.typed_text import clean_typed_text
-from bot.features.agents.split.choice.selectors import LeftOutReason, split_repository_names
+from bot.features.agents.split.choice.selectors import LeftOutReason
+from bot.features.agents.split.choice.words import split_repository_names
 from bot.runner_api.preflight import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 from bot.work.batches import MAX_NAMED_OPEN_ISSUES
@@ -36,6 +37,7 @@ _LEFT_OUT_REASONS = {
     LeftOutReason.NO_PULL_REQUESTS: "as pull requests are turned off",
     LeftOutReason.FAILING: "as GitHub keeps failing there",
     LeftOutReason.UNREAD: "as ecos has not read yet what they use",
+    LeftOutReason.NOT_SEARCHED: "as the runner could not search them",
 }
 
 

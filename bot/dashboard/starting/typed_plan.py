@@ -23,7 +23,7 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.agents.plan_files.service.starting import start_without_plan
 from bot.features.agents.plan_files.service.typed import prepare_typed_plan
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
-from bot.features.agents.split.choice.selectors import join_repository_names, split_repository_names
+from bot.features.agents.split.choice.words import join_repository_names, split_repository_names
 from bot.features.agents.split.names import can_file_issues
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.github.writes.marker import hash_text
@@ -47,6 +47,10 @@ _REFUSAL_TEXTS = {
     FileRefusalReason.UNKNOWN_REPOSITORY: message(
         "ecos can file issues in no repository of this name, or in several. "
         "Correct its spelling, or write it as OWNER/NAME:"
+    ),
+    FileRefusalReason.UNKNOWN_LANGUAGE: message("ecos does not know this language. The nearest name is:"),
+    FileRefusalReason.NOT_SEARCHED: message(
+        "No runner could search the repositories. Start `ecos up` or `ecos run`, or name them below."
     ),
     FileRefusalReason.NO_MATCH: message(
         "This matches no repository that can get an issue. Archived ones and forks are left out. Change it below:"

@@ -427,6 +427,10 @@ class WorkerContext:
             return parse_texts(request, contents)
         return await asyncio.get_running_loop().run_in_executor(self._parse_executor, parse_texts, request, contents)
 
+    @property
+    def is_leading(self) -> bool:
+        return self.fence is not None
+
     def create_signal(self) -> WakeSignal:
         return WakeSignal(self.scheduler)
 

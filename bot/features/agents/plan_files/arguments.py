@@ -6,6 +6,8 @@ The terminal imports this module, so it imports nothing of the state.
 from bot.basics.frozen import dataclass
 from bot.features.agents.split.choice.selectors import LeftOutRepositories
 
+MAX_LOOK_SECONDS = 3_600
+
 
 @dataclass(frozen=True, slots=True)
 class PlanText:
@@ -87,6 +89,11 @@ class TypedPlan:
     script: str = ""
     """The value of ``--script``."""
 
+    @property
+    def pause_seconds(self) -> int:
+        """The time that a preview may wait for a runner to look at the repositories."""
+        return MAX_LOOK_SECONDS
+
 
 @dataclass(frozen=True, slots=True)
 class TypedPlanPreview:
@@ -123,6 +130,8 @@ class TypedPlanPreview:
     """The words after a sentence's "except" that are no repository. They may be mistyped, or mean a folder."""
     still_open: tuple[str, ...] = ()
     """The unfinished issues of ``issue``."""
+    is_searched: bool = False
+    """Whether a runner has looked at the repositories' files to choose them."""
 
     @property
     def terms(self) -> str:

@@ -11,22 +11,27 @@ from bot.features.agents.split.choice.rule import (
     ChoiceRefused,
     ChoiceScope,
     NoMatch,
+    NothingFound,
     RepositoryChoice,
     TooManyMatches,
+    UnknownLanguage,
     UnknownName,
     choose_repositories,
     read_selectors,
 )
+from bot.features.agents.split.choice.selectors import reveals_code
 from bot.features.agents.split.earlier_work.mentions import list_repositories_meant_by_items
 from bot.features.agents.split.names import can_file_issues, may_file_for_plan
 from bot.features.agents.split.repositories import find_named_repositories, find_repository_words
 from bot.orchestrator.say.audience import Audience
 from bot.state.model import State
-from bot.state.visibility import may_readers_know
+from bot.state.visibility import may_readers_know, may_show_code
 
 _REFUSAL_REASONS = {
     UnknownName: FileRefusalReason.UNKNOWN_REPOSITORY,
     NoMatch: FileRefusalReason.NO_MATCH,
+    NothingFound: FileRefusalReason.NO_MATCH,
+    UnknownLanguage: FileRefusalReason.UNKNOWN_LANGUAGE,
     TooManyMatches: FileRefusalReason.TOO_MANY_REPOSITORIES,
 }
 
@@ -71,10 +76,11 @@ def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -
     named = find_named_repositories(typed.text, scope.resolve)
     words = f"{typed.text} {typed.text.replace('/', ' ')}"  # A path or an address shows a name too.
     mentioned = {repo for _, repo in find_repository_words(words, scope.resolve)}
+    selectors = read_selectors(typed.repositories, typed.text, scope)
     try:
-        choice = choose_repositories(read_selectors(typed.repositories, typed.text, scope), scope, facts)
+        choice = choose_repositories(selectors, scope, facts)
     except ChoiceRefused as refusal:
-        raise FileRefused("", _REFUSAL_REASONS[type(refusal)], str(refusal), refusal.subject) from refusal
+        raise convert_choice_refusal(refusal) from refusal
     repos = list(choice.repos)
     if not repos:
         if scope.own is None or named:
@@ -84,6 +90,8 @@ def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -
         readers = Audience(state, lambda _: None, "", state.repositories[_choose_home(repos, state)].snapshot)
         repos += (repo for repo in list_repositories_meant_by_items(typed.text, readers) if repo in usable)
     home = _choose_home(repos, state)
+    if reveals_code(selectors) and not typed.repositories:
+        _require_readable_code(repos, home, state)
     exposed = sorted(repo for repo in mentioned if not may_readers_know(state, repo, home))
     if exposed and _is_public(home, state):
         names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in exposed)
@@ -99,6 +107,18 @@ def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -
         () if typed.repositories else sorted(mentioned.intersection(usable).difference(meant, choice.considered))
     )
     return Placement(meant, without_issues, tuple(exposed), tuple(passed_over), choice)
+
+
+def convert_choice_refusal(refusal: ChoiceRefused) -> FileRefused:
+    return FileRefused("", _REFUSAL_REASONS[type(refusal)], str(refusal), refusal.subject)
+
+
+def _require_readable_code(repos: Sequence[RepoId], home: RepoId, state: State) -> None:
+    """Refuse a master issue whose sentence and list would tell its readers what is in files that they may not see."""
+    if hidden := [repo for repo in repos if not may_show_code(state, repo, home)]:
+        names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in hidden)
+        readers = f"not all readers of {state.repositories[home].snapshot.name} may see that code"
+        raise _build_question(f"the master issue would tell that the text is in {names}, and {readers}")
 
 
 def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:

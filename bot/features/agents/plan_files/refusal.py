@@ -20,6 +20,8 @@ class FileRefusalReason(Enum):
     NO_REPOSITORY = auto()
     UNKNOWN_REPOSITORY = auto()
     NO_MATCH = auto()
+    UNKNOWN_LANGUAGE = auto()
+    NOT_SEARCHED = auto()
     TOO_MANY_REPOSITORIES = auto()
     PRIVATE_NAME = auto()
     NEEDS_MODEL = auto()

@@ -22,6 +22,7 @@ from bot.record.draft import PERIOD_BY_WORD, DraftPurpose, RepeatPeriod
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.text.mentions import ItemMention
+from bot.text.searches import is_search
 
 _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 
@@ -136,7 +137,9 @@ def _find_end_of_option(words: Sequence[CommandWord], start: int) -> int | None:
 
 
 def _does_list_go_on(pair: Sequence[CommandWord]) -> bool:
-    """Tell whether two words belong to one list, as in ``api, web`` or ``all except docs``."""
+    """Tell whether two words belong to one list, as in ``api, web``, ``all except docs`` or ``all file:go.mod``."""
+    if any(is_search(word.text) for word in pair[1:]):
+        return True
     return (pair[0].text + pair[0].stop).endswith(",") or any(word.text.lower() in _EXCEPT_WORDS for word in pair)
 
 

@@ -61,7 +61,10 @@ class CrewReported(CrewOutputInbound):
     issue_count: int = 0
     """The number of issues of a split that is refused because one proposal cannot hold them."""
     choice_problem: str = ""
-    """Why the repositories of a split could not be chosen: ``no-match``, ``too-many`` or ``unlisted``."""
+    """Why the repositories of a split could not be chosen, as the macro ``choice_refused`` names it.
+
+    The nearest name follows an unknown language, as in ``unknown-language:python``.
+    """
     choice_position: int = 0
     """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
 

@@ -236,11 +236,13 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.choice_problem:
         is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+        problem, _, nearest = message.choice_problem.partition(":")
         return texts.choice_refused(
-            problem=message.choice_problem,
+            problem=problem,
             position=message.choice_position,
             most=MAX_CHOSEN_REPOSITORIES,
             is_public=is_public,
+            nearest=nearest,
         )
     reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
     if message.issue_count:

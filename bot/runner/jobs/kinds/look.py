@@ -17,12 +17,13 @@ from bot.runner.looks.scratch_clone import ScratchClone, clone_tip
 from bot.runner.looks.script_trial import ScriptTrials
 from bot.runner.looks.searching import find_matching_searches, needs_contents
 from bot.runner.looks.trial_tree import TrialTree
+from bot.runner.parts import RunnerEvent
 from bot.runner_api.looks import LookFailure, LookOrder, LookReport, LookTarget
 from bot.system.private_files import make_private_folder
 from bot.system.tasks import cancel_and_wait
 
-MIN_READING_SLOTS = 4
-"""Searches and copies run no code, so they need not keep to a profile's single slot."""
+MIN_READING_SLOTS = 8
+"""Searches and copies run no code and mostly wait for GitHub, so they need not keep to a profile's few slots."""
 _MAX_FAULT_CHARS = 2_000
 _FAILURES_BY_REFUSAL: dict[type[CopyRefused], LookFailure] = {
     SourceMissing: LookFailure.SOURCE_MISSING,
@@ -97,6 +98,7 @@ class _Looker:
                 return await self._answer_question(clone, files)
         except (Outage, CannotStart, CopyRefused, OSError) as error:
             fault = self._parts.gather_secrets().mask(str(error) or repr(error))
+            self._parts.report(RunnerEvent(event="notice", detail=f"The look at {target.name} has failed: {fault}"))
             return Sighting(target.repo, fault=fault[:_MAX_FAULT_CHARS].encode(errors="replace").decode())
 
     async def _answer_question(self, clone: ScratchClone, files: IssueFiles) -> Sighting:

@@ -8,6 +8,8 @@ from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.placement import build_typed_scope, place_typed_plan
 from bot.features.agents.plan_files.refusal import FileRefused
 from bot.features.agents.split.choice.rule import ChoiceFacts, ListedRepository
+from bot.features.agents.split.choice.selectors import parse_selectors
+from bot.features.agents.split.choice.words import join_repository_names, split_repository_names
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from bot.state.model import Repository, State
@@ -17,6 +19,12 @@ NAMES = ("api", "core", "docs", "shop-cart", "shop-till", "web")
 ALL = " ".join(NAMES)
 USERS = "api core web"
 CHECKOUT = "shop-till"
+FOUND = {
+    "api": ("language:python", "file:package.json"),
+    "core": ("language:python", "language:c++", "text:tools/Sync.py", "text:old name"),
+    "docs": ("text:tools/Sync.py",),
+    "shop-cart": ("file:package.json", "language:go"),
+}
 
 
 def place(text="add a licence", given="", *, more=(), hidden=()):
@@ -35,10 +43,11 @@ def place(text="add a licence", given="", *, more=(), hidden=()):
     for user, library in (("api", "core"), ("web", "api")):
         use = Use(ids[user], ids[library], library, next(iter(PinKind)))
         MANIFEST_SUMMARIES.put(state, ids[user], ManifestSummary(uses=(use,)), None)
-    typed = TypedPlan(text, tuple(given.split()), CHECKOUT)
+    typed = TypedPlan(text, (given,) if given else (), CHECKOUT)
     visible = [repo for name, repo in ids.items() if name not in hidden]
     scope = build_typed_scope(typed, visible, state, is_operator=not hidden)
-    placement = place_typed_plan(typed, scope, ChoiceFacts(listed, failing=[ids.get("failing")]))
+    found = {repo: FOUND.get(name, ()) for name, repo in ids.items() if name != "broken"}
+    placement = place_typed_plan(typed, scope, ChoiceFacts(listed, failing=[ids.get("failing")], found=found))
     return [listed[repo].snapshot.name.name for repo in placement.repos], placement.choice
 
 
@@ -51,6 +60,13 @@ def place(text="add a licence", given="", *, more=(), hidden=()):
         ("topic:Backend", "api core"),
         ("users:core", USERS),
         ("tous sauf shop-*, docs", USERS),
+        ("file:package.json", "api shop-cart"),
+        ("shop-* file:package.json", "shop-cart"),
+        ("file:package.json, api, web", "api"),
+        ("language:python file:package.json", "api"),
+        ("language:python language:go", "api core shop-cart"),
+        ("language:python except text:old name", "api"),
+        ("except file:package.json, docs", "core shop-till web"),
     ],
 )
 def test_option_replaces_what_the_sentence_says(given, names):
@@ -89,8 +105,29 @@ SENTENCES = {
         "ajoute-le partout, sauf dans docs et shop-*",
     ),
     "docs shop-cart shop-till": ("add it to docs and shop-*", "ajoute-le aux dépôts `shop-*` et docs"),
-    "api core": ("add it to all backend repos", "add it to all repositories with the topic backend"),
-    "core": ("add it to all my public repositories", "ajoute-le à tous mes dépôts publics"),
+    "api core": (
+        "add it to all backend repos",
+        "add it to all repositories with the topic backend",
+        "add it to all my Python repositories",
+        "add it to every repo written in Python",
+        "ajoute-le à tous mes dépôts Python",
+        "ajoute-le à mes projets en Python",
+    ),
+    "api core docs web": ("add it to docs, web and all my Python repos",),
+    "api core shop-cart": ("add it to all my Python and Go repos",),
+    "core": (
+        "add it to all my public repositories",
+        "ajoute-le à tous mes dépôts publics",
+        "add it to all my C++ repositories",
+        "rename it in all my Python repositories, wherever `tools/Sync.py` is mentioned",
+        'fix all repositories that mention "old name"',
+        "corrige-le partout où « old name » apparaît",
+    ),
+    "core docs": (
+        "update the path wherever `tools/Sync.py` is mentioned",
+        "Everywhere tools/Sync.py appears, update the path",
+        "corrige le chemin partout où tools/Sync.py est mentionné",
+    ),
     "api": (
         "fix the typo everywhere in api",
         "in api, use the logger everywhere",
@@ -101,6 +138,8 @@ SENTENCES = {
         "add caching to all repositories in api",
         "add it to api, not to all repositories",
         "add types to test-* files in api",
+        "add it to all my Python repositories except core",
+        "in api, update the path wherever `tools/Sync.py` is mentioned",
     ),
     CHECKOUT: (
         "show the banner to all users",
@@ -109,6 +148,9 @@ SENTENCES = {
         "fix the typo everywhere in the manual",
         "add a header to all *.py files",
         "format all files in the repo",
+        "fix the path wherever `tools/Sync.py` is mentioned in the manual",
+        "fix the path wherever it is mentioned",
+        "list all my Python repositories",
         "Dark mode everywhere\n- a\n- b\n- c\n- show a badge for each repository",
     ),
 }
@@ -190,3 +232,44 @@ def test_choice_of_nothing_or_too_much_is_refused(text, given, words):
 )
 def test_exception_that_names_no_visible_repository_is_reported(words, unmatched):
     assert place(f"add it everywhere {words}", hidden=("api",))[1].unmatched_exceptions == unmatched
+
+
+def test_repository_that_could_not_be_searched_is_named_and_passes_no_exception():
+    names, choice = place(given="all except file:package.json", more=("broken",))
+
+    assert "broken" not in names
+    assert [(group.reason, group.shown_names) for group in choice.left_out] == [("not-searched", "acme/broken")]
+
+
+@pytest.mark.parametrize("given", ["text:nowhere", "web file:package.json", "all except file:nowhere"])
+def test_search_that_finds_nothing_is_refused(given):
+    with pytest.raises(FileRefused, match="finds nothing"):
+        place(given=given)
+
+
+def test_sentence_does_not_tell_the_readers_of_its_issue_what_is_in_code_that_they_may_not_see(monkeypatch):
+    monkeypatch.setitem(FOUND, "web", FOUND["docs"])
+
+    with pytest.raises(FileRefused, match="would tell that the text is in acme/web"):
+        place("update the path wherever `tools/Sync.py` is mentioned")
+
+
+@pytest.mark.parametrize(
+    ("values", "selectors"),
+    [
+        (["text:a, b. c\\d."], ["*", "text:a, b. c\\d."]),
+        (["text:two words", "api"], ["text:two words", "api"]),
+        (['api, text:"a except b", web.'], ["api", "text:a except b", "web"]),
+        (['"text:two words", api'], ["text:two words", "api"]),
+        (['"shop-* text:two words except docs"'], ["shop-*", "text:two words", "docs"]),
+        (['text:say "hi", language:Go'], ["*", 'text:say "hi"', "language:Go"]),
+        (["text:« deux mots » api"], ["text:deux mots", "api"]),
+        (["FILE:My Docs\\*.md, api"], ["file:My Docs\\*.md", "api"]),
+        (["`file:.env.`"], ["*", "file:.env."]),
+    ],
+)
+def test_search_keeps_its_signs_however_often_it_is_joined_and_split(values, selectors):
+    words = split_repository_names(*values)
+
+    for typed in (values, words, [",".join(words)], [join_repository_names(words)]):
+        assert [*map(str, parse_selectors(typed))] == selectors

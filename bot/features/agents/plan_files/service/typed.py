@@ -11,16 +11,22 @@ from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.agents.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.agents.plan_files.open_work import require_work
-from bot.features.agents.plan_files.placement import Placement, build_typed_scope, place_typed_plan
+from bot.features.agents.plan_files.placement import (
+    Placement,
+    build_typed_scope,
+    convert_choice_refusal,
+    place_typed_plan,
+)
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.plan_files.service.starting import start_without_plan
 from bot.features.agents.plan_files.service.writing import write_master_issue
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.agents.plan_files.unplanned import find_requested_issue, require_one_issue
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
-from bot.features.agents.split.choice.rule import read_selectors
+from bot.features.agents.split.choice.rule import ChoiceRefused, read_selectors
 from bot.features.agents.split.choice.selectors import asks_for_users
 from bot.features.agents.split.facts import SPLITS
+from bot.features.agents.split.looks.asking import LookFailed
 from bot.features.agents.split.plan_header import lists_work
 from bot.features.agents.split.planner_choice import has_planner
 from bot.features.plans.drafts.table import list_open_drafts
@@ -36,6 +42,7 @@ _REASONS_TO_ASK = (
     FileRefusalReason.NO_REPOSITORY,
     FileRefusalReason.UNKNOWN_REPOSITORY,
     FileRefusalReason.NO_MATCH,
+    FileRefusalReason.UNKNOWN_LANGUAGE,
     FileRefusalReason.TOO_MANY_REPOSITORIES,
 )
 
@@ -53,7 +60,10 @@ async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> 
 
 async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanConfirmed) -> str:
     """Open the issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
-    file, preview = await prepare_typed_plan(calls, confirmed.plan, caller.state.repositories, is_operator=True)
+    typed = confirmed.plan
+    if confirmed.preview.is_searched:  # The look has settled the repositories.
+        typed = replace(typed, repositories=confirmed.preview.repositories)
+    file, preview = await prepare_typed_plan(calls, typed, caller.state.repositories, is_operator=True)
     if preview.terms != confirmed.preview.terms:
         raise FileRefused("", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again")
     write = write_master_issue if file.is_plan else start_without_plan
@@ -101,6 +111,7 @@ async def prepare_typed_plan(
         left_out=placement.choice.left_out,
         unmatched_exceptions=placement.choice.unmatched_exceptions,
         without_users=list_names(placement.choice.without_users),
+        is_searched=placement.choice.is_searched,
         is_public=state.repositories[home].snapshot.visibility is Visibility.PUBLIC,
         has_planner=is_planned,
         is_plan=file.is_plan,
@@ -118,9 +129,15 @@ async def _place(calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *,
     replica = calls.replica
     scope = build_typed_scope(typed, visible, replica.state, is_operator=is_operator)
     selectors = read_selectors(typed.repositories, typed.text, scope)
-    facts = await fetch_choice_facts(selectors, scope, calls.ports.github.send, replica.freshness)
     if asks_for_users(selectors):
         await replica.catch_up_on_uses()
+        scope = build_typed_scope(typed, visible, replica.state, is_operator=is_operator)
+    try:
+        facts = await fetch_choice_facts(selectors, scope, calls.ports.github.send, replica.freshness, calls)
+    except ChoiceRefused as refusal:
+        raise convert_choice_refusal(refusal) from refusal
+    except LookFailed as failure:
+        raise FileRefused("", FileRefusalReason.NOT_SEARCHED, str(failure)) from failure
     return place_typed_plan(typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts)
 
 

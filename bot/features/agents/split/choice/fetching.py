@@ -2,13 +2,22 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 
-from bot.features.agents.split.choice.rule import ChoiceFacts, ChoiceScope, ListedRepository
-from bot.features.agents.split.choice.selectors import Selector, has_only_names
+from bot.basics.frozen import replace
+from bot.features.agents.split.choice.rule import (
+    ChoiceFacts,
+    ChoiceScope,
+    ListedRepository,
+    list_repositories_to_search,
+)
+from bot.features.agents.split.choice.selectors import Selector, has_only_names, list_searches
+from bot.features.agents.split.looks.asking import look_at
 from bot.features.agents.split.names import can_file_issues
 from bot.github import reader
 from bot.github.listing import fetch_all_pages
 from bot.github.port import Call, Outcome
+from bot.orchestrator.jobs.poster import JobPoster
 from bot.orchestrator.runtime.freshness import FreshnessTracker
+from bot.record.looks import LookQuestion
 
 
 async def fetch_choice_facts(
@@ -16,8 +25,12 @@ async def fetch_choice_facts(
     scope: ChoiceScope,
     send: Callable[[Call], Awaitable[Outcome]],
     freshness: FreshnessTracker,
+    poster: JobPoster,
 ) -> ChoiceFacts:
-    """Fetch GitHub's lists of repositories, unless ``selectors`` are only names. Raises Outage."""
+    """Fetch GitHub's lists of repositories, unless ``selectors`` are only names, and have a runner do their searches.
+
+    Raises Outage, ChoiceRefused and LookFailed.
+    """
     if has_only_names(selectors):
         return ChoiceFacts()
     usable = [repo for repo in scope.visible if can_file_issues(repo, scope.state)]
@@ -32,4 +45,11 @@ async def fetch_choice_facts(
                 has_issues=repository.has_issues is not False,
                 topics=repository.topics or (),
             )
-    return ChoiceFacts(listed, failing=frozenset(filter(freshness.is_unreadable, usable)))
+    facts = ChoiceFacts(listed, failing=frozenset(filter(freshness.is_unreadable, usable)))
+    if searches := list_searches(selectors):
+        question = LookQuestion(searches=tuple(dict.fromkeys(map(str, searches))))
+        look = await look_at(list_repositories_to_search(selectors, scope, facts), question, poster)
+        return replace(
+            facts, found={sighting.repo: sighting.found for sighting in look.sightings if not sighting.fault}
+        )
+    return facts

@@ -4,8 +4,10 @@ import re
 from collections.abc import Callable, Iterator
 
 from bot.features.agents.split.choice.selectors import ALL, Selector, SelectorKind
+from bot.features.agents.split.choice.words import unquote
 from bot.features.agents.split.repositories import find_named_repositories, find_repository_words
 from bot.text.lazy_pattern import compile_lazily
+from bot.text.searches import EXTENSIONS_BY_LANGUAGE, QUOTED_VALUE
 
 NameResolver = Callable[[str], str | None]
 """Returns the full name of the repository that a word means, if there is one."""
@@ -49,6 +51,25 @@ _WITH_TOPIC = compile_lazily(
     rf"\b(?:{_ALL} )?{_THE}{_REPOSITORIES} (?:tagged(?: with)?|(?:with|of|avec|ayant|du) {_THE}(?:topic|sujet))"
     r" (?P<topic>[\w-]+)"
 )
+_LANGUAGE = rf"\b(?:{'|'.join(map(re.escape, EXTENSIONS_BY_LANGUAGE))})(?![\w+#'-])"
+_LANGUAGES = rf"{_LANGUAGE}(?:(?:,|,? (?:and|or|et|ou)) {_LANGUAGE})*"
+_WITH_LANGUAGE = compile_lazily(
+    rf"(?P<link>\b(?:{_TO}|{_AND}) )?\b(?:{_ALL} {_THE}|{_MY} )(?:{_LANGUAGES} (?:{_REPOSITORIES}|{_PROJECTS})"
+    rf"|(?:(?:{_REPOSITORIES}|{_PROJECTS}) written in|(?:d[ée]p[ôo]ts?|projets?)(?: [ée]crits?)?(?: en)?) {_LANGUAGES})"
+)
+_WANTED_TEXT = rf"(?P<text>{QUOTED_VALUE}|[\w./\\-]{{0,140}}[./\\_-][\w./\\-]{{0,140}}\w)"
+"""Matches a text in quotes, or one that is no plain word, such as a path."""
+_WITH_TEXT = (
+    compile_lazily(
+        rf"\b{_WHEREVER} {_WANTED_TEXT} (?:is mentioned|appears|est (?:mentionn|cit)ée?|appara[îi]t)\b"
+        rf"(?! (?:{_IN}|on|sur) (?!{_ALL} |{_MY} ))",
+        re.IGNORECASE,
+    ),
+    compile_lazily(
+        rf"\b(?:{_ALL} )?{_THE}{_REPOSITORIES} (?:(?:that|which) mentions?|qui mentionne(?:nt)?) {_WANTED_TEXT}",
+        re.IGNORECASE,
+    ),
+)
 _PATTERN = r"(?:[\w./-]{1,140}-\*|\*-[\w-]{1,100})(?![\w*/]|\.\w)"
 _PATTERNS = compile_lazily(
     rf"(?:\b{_TO} (?:{_ALL} )?{_THE}|\b{_ALL} {_THE}|^)(?:{_REPOSITORIES} (?:matching |named )?)?"
@@ -78,17 +99,30 @@ _INSIDE_NAME = compile_lazily(rf" (?:(?!{_AND} |as |like |comme )\w+ )?(?:in|of|
 
 def read_prose_selectors(text: str, resolve: NameResolver, own_name: str | None) -> list[Selector]:
     """Return what ``text`` asks for. "Its users" are those of ``own_name``, if no repository is named before."""
+    text, searches = _take_wanted_text(text)
     reader = _ProseReader(text, resolve)
     exceptions = [*reader.take_exceptions()]
     groups = [*reader.take_users(own_name), *reader.take_topics(), *reader.take_patterns()]
-    groups = groups or [*reader.take_all()]
+    groups = groups or [*reader.take_languages()] or [*reader.take_all()]
     # The names that are left keep their place in a list only as long as the text is whole.
     names = find_named_repositories(text, resolve)
+    if searches and not (groups or names):
+        groups = [ALL]
     if groups:
         remaining = {name for _, name in find_repository_words(reader.text, resolve)}
         names = [name for name in names if name in remaining]
     named = [Selector(SelectorKind.NAME, name, is_from_prose=True) for name in names]
-    return [*named, *groups, *exceptions] if groups else named
+    return [*named, *groups, *searches, *exceptions] if groups else named
+
+
+def _take_wanted_text(text: str) -> tuple[str, list[Selector]]:
+    """Return a short ``text`` without its "wherever X is mentioned", and that search. X keeps its case and signs."""
+    if len([line for line in text.splitlines() if line.strip()]) <= OPENING_LINES:
+        for phrase in filter(None, (pattern.search(text) for pattern in _WITH_TEXT)):
+            before = text[: phrase.start()]
+            if not _NOT_A_PLACE.search(before[-_CONTEXT_CHARS:].lower()):
+                return f"{before}…{text[phrase.end() :]}", [Selector(SelectorKind.TEXT, unquote(phrase["text"]))]
+    return text, []
 
 
 class _ProseReader:
@@ -148,6 +182,13 @@ class _ProseReader:
                     yield Selector(SelectorKind.PATTERN, word)
                 elif name := self._resolve(word):
                     yield Selector(SelectorKind.NAME, name, is_from_prose=True)
+
+    def take_languages(self) -> Iterator[Selector]:
+        for phrase in filter(self._is_place, _WITH_LANGUAGE.finditer(self._opening_text)):
+            if phrase["link"] or not find_named_repositories(self.text, self._resolve):
+                self._blank(phrase)
+                yield ALL
+                yield from (Selector(SelectorKind.LANGUAGE, name) for name in re.findall(_LANGUAGE, phrase[0]))
 
     def take_all(self) -> Iterator[Selector]:
         has_names = bool(find_named_repositories(self.text, self._resolve))

@@ -15,7 +15,9 @@ from bot.features.agents.split.choice.selectors import (
     SelectorKind,
     asks_for_users,
     has_only_names,
+    list_searches,
     parse_selectors,
+    reveals_code,
 )
 from bot.features.agents.split.names import can_file_issues
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
@@ -23,7 +25,9 @@ from bot.record.policy import is_repository_excluded_by_name, matches_pattern
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.uses import find_users, list_unread_repositories
 from bot.state.model import State
+from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
+from bot.text.searches import EXTENSIONS_BY_LANGUAGE, find_language
 
 _MAX_SHOWN_CHARS = 140
 _MIN_SIMILARITY_OF_TYPO = 0.8
@@ -40,6 +44,8 @@ class ChoiceScope:
     """The repository of the thread, or of the terminal's folder."""
     is_operator: bool = False
     """Whether even private repositories that ecos does not serve may be named."""
+    thread_repo: RepoId | None = None
+    """The repository whose readers get the answer, unless only the person who asks does."""
 
     def get_name(self, repo: RepoId | None) -> str | None:
         return None if repo is None else str(self.state.repositories[repo].snapshot.name)
@@ -61,6 +67,8 @@ class ChoiceFacts:
 
     listed: Mapping[RepoId, ListedRepository] = field(default_factory=dict)
     failing: Collection[RepoId] = ()
+    found: Mapping[RepoId, Collection[str]] = field(default_factory=dict)
+    """The searches that match, for each repository that a runner has looked at."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,6 +83,7 @@ class RepositoryChoice:
     """All that a selector has matched, whether they were chosen, excepted or left out."""
     is_expanded: bool = False
     """Whether more than names was asked for, so that the person needs to see the list."""
+    is_searched: bool = False
 
 
 class ChoiceRefused(UserMistake):
@@ -93,6 +102,14 @@ class NoMatch(ChoiceRefused):
     """Raised when a pattern or a topic matches nothing, or nothing is left of a choice."""
 
 
+class NothingFound(NoMatch):
+    """Raised when a search for a file, a language or a text matches nothing."""
+
+
+class UnknownLanguage(ChoiceRefused):
+    """Raised for a language whose files ecos cannot tell. ``subject`` is the nearest one that it can."""
+
+
 class TooManyMatches(ChoiceRefused):
     """Raised when more repositories are chosen than a plan can have."""
 
@@ -104,47 +121,108 @@ def read_selectors(given: Sequence[str], text: str, scope: ChoiceScope) -> list[
     )
 
 
+def list_repositories_to_search(selectors: Sequence[Selector], scope: ChoiceScope, facts: ChoiceFacts) -> list[RepoId]:
+    """List the repositories that only a search can still rule out. Raises ChoiceRefused."""
+    for search in list_searches(selectors):
+        _require_valid_search(search)
+    candidates = _Candidates(selectors, scope, facts)
+    return [repo for repo, reason in candidates.reasons.items() if reason is LeftOutReason.NOT_SEARCHED]
+
+
 def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts: ChoiceFacts) -> RepositoryChoice:
     """Return the repositories that ``selectors`` mean, in their order. Raises ChoiceRefused."""
-    matcher = _Matcher(scope, facts)
-    matches = {selector: matcher.match(selector) for selector in selectors}
-    wanted = {selector: repos for selector, repos in matches.items() if not selector.is_exception}
-    excepted = {repo for selector, repos in matches.items() if selector.is_exception for repo in repos}
-    by_name = (SelectorKind.NAME, SelectorKind.USERS)
-    named = {repo for selector, repos in wanted.items() if selector.kind in by_name for repo in repos[:1]}
-    reasons = {
-        repo: matcher.find_reason_to_leave_out(repo, is_named=repo in named)
-        for repos in wanted.values()
-        for repo in repos
-        if repo not in excepted
-    }
-    if asks_for_users(wanted):
-        unread = {*list_unread_repositories(scope.state)}.difference(reasons, excepted)
-        reasons |= {repo: LeftOutReason.UNREAD for repo in matcher.candidates if repo in unread}
-    chosen = tuple(repo for repo, reason in reasons.items() if reason is None)
-    left_out = tuple(
-        LeftOutRepositories(reason, names)
-        for reason in LeftOutReason
-        if (names := tuple(str(matcher.candidates[repo].snapshot.name) for repo in reasons if reasons[repo] is reason))
+    candidates = _Candidates(selectors, scope, facts)
+    searches = list_searches(selectors)
+    usable = [repo for repo, reason in candidates.reasons.items() if reason is None]
+    left_out = candidates.list_left_out()
+    details = "".join(f" ({group.reason}: {group.shown_names})" for group in left_out)
+    for search in searches:
+        if not any(str(search) in facts.found.get(repo, ()) for repo in usable):
+            word = to_plain_line(str(search), _MAX_SHOWN_CHARS)
+            raise NothingFound(f'"{word}" finds nothing on the default branches{details}', word)
+    chosen = tuple(
+        repo for repo in usable if repo in candidates.named_in_prose or _passes(searches, facts.found.get(repo, ()))
     )
     if not chosen and not all(selector.is_from_prose for selector in selectors):
-        words = to_plain_line(", ".join(map(str, wanted or matches)), _MAX_SHOWN_CHARS)
-        details = "".join(f" ({group.reason}: {group.shown_names})" for group in left_out)
+        words = to_plain_line(", ".join(map(str, searches or candidates.wanted or selectors)), _MAX_SHOWN_CHARS)
         raise NoMatch(f'of "{words}", no repository is left that can get an issue{details}', words)
     if len(chosen) > MAX_CHOSEN_REPOSITORIES:
         problem = f"{len(chosen)} repositories are meant, and a plan can have {MAX_CHOSEN_REPOSITORIES}"
         raise TooManyMatches(f"{problem}. Divide them by patterns or topics", str(len(chosen)))
-    libraries_with_users = (repos for selector, repos in wanted.items() if selector.kind is SelectorKind.USERS)
+    libraries_with_users = (
+        repos for selector, repos in candidates.wanted.items() if selector.kind is SelectorKind.USERS
+    )
     return RepositoryChoice(
         repos=chosen,
         left_out=left_out,
         without_users=tuple(repos[0] for repos in libraries_with_users if len(repos) == 1),
-        unmatched_exceptions=tuple(
-            selector.value for selector, repos in matches.items() if selector.is_exception and not repos
-        ),
-        considered=frozenset((*reasons, *excepted)),
+        unmatched_exceptions=tuple(selector.value for selector, repos in candidates.exceptions.items() if not repos),
+        considered=frozenset((*candidates.reasons, *candidates.excepted)),
         is_expanded=not has_only_names(selectors),
+        is_searched=bool(searches),
     )
+
+
+def _require_valid_search(search: Selector) -> None:
+    if search.kind is SelectorKind.LANGUAGE and find_language(search.value) is None:
+        word = to_plain_line(search.value, _MAX_SHOWN_CHARS)
+        nearest = get_close_matches(word.lower(), EXTENSIONS_BY_LANGUAGE, 1, cutoff=0)[0]
+        advice = f'The nearest name is "{nearest}". For another, name its files, as in "file:*.ext"'
+        raise UnknownLanguage(f'ecos knows no language "{word}". {advice}', nearest)
+    if not search.value:
+        raise NothingFound(f'"{search}" needs something to look for after its colon', str(search))
+
+
+def _passes(searches: Sequence[Selector], found: Collection[str]) -> bool:
+    """Return whether a repository has one of the wanted searches of each kind, and none of the excepted ones."""
+    matching = [search for search in searches if str(search) in found]
+    wanted_kinds = {search.kind for search in searches if not search.is_exception}
+    return not any(search.is_exception for search in matching) and wanted_kinds <= {search.kind for search in matching}
+
+
+class _Candidates:
+    """What the selectors match before their searches narrow it. Raises ChoiceRefused."""
+
+    def __init__(self, selectors: Sequence[Selector], scope: ChoiceScope, facts: ChoiceFacts) -> None:
+        matcher = self._matcher = _Matcher(scope, facts)
+        matches = {selector: matcher.match(selector) for selector in selectors if not selector.is_search}
+        self.wanted = {selector: repos for selector, repos in matches.items() if not selector.is_exception}
+        self.exceptions = {selector: repos for selector, repos in matches.items() if selector.is_exception}
+        self.excepted = {repo for repos in self.exceptions.values() for repo in repos}
+        self.named_in_prose = {
+            repo for selector, repos in self.wanted.items() if selector.is_from_prose for repo in repos
+        }
+        """Those that a sentence names beside a search, as in "api and all my Python repositories"."""
+        by_name = (SelectorKind.NAME, SelectorKind.USERS)
+        named = {repo for selector, repos in self.wanted.items() if selector.kind in by_name for repo in repos[:1]}
+        self.reasons = {
+            repo: matcher.find_reason_to_leave_out(repo, is_named=repo in named)
+            for repos in self.wanted.values()
+            for repo in repos
+            if repo not in self.excepted
+        }
+        """Why each is left out, or None if it can be chosen."""
+        if list_searches(selectors):
+            self._leave_out_unknown(scope, facts, is_about_code=reveals_code(selectors))
+        if asks_for_users(self.wanted):
+            unread = {*list_unread_repositories(scope.state)}.difference(self.reasons, self.excepted)
+            self.reasons |= {repo: LeftOutReason.UNREAD for repo in matcher.candidates if repo in unread}
+
+    def _leave_out_unknown(self, scope: ChoiceScope, facts: ChoiceFacts, *, is_about_code: bool) -> None:
+        """Leave out the repositories for which a search has no answer, or none that may be told."""
+        for repo in [repo for repo, reason in self.reasons.items() if reason is None]:
+            if is_about_code and scope.thread_repo and not may_show_code(scope.state, repo, scope.thread_repo):
+                self.reasons[repo] = LeftOutReason.HIDDEN_CODE
+            elif repo not in facts.found:
+                self.reasons[repo] = LeftOutReason.NOT_SEARCHED
+
+    def list_left_out(self) -> tuple[LeftOutRepositories, ...]:
+        names = {repo: str(self._matcher.candidates[repo].snapshot.name) for repo in self.reasons}
+        return tuple(
+            LeftOutRepositories(reason, group)
+            for reason in LeftOutReason
+            if (group := tuple(names[repo] for repo in self.reasons if self.reasons[repo] is reason))
+        )
 
 
 class _Matcher:

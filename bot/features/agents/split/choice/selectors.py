@@ -1,10 +1,10 @@
 """Defines the syntax in which a person chooses repositories. The terminal imports it, so it needs no state."""
 
-import re
 from collections.abc import Iterable
 from enum import Enum, StrEnum, auto
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
+from bot.features.agents.split.choice.words import is_except_word, split_repository_names, unquote
 
 MAX_NAMES_LEFT_OUT = 50
 """The most repositories that a text names for one reason. An account may have hundreds of forks."""
@@ -18,20 +18,29 @@ class SelectorKind(Enum):
     """A library and its users, at any depth."""
     VISIBILITY = auto()
     """The public or the private repositories. Only a sentence can ask for these."""
+    FILE = auto()
+    LANGUAGE = auto()
+    TEXT = auto()
 
 
-_KIND_BY_PREFIX = {"topic": SelectorKind.TOPIC, "users": SelectorKind.USERS}
+SEARCH_KINDS = (SelectorKind.FILE, SelectorKind.LANGUAGE, SelectorKind.TEXT)
+"""The kinds that narrow what the others have added, for which a runner looks at the files."""
+_KIND_BY_PREFIX = {kind.name.lower(): kind for kind in (SelectorKind.TOPIC, SelectorKind.USERS, *SEARCH_KINDS)}
 
 
 @dataclass(frozen=True, slots=True)
 class Selector:
-    """One part of a choice, which adds repositories or takes them out."""
+    """One part of a choice, which adds repositories, narrows them or takes them out."""
 
     kind: SelectorKind
     value: str
     is_exception: bool = False
     is_from_prose: bool = False
     """Whether it is a word of a sentence, which need not be a repository that can get issues."""
+
+    @property
+    def is_search(self) -> bool:
+        return self.kind in SEARCH_KINDS
 
     def __str__(self) -> str:
         return f"{self.kind.name.lower()}:{self.value}" if self.kind in _KIND_BY_PREFIX.values() else self.value
@@ -48,6 +57,10 @@ class LeftOutReason(StrEnum):
     FAILING = "failing"
     UNREAD = "unread"
     """Users were asked for, and it may be one, since its manifests are not read yet."""
+    NOT_SEARCHED = "not-searched"
+    """A search was asked for, and the runner could not look at it."""
+    HIDDEN_CODE = "hidden-code"
+    """A search was asked for, and the readers of the answer may know of it, but not of its files."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,41 +77,47 @@ class LeftOutRepositories:
 
 
 def parse_selectors(values: Iterable[str]) -> list[Selector]:
-    """Parse the values of ``--repository``. All that follows the word "except" is taken out."""
+    """Parse the values of ``--repository``. All that follows the word "except" is taken out.
+
+    Searches that have nothing else to narrow begin with all repositories.
+    """
     selectors = []
     is_exception = False
-    for word in split_repository_names(" ".join(values)):
-        prefix, colon, value = word.partition(":")
-        if word.lower() in ("except", "sauf"):
+    for word in split_repository_names(*values):
+        if is_except_word(word):
             is_exception = True
-        elif word.lower() in ("all", "tous"):
-            selectors.append(Selector(ALL.kind, ALL.value, is_exception))
-        elif colon and (kind := _KIND_BY_PREFIX.get(prefix.lower())):
-            selectors.append(Selector(kind, value, is_exception))
         else:
-            is_pattern = "*" in word or "?" in word
-            selectors.append(Selector(SelectorKind.PATTERN if is_pattern else SelectorKind.NAME, word, is_exception))
+            selectors.append(replace(_parse_word(word), is_exception=is_exception))
+    if list_searches(selectors) and all(selector.is_search or selector.is_exception for selector in selectors):
+        return [ALL, *selectors]
     return selectors
 
 
-def split_repository_names(names: str) -> tuple[str, ...]:
-    """Split the names that a person has typed with commas, semicolons or spaces between them.
-
-    Quotes are dropped, which a Windows shell may pass on, and so are the marks of Markdown.
-    """
-    words = names.replace("\\*", "*").replace(",", " ").replace(";", " ").split()
-    return tuple(filter(None, (word.strip("`'\"“”„«»‘’").rstrip(".!") for word in words)))
-
-
-def join_repository_names(words: Iterable[str]) -> str:
-    """Join split names as a person writes them, with no comma around "except"."""
-    return re.sub(r"(?i)(?:^|, )(except|sauf), ", r" \1 ", ", ".join(words)).strip()
+def _parse_word(word: str) -> Selector:
+    prefix, colon, value = word.partition(":")
+    if word.lower() in ("all", "tous"):
+        return ALL
+    if colon and (kind := _KIND_BY_PREFIX.get(prefix.lower())):
+        return Selector(kind, unquote(value))
+    return Selector(SelectorKind.PATTERN if "*" in word or "?" in word else SelectorKind.NAME, word)
 
 
 def find_word_position(subject: str, values: Iterable[str]) -> int:
     """Return which word of the values of ``--repository`` has ``subject``, counted from 1, or 0 if none does."""
-    words = enumerate(split_repository_names(" ".join(values).lower()), start=1)
-    return next((position for position, word in words if subject.lower() in (word, word.removeprefix("users:"))), 0)
+    for position, word in enumerate(split_repository_names(*values), start=1):
+        forms = (word, word.removeprefix("users:"), str(_parse_word(word)))
+        if subject.lower() in map(str.lower, forms):
+            return position
+    return 0
+
+
+def list_searches(selectors: Iterable[Selector]) -> list[Selector]:
+    return [selector for selector in selectors if selector.is_search]
+
+
+def reveals_code(selectors: Iterable[Selector]) -> bool:
+    """Return whether the choice would tell which files a repository has, or what they say."""
+    return any(selector.kind in (SelectorKind.FILE, SelectorKind.TEXT) for selector in selectors)
 
 
 def has_only_names(selectors: Iterable[Selector]) -> bool:

@@ -12,8 +12,10 @@ from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import (
     ChoiceRefused,
     ChoiceScope,
+    NothingFound,
     RepositoryChoice,
     TooManyMatches,
+    UnknownLanguage,
     choose_repositories,
     read_selectors,
 )
@@ -25,6 +27,7 @@ from bot.features.agents.split.choice.selectors import (
     find_word_position,
     has_only_names,
 )
+from bot.features.agents.split.looks.asking import LookFailed
 from bot.features.agents.split.names import resolve_repository_name
 from bot.features.agents.split.repositories import list_given_repositories
 from bot.features.agents.split.texts import TEXTS
@@ -34,6 +37,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
+from bot.runner_api.looks import LookFailure
 from bot.state.feature_tables.wishes import find_wish_of_draft
 from bot.state.model import State
 from bot.text.templates import Markdown
@@ -67,10 +71,19 @@ async def _choose(
     if asks_for_users(selectors) and context.catch_up_on_uses:
         await context.catch_up_on_uses()
     try:
-        facts = await fetch_choice_facts(selectors, _build_scope(plan, context), context.send, context.freshness)
+        scope = _build_scope(plan, context)
+        facts = await fetch_choice_facts(selectors, scope, context.send, context.freshness, context)
         return choose_repositories(selectors, _build_scope(plan, context), facts)
     except Outage as outage:
         raise NoDraft(CrewFault.UNGROUNDED, str(outage), choice_problem="unlisted") from outage
+    except LookFailed as failure:
+        problem = "no-runner" if failure.reason is LookFailure.NO_RUNNER else "not-searched"
+        raise NoDraft(CrewFault.UNGROUNDED, choice_problem=problem) from failure
+    except UnknownLanguage as refusal:
+        raise NoDraft(CrewFault.UNGROUNDED, choice_problem=f"unknown-language:{refusal.subject}") from refusal
+    except NothingFound as refusal:
+        position = find_word_position(refusal.subject, given)
+        raise NoDraft(CrewFault.UNGROUNDED, choice_problem="nothing-found", choice_position=position) from refusal
     except ChoiceRefused as refusal:
         problem = "too-many" if isinstance(refusal, TooManyMatches) else "no-match"
         position = find_word_position(refusal.subject, given)
@@ -105,7 +118,8 @@ def _read_option(value: Span | str, audience: Audience) -> str:
 def _build_scope(plan: IssueId, context: WorkerContext) -> ChoiceScope:
     audience = build_item_audience(plan, context)
     visible = [*filter(audience.can_name_repo, audience.state.repositories)]
-    return ChoiceScope(audience.state, visible, partial(resolve_repository_name, audience=audience), plan.repo)
+    resolve = partial(resolve_repository_name, audience=audience)
+    return ChoiceScope(audience.state, visible, resolve, own=plan.repo, thread_repo=plan.repo)
 
 
 def add_choice_remarks(split: "RenderedProposal", choice: RepositoryChoice, audience: Audience) -> "RenderedProposal":

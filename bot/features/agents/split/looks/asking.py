@@ -29,6 +29,9 @@ async def look_at(repos: Sequence[RepoId], question: LookQuestion, ports: JobPos
     """
     if not (repos or question.copy):
         return Look(())
+    if not ports.is_leading:
+        advice = "ask at the leader, or open an issue and write `/ecos split` there"
+        raise LookFailed(LookFailure.NO_RUNNER, f"only the group's leader can have repositories looked at: {advice}")
     return await _Asking(repos, question, ports).wait_for_look()
 
 
