@@ -16,6 +16,7 @@ from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.runs.drops.closing import CloseDropped
 from bot.features.agents.runs.removals.reopening import ReopenUnfinished
 from bot.features.agents.split.empty_plan import CloseEmptyPlan
+from bot.features.agents.split.orders.opening import OpenRound
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.plans.drafts.proposal_closing import CloseProposal
@@ -235,6 +236,10 @@ def a_part(stage: ActionHarness) -> WriteTask:
 def a_master_issue_of_a_file(stage: ActionHarness) -> WriteTask:
     action = FilePlan(stage.item, TextId(""), TextId(""))
     return stage.task(action, plan=NewIssue("New"), text=TEXT)
+
+
+def a_master_issue_of_a_round(stage: ActionHarness) -> WriteTask:
+    return stage.task(OpenRound(stage.item, DraftId("1f0c7a2e")), plan=NewIssue("New"), text=TEXT)
 
 
 def an_undone_part(stage: ActionHarness) -> WriteTask:
@@ -534,6 +539,7 @@ CASES = {
     "a discovered issue": Case((FileIssue, None), "POST", a_discovery, new_issues, 1, anew=True),
     "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
     "the master issue of a file": Case((FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True),
+    "the master issue of a round": Case((OpenRound, None), "POST", a_master_issue_of_a_round, new_issues, 1, anew=True),
     "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),

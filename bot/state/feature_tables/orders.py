@@ -1,13 +1,86 @@
 """The table of the orders that repeat a script or a copy. ``features/agents/split/orders`` writes it."""
 
-from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import DAY, Duration, Instant, IssueId, RepoId
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
 from bot.record.draft import RepeatPeriod
 from bot.record.link import Provenance
 from bot.record.looks import CopySource
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
-PERIOD_LENGTHS = {RepeatPeriod.DAY: Duration(DAY), RepeatPeriod.WEEK: Duration(7 * DAY)}
+RepoChange = tuple[RepoId, str]
+"""A repository and the digest of a change in it. An empty digest is not known."""
+
+
+class RoundOutcome(StrEnum):
+    """What came of a round that was due."""
+
+    OPENED = "opened"
+    QUIET = "quiet"
+    """No repository had a change to propose."""
+    SKIPPED = "skipped"
+    """The round before it was still open."""
+    LOOK_FAILED = "look-failed"
+    NO_GITHUB = "no-github"
+    """GitHub did not tell the approver's rights."""
+    NO_REPOSITORY = "no-repository"
+    NOT_OPENED = "not-opened"
+    """The master issue could not be opened."""
+    RIGHTS_LOST = "rights-lost"
+    """The approver may no longer give the order, so it has ended."""
+
+
+class OmissionReason(StrEnum):
+    """Why a round has left out a repository."""
+
+    CHANGED = "changed"
+    """Its copy has local changes."""
+    REJECTED = "rejected"
+    FAILED = "failed"
+    FORBIDDEN = "forbidden"
+    """The approver may not write there."""
+    UNUSABLE = "unusable"
+    """ecos can file no issue there, or open no pull request."""
+    OTHER_READERS = "other-readers"
+    """Its readers may not see the source, or the readers of the master issue may not know of it."""
+
+
+@dataclass(frozen=True, slots=True)
+class RoundReport:
+    """What a round that was due has found."""
+
+    outcome: RoundOutcome
+    at: Instant
+    omissions: tuple[tuple[RepoId, OmissionReason], ...] = ()
+    fault: TextId | None = None
+    """The first fault in words for the operator. They may have a script's output."""
+
+    def list_omitted(self, reason: OmissionReason) -> list[RepoId]:
+        return [repo for repo, own_reason in self.omissions if own_reason is reason]
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the round could not find out or write something, in all repositories or in some."""
+        if self.outcome in (RoundOutcome.OPENED, RoundOutcome.QUIET):
+            return bool(self.list_omitted(OmissionReason.FAILED))
+        return self.outcome not in (RoundOutcome.SKIPPED, RoundOutcome.RIGHTS_LOST)
+
+
+@dataclass(frozen=True, slots=True)
+class NewRound:
+    """A round that has changes to propose, and whose issues are not being filed yet."""
+
+    home: RepoId
+    """The repository of its master issue."""
+    draft: DraftId
+    proposal: TextId
+    """The text of a proposal whose one entry has the words of its issues."""
+    changes: tuple[RepoChange, ...]
+    source: CopySource | None
+    """The source of a copy, with its commit."""
+    master: IssueId | None = None
+    """Its master issue, once that is opened."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,9 +95,36 @@ class Order:
     copy: CopySource | None
     """The source of a copy, without a commit."""
     repos: tuple[RepoId, ...]
+    given_at: Instant
     due: Instant
-    """When the next round is due."""
+    """When the next round is due, or the next try of one that has failed."""
+    last_round: IssueId
+    """The master issue of the last round that had one."""
+    draft: DraftId | None = None
+    """The approved proposal, with its text in ``proposal``."""
+    proposal: TextId | None = None
+    entry: str = ""
+    """The key of the proposal's entry that has the approved words, if one was filed."""
+    title: TextId | None = None
+    """The title that the plan had at the approval."""
+    proposed: tuple[RepoChange, ...] = ()
+    """The changes of ``last_round``, until the next look has noted which of them are rejected."""
+    rejected: tuple[RepoChange, ...] = ()
+    report: RoundReport | None = None
+    """What came of the round that was due last. The first round has no report."""
+    failures: int = 0
+    """How many tries in a row have failed."""
+    new_round: NewRound | None = None
+
+    @property
+    def has_ended(self) -> bool:
+        """Whether it has ended by itself. It is then kept until a person has taken note."""
+        return self.report is not None and self.report.outcome is RoundOutcome.RIGHTS_LOST
 
 
-ORDERS = FeatureTable("orders", IssueId, Order, whole=True, carried=prefer_new_item_row)
+def _follow_transferred_item(order: Order, item: IssueId, new_item: IssueId) -> Order:
+    return replace(order, last_round=new_item) if order.last_round == item else order
+
+
+ORDERS = FeatureTable("orders", IssueId, Order, whole=True, moved=_follow_transferred_item, carried=prefer_new_item_row)
 """The orders, each by the plan in which it was approved."""

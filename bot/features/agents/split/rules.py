@@ -18,6 +18,7 @@ from bot.features.agents.split.facts import (
     hide_local_login,
     list_awaited_parts,
 )
+from bot.features.agents.split.orders.facts import end_order_of_split
 from bot.features.agents.split.texts import SplitReported, SplitUndoing
 from bot.features.agents.split.writes import ClosePart, FilePart
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -171,11 +172,13 @@ def _list_undoable_split(item: IssueId, state: State) -> Iterator[UndoableAct]:
 
 
 def _undo_split(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Handle `/ecos undo` for a split by marking it as undone, which has its issues closed."""
+    """Handle `/ecos undo` for a split by marking it as undone, which has its issues closed and ends its order."""
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(part.item for part in split.parts if part.item)
     undone = SplitUndone(act.item, hide_local_login(speaker.provenance))
-    return CommandAnswer(SplitUndoing(split.draft, act.item, filed, not split.parts), (undone,))
+    endings = tuple(end_order_of_split(act.item, split, undone.provenance, situation.known))
+    message = SplitUndoing(split.draft, act.item, filed, not split.parts, ends_order=bool(endings))
+    return CommandAnswer(message, (undone, *endings))
 
 
 NEEDS = DecisionNeeds(_list_state_keys)

@@ -83,6 +83,7 @@ class SplitUndoing(Message):
     filed: tuple[IssueId, ...]
     """The issues that the split has filed so far."""
     only_links: bool = False
+    ends_order: bool = False
 
 
 @kind("split-reported")
@@ -136,7 +137,11 @@ def _render_split_refused(message: SplitRefused, audience: Audience) -> str:
 def _render_split_undoing(message: SplitUndoing, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.render_item_link, message.filed))
     return TEXTS[audience.language].undoing(
-        draft=message.draft, names=names, name=audience.render_item_link(message.item), only_links=message.only_links
+        draft=message.draft,
+        names=names,
+        name=audience.render_item_link(message.item),
+        only_links=message.only_links,
+        ends_order=message.ends_order,
     )
 
 

@@ -13,6 +13,7 @@ from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
+from bot.features.agents.split.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.own_pulls import describe_flaw
@@ -76,6 +77,8 @@ class NeedKind(StrEnum):
     PIN = "pin"
     REVIEW = "review"
     PROPOSAL = "proposal"
+    ORDER = "order"
+    """A round of a repeated script or copy has failed or was skipped, or its order has ended by itself."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,6 +151,7 @@ def collect_needs(
         if is_standing_back(state):
             entries.insert(0, Entry(NeedKind.STANDS_BACK.value, NeedKind.STANDS_BACK))
         entries += _find_paused_profiles(work)
+        entries += _find_troubled_orders(audience)
         open_items = work.model.open_items_including_hidden
         pulls = {item.id for item in open_items if item.is_open_pull}
         issues = {item.id for item in open_items} - pulls
@@ -232,6 +236,13 @@ def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterat
             turn = Turn(pull, TurnCause.UNTAKEN_JOB, pull, wait.profile)
             key = _build_entry_key(NeedKind.STALLED, turn.cause, pull)
             yield Entry(key, NeedKind.STALLED, pull, wait.since, turns=(turn,))
+
+
+def _find_troubled_orders(audience: Audience) -> Iterator[Entry]:
+    for plan, order in list_visible_orders(audience):
+        if order.report and needs_attention(order, audience):
+            key = _build_entry_key(NeedKind.ORDER, plan, order.report.outcome)
+            yield Entry(key, NeedKind.ORDER, plan, order.report.at)
 
 
 def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:
@@ -324,6 +335,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
         text = leave_to_operator(text, audience, language)
     elif entry.rule is NeedKind.STALLED:
         text = describe_equal_turns(entry.turns, audience, language)
+    elif entry.rule is NeedKind.ORDER:
+        text = describe_trouble(entry.item, audience, language)
     elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
     elif entry.rule is NeedKind.PROPOSAL and entry.page_url:

@@ -1,7 +1,20 @@
 """Declares what orders add to the core."""
 
-from bot.features.agents.split.orders import facts
+from bot.features.agents.split.orders import commands, facts, opening, rules, texts
+from bot.features.agents.split.orders.workers import RoundFiler, RoundStarter
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.orders import ORDERS
 
-ORDERING = Feature(folds=facts.FOLDS, tables=(ORDERS,), log_descriptions=facts.LOG_DESCRIPTIONS)
+ORDERING = Feature(
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
+    folds=facts.FOLDS,
+    tables=(ORDERS,),
+    message_renderers=texts.MESSAGE_RENDERERS,
+    log_descriptions=facts.LOG_DESCRIPTIONS,
+    write_kinds=(opening.WRITE,),
+    receipt_handlers=(opening.RECEIPT,),
+    rules=(rules.decide_tried_round, rules.decide_opened_round),
+    decision_inputs=(rules.NEEDS,),
+    workers=(RoundStarter, RoundFiler),
+)

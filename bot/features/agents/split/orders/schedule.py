@@ -1,0 +1,27 @@
+"""Says when the next round of an order is due. Pure."""
+
+from bot.basics.backoff import compute_backoff
+from bot.basics.vocabulary import DAY, HOUR, Instant
+from bot.record.draft import RepeatPeriod
+from bot.state.feature_tables.orders import RoundOutcome
+
+PERIOD_MS = {RepeatPeriod.DAY: DAY, RepeatPeriod.WEEK: 7 * DAY}
+FIRST_RETRY_MS = HOUR // 30
+LONGEST_RETRY_MS = 2 * HOUR
+
+
+def compute_due_time(given_at: Instant, period: RepeatPeriod, now: Instant) -> Instant:
+    """Return when the round after one at ``now`` is due.
+
+    Rounds keep the hour of the approval. One that was made up late stands for a round that would follow it closely.
+    """
+    length = PERIOD_MS[period]
+    earliest = now + length // 2
+    return Instant(earliest + (given_at - earliest) % length)
+
+
+def compute_retry_time(outcome: RoundOutcome, failures: int, now: Instant) -> Instant:
+    """Return when to try a round again that has failed ``failures`` times in a row."""
+    # A script that always fails in one repository must not run in all others every few hours.
+    longest = None if outcome is RoundOutcome.QUIET else LONGEST_RETRY_MS
+    return Instant(now + compute_backoff(FIRST_RETRY_MS, failures - 1, longest))
