@@ -145,7 +145,20 @@ class GitHubSchema:
         for template, pattern in _compile_path_patterns(self):
             if method.lower() in self.api["paths"][template] and pattern.fullmatch(path):
                 return template
+        # A branch's name may have slashes. The longest template is the one that leaves it the fewest.
+        for template in sorted(self.api["paths"], key=len, reverse=True):
+            if (operation := self.api["paths"][template].get(method.lower())) and re.fullmatch(
+                self._build_multi_segment_pattern(template, operation), path
+            ):
+                return template
         raise GitHubSchemaViolation(f"GitHub has no {method} {path}")
+
+    def _build_multi_segment_pattern(self, template: str, operation: Json) -> str:
+        """Return the pattern of ``template`` in which the parameters that GitHub marks so may have slashes."""
+        given = operation.get("parameters", ())
+        parameters = (self._resolve_reference(one["$ref"]) if "$ref" in one else one for one in given)
+        names = {parameter["name"] for parameter in parameters if parameter.get("x-multi-segment")}
+        return re.sub(r"\{([^}]+)\}", lambda name: ".+" if name[1] in names else "[^/]+", template)
 
     def _resolve_reference(self, ref: str) -> Json:
         target = self.api
