@@ -82,7 +82,7 @@ def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(po
 
 def test_unmerged_joint_work_unblocks_nothing_outside_the_joint_run():
     crew, second, _ = start_chain()
-    assert "needs a newer runner" in crew.next(can_join=False).message
+    assert "in need of a newer runner" in crew.next(can_join=False).message
     crew.join(crew.job())
     outside = crew.create_issue("anna", API, "Outside", f"Depends on gerivdb/{crew.issue}")
     crew.settle()
