@@ -54,6 +54,8 @@ def _describe_content(issue: comment.WrittenIssue) -> Iterator[str]:
         yield f"  Skills: {', '.join(issue.skills)}"
     if issue.script:
         yield f"  Script: {issue.script}"
+    if issue.copy:
+        yield f"  Copy of: {issue.copy}"
     if issue.passages:
         yield f"  Lines of the plan that it gets too: {', '.join(map(str, issue.passages))}"
     yield quote_lines(issue.body, "  ")

@@ -14,9 +14,12 @@ from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
+from bot.features.agents.split.batches.copy_names import WrittenSource, parse_source
 from bot.features.agents.split.choice.words import split_repository_names
+from bot.record.draft import RepeatPeriod
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
+from bot.text.escape import format_inline_code
 from bot.text.searches import is_search
 
 OPTIONS = (
@@ -48,6 +51,24 @@ OPTIONS = (
         default="",
         help="Propose the same issue for each repository, and let this script do them in place of an agent.",
     ),
+    click.Option(
+        ["--look"],
+        is_flag=True,
+        help="First run the script in scratch checkouts, and show its diffs. "
+        "Only the repositories in which it changes something get an issue.",
+    ),
+    click.Option(
+        ["--copy"],
+        metavar="REPO:PATH",
+        default="",
+        help="Copy this file or folder to the chosen repositories, or else to those that have that path. "
+        "SENTENCE is then optional.",
+    ),
+    click.Option(
+        ["--every"],
+        type=click.Choice([period.value for period in RepeatPeriod], case_sensitive=False),
+        help="Repeat the script or the copy, once you have approved it. `ecos orders` lists and ends that.",
+    ),
     build_all_option("Also show the text of each proposed issue."),
 )
 _WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
@@ -66,15 +87,31 @@ def run_split(
     agent: str,
     no_plan: bool,
     script: str,
+    look: bool,
+    copy: str,
+    every: str | None,
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
     if repositories:  # Click gives the option only one word of `--repository "shop-*" file:package.json`.
         repositories = (*repositories, *filter(is_search, words))
         words = [word for word in words if not is_search(word)]
+    source = _parse_copy_option(copy, script)
+    if (look or every) and not (script or source):
+        option = "--look" if look else "--every"
+        raise UserMistake(f"Nothing was written: {option} needs --script PROFILE or --copy REPO:PATH")
+    if source and not words:
+        words = [f"Copy {format_inline_code(source.path)} from {source.repository}"]
     if not words:
         return _ask_what_to_split("An argument is missing.")
     options = SplitOptions(
-        split_repository_names(*repositories), agent.lower(), yes, not (no_plan or script), script.lower()
+        repositories=split_repository_names(*repositories),
+        agent=agent.lower(),
+        yes=yes,
+        is_plan=not (no_plan or script or source),
+        script=script.lower(),
+        copy=str(source or ""),
+        looks_first=look,
+        every=every or "",
     )
     if script:
         from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long
@@ -109,6 +146,19 @@ def run_split(
         return split_item(environment, (*words, *choice, *options.last_words))
     _refuse_unknown_options(words[1:])
     return show_and_get_exit_code(split(environment, words, options), partial(show_reply, environment))
+
+
+def _parse_copy_option(value: str, script: str) -> WrittenSource | None:
+    if not value:
+        return None
+    if script:
+        raise UserMistake("Nothing was written: --copy needs no script. Leave out --script or --copy")
+    if (source := parse_source(value)) is None:
+        raise UserMistake(
+            "Nothing was written: --copy needs a repository and the path of a file or folder in it, "
+            "as in --copy tools:.githooks/pre-commit"
+        )
+    return source
 
 
 def _require_only_sentence(words: Sequence[str], agent: str) -> None:

@@ -31,14 +31,20 @@ class SplitOptions:
     agent: str
     yes: bool
     is_plan: bool = True
-    """False with ``--no-plan`` or ``--script``."""
+    """False with ``--no-plan``, ``--script`` or ``--copy``."""
     script: str = ""
+    copy: str = ""
+    looks_first: bool = False
+    every: str = ""
 
     @property
     def last_words(self) -> tuple[str, ...]:
         """The words with which the bot's ``split`` command must end."""
+        every = ("--every", self.every) if self.every else ()
+        if self.copy:
+            return "--copy", self.copy, *every
         if self.script:
-            return "--script", self.script
+            return "--script", self.script, *(["--look"] if self.looks_first else ()), *every
         if not self.is_plan:
             return ("--no-plan",)
         return ("--agent", self.agent) if self.agent else ()
@@ -93,12 +99,14 @@ def _read_neighbours(environment: Mapping[str, str], argument: str, file: FileNa
 def should_plan_again(environment: Mapping[str, str], item: str, options: SplitOptions) -> bool:
     """Tell whether ``item`` has an unedited proposal from its outline, although a planner was or is asked for.
 
-    So it is if the proposal was made with another choice of ``--no-plan`` or ``--script``.
+    So it is if the proposal was made with another choice of ``--no-plan``, ``--script`` or ``--every``,
+    or if a new look may have found something else.
     """
     wants_agent = options.agent not in ("", NO_AGENT)
     with open_ledger_view(environment) as ledger:
         return any(
-            (draft.is_plan, draft.script) != (options.is_plan, options.script)
+            (draft.is_plan, draft.script, draft.every or "") != (options.is_plan, options.script, options.every)
+            or bool(options.copy or options.looks_first)
             or (draft.engine is DraftAuthorKind.TEMPLATE and (draft.fault or wants_agent))
             for draft in OPEN_DRAFTS.of(ledger.state).values()
             if draft.purpose is DraftPurpose.SPLIT and draft.body

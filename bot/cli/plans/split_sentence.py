@@ -13,17 +13,24 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.client.checkout import find_github_host
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.targets import find_checkout_repository
-from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.output.formatting import print_safe_text, strip_github_markup, wants_json
 from bot.cli.plans.approval import run_preflight
 from bot.cli.plans.drafting import CommandReply
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
-from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed, TypedPlanPreview
+from bot.features.agents.plan_files.arguments import (
+    LookReport,
+    TypedPlan,
+    TypedPlanAnswer,
+    TypedPlanConfirmed,
+    TypedPlanPreview,
+)
 from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.agents.plan_files.typed_text import clean_typed_text
 from bot.features.agents.split.choice.selectors import LeftOutReason
 from bot.features.agents.split.choice.words import split_repository_names
+from bot.features.agents.split.comment import split_lines_and_code_blocks
 from bot.runner_api.preflight import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 from bot.work.batches import MAX_NAMED_OPEN_ISSUES
@@ -49,10 +56,21 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
     text = clean_typed_text(words[0])
     wish = words[1:]
     typed = TypedPlan(
-        text, options.repositories, _find_checkout(environment), options.agent, options.is_plan, options.script
+        text=text,
+        repositories=options.repositories,
+        checkout=_find_checkout(environment),
+        agent=options.agent,
+        is_plan=options.is_plan,
+        script=options.script,
+        copy=options.copy,
+        looks_first=options.looks_first,
     )
-    confirmed = _agree_on_repositories(environment, typed, yes=options.yes)
+    confirmed = _agree_on_repositories(environment, typed, options)
     preview = confirmed.preview
+    if _has_nothing_to_propose(preview, options):
+        if preview.look and preview.look.faults:
+            raise UserMistake("Nothing was written: the look has failed, and has found nothing to change.")
+        return {"ok": True, "message": "Nothing would change, so nothing was written."}
     if not preview.is_plan:
         return _start_without_plan(environment, confirmed)
     is_repeated = (preview.draft or preview.is_filed) and not wish
@@ -88,10 +106,38 @@ def _find_checkout(environment: Mapping[str, str]) -> str:
     return str(checkout.name) if checkout.repo else ""
 
 
-def _agree_on_repositories(environment: Mapping[str, str], typed: TypedPlan, *, yes: bool) -> TypedPlanConfirmed:
+def _has_nothing_to_propose(preview: TypedPlanPreview, options: SplitOptions) -> bool:
+    look = preview.look
+    return look is not None and not look.has_changes and bool(look.faults or not options.every)
+
+
+def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan) -> TypedPlanAnswer:
+    """Ask the bot what it would write, and show what its look has found, if it makes one."""
+    if typed.copy or typed.looks_first:
+        print_safe_text("Looking at the repositories. Nothing is written meanwhile.", err=True)
+    answer = call_as_operator(environment, PREVIEW_TYPED, typed)
+    if answer.preview and (look := answer.preview.look):
+        print_safe_text("\n".join(_list_look_lines(look)), err=True)
+    return answer
+
+
+def _list_look_lines(look: LookReport) -> Iterator[str]:
+    """Yield what a look has found as plain text, with its diffs indented."""
+    for piece in split_lines_and_code_blocks(look.text):
+        if isinstance(piece, list):
+            yield from (f"    {line}" for line in piece)
+        elif piece:
+            yield strip_github_markup(piece).replace("**", "")
+    yield from (f"Warning: {fault}" for fault in look.faults)
+
+
+def _agree_on_repositories(
+    environment: Mapping[str, str], typed: TypedPlan, options: SplitOptions
+) -> TypedPlanConfirmed:
     """Show what would be written until the person confirms it. Raises UserMistake if they do not."""
+    yes = options.yes
     while True:
-        answer = call_as_operator(environment, PREVIEW_TYPED, typed)
+        answer = _fetch_preview(environment, typed)
         preview = answer.preview
         if preview is None:
             if yes or not has_terminal():
@@ -100,7 +146,7 @@ def _agree_on_repositories(environment: Mapping[str, str], typed: TypedPlan, *, 
                 )
             print_safe_text(f"Before anything is written: {answer.problem}.", err=True)
             names = _ask("Which repositories are meant?")
-        elif preview.issue:
+        elif preview.issue or _has_nothing_to_propose(preview, options):
             return TypedPlanConfirmed(typed, preview)
         else:
             for sentence in _describe_preview(preview):
@@ -127,7 +173,8 @@ def _ask(question: str) -> str:
 def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     """Yield sentences that say what ecos will write where, who can read it, and which work it will not cover."""
     home, *others = preview.repositories
-    yield f"Repositories: {', '.join(preview.repositories)}"
+    if preview.look is None:
+        yield f"Repositories: {', '.join(preview.repositories)}"
     for group in preview.left_out:
         yield f"Left out, {_LEFT_OUT_REASONS[group.reason]}: {group.shown_names}"
     if preview.unmatched_exceptions:
@@ -150,7 +197,9 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
             f"No issue can be filed in {', '.join(preview.without_issues)}, whose readers differ from "
             f"those of {home}. Split that work separately."
         )
-    if preview.is_batch:
+    if preview.look:
+        yield "Nobody plans: once you approve, each repository in which something changes gets an issue."
+    elif preview.is_batch:
         yield "Nobody plans: once you approve, each repository gets an issue with your text."
     elif preview.is_one_issue and others:
         yield (

@@ -88,11 +88,26 @@ class TypedPlan:
     """If not, the text becomes one ordinary issue, which an agent does at once, or else a batch."""
     script: str = ""
     """The value of ``--script``."""
+    copy: str = ""
+    """The value of ``--copy``."""
+    looks_first: bool = False
+    """Whether the script is tried in scratch checkouts."""
 
     @property
     def pause_seconds(self) -> int:
         """The time that a preview may wait for a runner to look at the repositories."""
         return MAX_LOOK_SECONDS
+
+
+@dataclass(frozen=True, slots=True)
+class LookReport:
+    """What a script or a copy would change, for the operator."""
+
+    text: str
+    """The repositories by their outcome, and each diff once, in Markdown."""
+    faults: tuple[str, ...]
+    """Why the look failed in some repositories. Each cause stands once."""
+    has_changes: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,6 +147,7 @@ class TypedPlanPreview:
     """The unfinished issues of ``issue``."""
     is_searched: bool = False
     """Whether a runner has looked at the repositories' files to choose them."""
+    look: LookReport | None = None
 
     @property
     def terms(self) -> str:

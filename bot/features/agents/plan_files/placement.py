@@ -2,10 +2,11 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import RepoId, Visibility
 from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.split.batches.surveying import may_survey
 from bot.features.agents.split.choice.rule import (
     ChoiceFacts,
     ChoiceRefused,
@@ -24,6 +25,7 @@ from bot.features.agents.split.earlier_work.mentions import list_repositories_me
 from bot.features.agents.split.names import can_file_issues, may_file_for_plan
 from bot.features.agents.split.repositories import find_named_repositories, find_repository_words
 from bot.orchestrator.say.audience import Audience
+from bot.record.looks import CopySource
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 
@@ -66,10 +68,12 @@ def build_typed_scope(typed: TypedPlan, visible: Collection[RepoId], state: Stat
     )
 
 
-def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -> Placement:
+def place_typed_plan(
+    typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts, source: CopySource | None = None
+) -> Placement:
     """Place a plan in the repositories that were given, or else that it asks for, or else in that of the checkout.
 
-    Raises FileRefused.
+    The master issue of a copy goes beside its ``source`` if it can. Raises FileRefused.
     """
     state = scope.state
     usable = [repo for repo in scope.visible if can_file_issues(repo, state)]
@@ -89,7 +93,7 @@ def place_typed_plan(typed: TypedPlan, scope: ChoiceScope, facts: ChoiceFacts) -
     if not (typed.repositories or choice.is_expanded):
         readers = Audience(state, lambda _: None, "", state.repositories[_choose_home(repos, state)].snapshot)
         repos += (repo for repo in list_repositories_meant_by_items(typed.text, readers) if repo in usable)
-    home = _choose_home(repos, state)
+    home = _choose_home(_put_source_first(repos, source, state), state)
     if reveals_code(selectors) and not typed.repositories:
         _require_readable_code(repos, home, state)
     exposed = sorted(repo for repo in mentioned if not may_readers_know(state, repo, home))
@@ -119,6 +123,17 @@ def _require_readable_code(repos: Sequence[RepoId], home: RepoId, state: State) 
         names = ", ".join(str(state.repositories[repo].snapshot.name) for repo in hidden)
         readers = f"not all readers of {state.repositories[home].snapshot.name} may see that code"
         raise _build_question(f"the master issue would tell that the text is in {names}, and {readers}")
+
+
+def narrow_to_copies(placement: Placement, targets: Sequence[RepoId], source: CopySource, state: State) -> Placement:
+    """Return ``placement`` with only the ``targets`` of a copy, and a home among those and its source."""
+    home = _choose_home(_put_source_first(targets, source, state), state)
+    repos = (home, *(repo for repo in targets if repo != home and may_survey(repo, source, home, state)))
+    return replace(placement, repos=repos, without_issues=(), passed_over=())
+
+
+def _put_source_first(repos: Sequence[RepoId], source: CopySource | None, state: State) -> Sequence[RepoId]:
+    return [source.repo, *repos] if source and can_file_issues(source.repo, state) else repos
 
 
 def _choose_home(repos: Sequence[RepoId], state: State) -> RepoId:

@@ -7,6 +7,14 @@ from bot.basics.vocabulary import DraftId, IssueId, RepoId, TextId, UserId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.split import comment
+from bot.features.agents.split.batches.approval import (
+    ProposedOrder,
+    find_copy_mistakes,
+    is_script_name,
+    read_copy_task,
+    read_order,
+)
+from bot.features.agents.split.batches.changes import LOOK_STEP, parse_changes
 from bot.features.agents.split.batches.remarks import read_warned_repositories
 from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
 from bot.features.agents.split.entry_order import MAX_FILED_ISSUES
@@ -20,6 +28,7 @@ from bot.features.agents.split.names import (
     split_repository_field,
 )
 from bot.features.agents.split.open_lines import find_filed_lines
+from bot.features.agents.split.orders.facts import OrderGiven
 from bot.features.agents.split.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.agents.split.repositories import list_chosen_repositories
 from bot.features.agents.split.rights import fetch_write_rights
@@ -46,7 +55,6 @@ from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.joint_runs import TogetherChosen
@@ -75,6 +83,7 @@ class SplitRead(FeatureDetail):
     """Those of the proposal's repositories in which the approver ``by`` may write."""
     dependencies: tuple[NewDependency, ...] = ()
     run_options: RunOptions = RunOptions()
+    order: ProposedOrder | None = None
 
 
 def is_split_stale(draft: Draft, state: State) -> bool:
@@ -118,7 +127,12 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     for part in proposal.parts:
         forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
         mistakes += (SplitMistake(part.entry, "forbidden-waiting", item) for item in forbidden_items)
-    if not (proposal.parts or proposal.dependencies or mistakes):
+    order = proposal.order
+    ordered_repos = order.repos if order else ()
+    mistakes += (
+        SplitMistake("", "forbidden-order", repo=repo) for repo in ordered_repos if repo not in proposal.writable
+    )
+    if not (proposal.parts or proposal.dependencies or order or mistakes):
         mistakes.append(SplitMistake("", "nothing"))
     if by.by != OPERATOR and any(edit.invalidates_approval(by.by, approved.at) for edit in draft.edits):
         mistakes.append(SplitMistake("", "just-edited"))
@@ -153,6 +167,10 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         facts.append(TrackingChanged(draft.item, tracked=True, provenance=approver))
     if isinstance(choice, TogetherChosen):
         facts.append(choice)
+    if order:
+        facts.append(
+            OrderGiven(draft.item, approver, order.period, order.script, order.copy, order.repos, order.changes)
+        )
     return tuple(facts)
 
 
@@ -176,6 +194,11 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             repos |= {item.repo for part in parts for item in part.holds_up}
             run_options = read_run_options(draft.item, asked.state)
             repos.update(run_options.repos)
+            order = _read_order(draft, audience)
+            if isinstance(order, SplitMistake):
+                mistakes += (order,)
+                order = None
+            repos.update(order.repos if order else ())
             only_in_batches = {part.repo for part in parts} - {part.repo for part in parts if not part.is_in_batch}
             rights = await fetch_write_rights(sorted(repos), asked, asking, dispensable=only_in_batches)
             parts = tuple(replace(part, is_left_out=part.is_left_out or part.repo in rights.failing) for part in parts)
@@ -191,9 +214,21 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                     writable=rights.writable,
                     dependencies=dependencies,
                     run_options=run_options,
+                    order=order,
                 )
             )
     return tuple(details), ()
+
+
+def _read_order(draft: Draft, audience: Audience) -> ProposedOrder | SplitMistake | None:
+    """Return the order of a proposal that a person has asked for with ``--every``. No other text can give one."""
+    if draft.every is None or draft.body is None:
+        return None
+    order = read_order(audience.words(draft.body) or "", draft.item, audience)
+    look = dict(draft.steps).get(LOOK_STEP)
+    if look is None or not isinstance(order, ProposedOrder):
+        return order
+    return replace(order, changes=parse_changes(audience.words(look) or ""))
 
 
 def list_issue_mistakes(draft: Draft, state: State, get_text: TextLookup) -> tuple[SplitMistake, ...]:
@@ -208,7 +243,7 @@ def _list_texts_to_verify(draft: Draft, state: State) -> tuple[TextId, ...]:
     """List the stored texts of a proposal and of its plan."""
     entries = PLAN_ENTRIES.of(state).get(draft.item)
     plan_texts = get_plan_version(draft.item, state).texts
-    return tuple(filter(None, (draft.body, *plan_texts, entries and entries.text)))
+    return tuple(filter(None, (draft.body, *plan_texts, entries and entries.text, dict(draft.steps).get(LOOK_STEP))))
 
 
 def _parse_and_verify_parts(
@@ -261,7 +296,12 @@ def _parse_and_verify_parts(
         *(
             locate_mistake(issue.key, "script", issue.script)
             for issue in parsed.issues
-            if issue.script and (issue.is_manual or not AGENT_NAME_PATTERN.fullmatch(issue.script))
+            if issue.script and (issue.is_manual or not is_script_name(issue.script))
+        ),
+        *(
+            mistake
+            for checked in verified.issues
+            for mistake in find_copy_mistakes(issues_by_key[checked.issue.key], checked.repos, audience)
         ),
     )
     if whole.lacks_file and any(issue.passages for issue in parsed.issues):
@@ -270,7 +310,7 @@ def _parse_and_verify_parts(
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
         line_starts = {starts[number] for number in shown_issue.lines if number in starts}
-        is_batch = bool(checked.further_repos or shown_issue.script)
+        is_batch = bool(checked.further_repos or shown_issue.profile)
         parts_in_order += (
             SplitPart(
                 key=f"{checked.issue.key}.{position}" if is_batch else checked.issue.key,
@@ -280,7 +320,8 @@ def _parse_and_verify_parts(
                 unticked=tuple(sorted(parsed.unticked.intersection(shown_issue.needs))),
                 lines=tuple(sorted(line_starts)),
                 passages=checked.issue.passages,
-                script=shown_issue.script,
+                script=shown_issue.profile,
+                copy=read_copy_task(shown_issue, audience),
                 hides_plan=not may_readers_know(state, plan.repo, repo),
                 is_left_out=is_batch and find_reason_to_leave_out(repo, state) is not None,
             )

@@ -10,6 +10,7 @@ from collections.abc import Iterator, Sequence
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language
 from bot.crews.proposal import Passage
+from bot.record.looks import COPY_PROFILE
 from bot.text.escape import format_code_block, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import normalize_newlines
@@ -26,13 +27,25 @@ _HEADING = compile_lazily(r"#{1,6}\s+(.*)")
 _ISSUE_KEY = compile_lazily(r"N[1-9][0-9]?\b")
 _FENCE = compile_lazily(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
 _FIELD_NAMES = {
-    Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "script", "manual"),
-    Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes", "passages", "script", "manuel"),
+    Language.ENGLISH: ("repository", "skills", "needs", "lines", "passages", "script", "copy", "overwrite", "manual"),
+    Language.FRENCH: (
+        "dépôt",
+        "compétences",
+        "dépend de",
+        "lignes",
+        "passages",
+        "script",
+        "copie",
+        "écraser",
+        "manuel",
+    ),
 }
 _FIELD_POSITIONS = {name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)}
 _MANUAL_POSITION = _FIELD_POSITIONS["manual"]
 _PASSAGES_POSITION = _FIELD_POSITIONS["passages"]
 _SCRIPT_POSITION = _FIELD_POSITIONS["script"]
+_COPY_POSITION = _FIELD_POSITIONS["copy"]
+_OVERWRITE_POSITION = _FIELD_POSITIONS["overwrite"]
 _PASSAGE = compile_lazily(r"([0-9]{1,7})(?: ?[-\u2013] ?([0-9]{1,7}))?")
 _YES = {Language.ENGLISH: "yes", Language.FRENCH: "oui"}
 _NO = {Language.ENGLISH: "no", Language.FRENCH: "non"}
@@ -59,6 +72,15 @@ class WrittenIssue:
     """The parts of the plan's whole text that filing copies."""
     script: str = ""
     """The profile of the script that does the work in place of an agent."""
+    copy: str = ""
+    """The source that ecos copies in place of an agent's work, as ``REPOSITORY:PATH@COMMIT``."""
+    overwrite: str = ""
+    """The version of a copy with local changes that may be overwritten."""
+
+    @property
+    def profile(self) -> str:
+        """The only profile that may do the issue, or an empty text if it is for agents."""
+        return COPY_PROFILE if self.copy else self.script
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,12 +132,12 @@ def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
     """Render the heading of a proposed issue, the ``remarks``, and a code block with its fields and body."""
     values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
-    *names, passages, script, manual = _FIELD_NAMES[language]
+    *names, passages, script, copy, overwrite, manual = _FIELD_NAMES[language]
     fields = [f"{name}: {value}".strip() for name, value in zip(names, values, strict=True)]
     if issue.passages:
         fields.append(f"{passages}: {', '.join(map(str, issue.passages))}")
-    if issue.script:
-        fields.append(f"{script}: {issue.script}")
+    optional_values = {script: issue.script, copy: issue.copy, overwrite: issue.overwrite}
+    fields += (f"{name}: {value}" for name, value in optional_values.items() if value)
     if issue.is_manual:
         fields.append(f"{manual}: {_YES[language]}")
     content = "\n".join((*fields, "", normalize_newlines(issue.body))).strip()
@@ -145,7 +167,7 @@ def parse_proposal(text: str) -> Read:
     unticked = dict[str, str]()
     unreadable = list[str]()
     current_key = ""
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         if isinstance(piece, list):
             blocks.setdefault(current_key, []).append(piece)
         elif heading := _HEADING.match(piece):
@@ -172,7 +194,7 @@ def parse_proposal(text: str) -> Read:
 
 def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
     """Yield the checklist lines of a proposal that ask for dependencies, ticked or not."""
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         box = _CHECKLIST_LINE.match(piece) if isinstance(piece, str) else None
         if box and (row_match := _DEPENDENCY_ROW.match(box[2])):
             yield WrittenDependency(row_match[1], tuple(_ITEM_OR_KEY.findall(row_match[2])), box[1] != " ")
@@ -181,7 +203,7 @@ def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
 def extract_closing_sections(text: str) -> str:
     """Return the sections after a proposal's last code block and last checkbox: what is left out, by kind."""
     lines: list[str] = []
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         if isinstance(piece, list) or _CHECKLIST_LINE.match(piece):
             lines.clear()
         elif lines or piece.startswith("### "):
@@ -193,7 +215,7 @@ def extract_issue_remarks(text: str) -> dict[str, str]:
     """Return what stands between the heading and the block of each issue, by the issue's key."""
     remarks = dict[str, str]()
     key = ""
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         if isinstance(piece, list):
             key = ""
         elif heading := _HEADING.match(piece):
@@ -207,7 +229,7 @@ def extract_issue_remarks(text: str) -> dict[str, str]:
 def extract_notes(text: str) -> Iterator[str]:
     """Yield the lines of a proposal that are neither code nor an issue's checkbox, heading or remark."""
     is_under_key = False
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         if isinstance(piece, list):
             is_under_key = False
             continue
@@ -293,12 +315,12 @@ def _find_checklist_lines(text: str, key: str) -> Iterator[tuple[int, re.Match[s
 def _number_pieces(text: str) -> Iterator[tuple[int, str | list[str]]]:
     """Yield each line outside of code, and each code block, with the number of its first line, from 0."""
     number = 0
-    for piece in _split_lines_and_code_blocks(text):
+    for piece in split_lines_and_code_blocks(text):
         yield number, piece
         number += 1 if isinstance(piece, str) else len(piece) + 2  # A block has two fences.
 
 
-def _split_lines_and_code_blocks(text: str) -> Iterator[str | list[str]]:
+def split_lines_and_code_blocks(text: str) -> Iterator[str | list[str]]:
     """Yield each line outside of code as a string, and each code block as a list of its lines."""
     lines = iter(normalize_newlines(text).split("\n"))
     for line in lines:
@@ -336,6 +358,8 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
             if is_manual is None:
                 return line
         fields[position] = tuple(filter(None, map(str.strip, value.split(","))))
+        if position == _COPY_POSITION:  # A path may have commas.
+            fields[position] = (value.strip(),)
         if position == _PASSAGES_POSITION and not are_passages_readable(value):
             return line
     ranges = _PASSAGE.findall(",".join(fields.get(_PASSAGES_POSITION, ())))
@@ -352,6 +376,8 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
         is_manual=bool(is_manual),
         passages=tuple(Passage(int(first), int(last or first)) for first, last in ranges),
         script=", ".join(fields.get(_SCRIPT_POSITION, ())).lower(),
+        copy="".join(fields.get(_COPY_POSITION, ())),
+        overwrite=", ".join(fields.get(_OVERWRITE_POSITION, ())),
     )
 
 

@@ -13,6 +13,8 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.step_order import SplitRole
+from bot.features.agents.split.batches.changes import LOOK_STEP, serialize_changes
+from bot.features.agents.split.batches.drafting import is_for_existing_copies, survey_for_draft
 from bot.features.agents.split.choice.rule import RepositoryChoice
 from bot.features.agents.split.choice.thread import add_choice_remarks, choose_for_draft
 from bot.features.agents.split.empty_plan import should_close_plan
@@ -133,11 +135,9 @@ class SplitRunner(DraftRunner):
         draft, brief = self._require_draft_and_brief(draft_id)
         if choice is None:  # After a restart, the brief lacks what was left out.
             chosen = list_chosen_repositories(brief, self._build_audience(item))
-            choice = replace(await choose_for_draft(draft_id, draft, brief, context), repos=tuple(chosen))
+            choice = replace(await self._choose(draft_id, draft, brief), repos=tuple(chosen))
         if not draft.is_plan:
-            await self._write_without_planning(
-                draft_id, choice, partial(writer.render_without_planning, brief, draft.script)
-            )
+            await self._write_batch(draft_id, choice)
             return
         only_names_repositories = draft.repositories and not (brief.wish or draft.agent)
         if only_names_repositories and (issues := propose_user_issues(item, choice.repos, self._build_audience(item))):
@@ -172,6 +172,20 @@ class SplitRunner(DraftRunner):
             split = add_outdated_section(split, item, self._build_audience(item))
         await self._log_verifier_step(draft_id, draft, verified, {*lookups.shown_items, *split.cites})
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=verified)
+
+    async def _write_batch(self, draft_id: DraftId, choice: RepositoryChoice) -> None:
+        """Write the proposal of a split without planning, after a look if it needs one. Raises NoDraft."""
+        from bot.features.agents.split.batch_proposal import render_batch_proposal
+
+        draft, brief = self._require_draft_and_brief(draft_id)
+        survey = None
+        if draft.copy or draft.looks_first:
+            survey = await survey_for_draft(draft, choice.repos or [draft.item.repo], self._context)
+            draft, brief = self._require_draft_and_brief(draft_id)
+            if LOOK_STEP not in dict(draft.steps):
+                await self._log_own_step(draft_id, draft.item, LOOK_STEP, serialize_changes(survey.look), stands=())
+            choice = replace(choice, repos=())  # The survey names them.
+        await self._write_without_planning(draft_id, choice, partial(render_batch_proposal, brief, draft, survey))
 
     async def _write_without_planning(
         self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], "RenderedProposal"]
@@ -219,7 +233,7 @@ class SplitRunner(DraftRunner):
         wish = find_wish_of_draft(item, draft_id, context.state)
         if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
             raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
-        choice = await choose_for_draft(draft_id, draft, brief, context)
+        choice = await self._choose(draft_id, draft, brief)
         names = tuple(str(context.state.repositories[repo].snapshot.name) for repo in choice.repos)
         brief = replace(brief, chosen_repositories=names)
         brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
@@ -230,6 +244,11 @@ class SplitRunner(DraftRunner):
         stands = (*plan_stamp, *stamp_items(shown, item, context.state))
         await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(brief), stands)
         return choice
+
+    async def _choose(self, draft_id: DraftId, draft: Draft, brief: Brief) -> RepositoryChoice:
+        if is_for_existing_copies(draft, self._build_audience(draft.item)):
+            draft = replace(draft, repositories=("all",))
+        return await choose_for_draft(draft_id, draft, brief, self._context)
 
     async def _log_verifier_step(
         self, draft_id: DraftId, draft: Draft, verified: VerifiedProposal | None, used_items: set[IssueId]

@@ -126,7 +126,8 @@ def render_mistake(mistake: SplitMistake, audience: Audience) -> Markdown:
 def _name_entry(key: str, repo: RepoId | None, audience: Audience) -> str:
     if repo is None or not audience.can_name_repo(repo):
         return key
-    return Markdown(f"{key} ({audience.render_repo_name(repo)})")
+    name = audience.render_repo_name(repo)
+    return Markdown(f"{key} ({name})") if key else name
 
 
 def _render_split_refused(message: SplitRefused, audience: Audience) -> str:

@@ -11,8 +11,9 @@ from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.agents.split import comment
-from bot.features.agents.split.batches.entry import build_entry
+from bot.features.agents.split.batches.entry import BatchForm, build_entry, set_overwrites_apart
 from bot.features.agents.split.batches.remarks import describe_reach
+from bot.features.agents.split.batches.survey import TEXTS as BATCH_TEXTS
 from bot.features.agents.split.copying import do_passages_add_to
 from bot.features.agents.split.coverage import PlanCoverage
 from bot.features.agents.split.earlier_work.waits import describe_waits
@@ -101,9 +102,9 @@ def render_proposal(
     return replace(writer.render_from_units(signature, files), fault=fault)
 
 
-def render_without_planning(brief: Brief, script: str, audience: Audience) -> RenderedProposal:
-    """Render the proposal of a split with ``--no-plan``. ``script`` is the value of ``--script``."""
-    return _ProposalRenderer(brief, audience, script).render_batch(TEXTS[audience.language].without_planning())
+def render_without_planning(brief: Brief, form: BatchForm, opening: Markdown, audience: Audience) -> RenderedProposal:
+    """Render the proposal of a split with ``--no-plan``, ``--script`` or ``--copy``."""
+    return _ProposalRenderer(brief, audience, form).render_batch(opening)
 
 
 def render_user_issues(brief: Brief, issues: tuple[ProposedIssue, ...], audience: Audience) -> RenderedProposal:
@@ -115,9 +116,9 @@ def render_user_issues(brief: Brief, issues: tuple[ProposedIssue, ...], audience
 class _ProposalRenderer:
     """Renders the Markdown of the split proposal for one plan."""
 
-    def __init__(self, brief: Brief, audience: Audience, script: str = "") -> None:
+    def __init__(self, brief: Brief, audience: Audience, form: BatchForm | None = None) -> None:
         self._brief = brief
-        self._script = script
+        self._form = form or BatchForm()
         self._is_batch = False
         self._audience = audience
         self._say = TEXTS[audience.language]
@@ -151,13 +152,14 @@ class _ProposalRenderer:
             return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
         self._is_batch = True
         remarks = [signature]
-        if self._script:
-            remarks.append(self._say.by_script(key=entry.issue.key, profile=self._script))
+        if self._form.script:
+            remarks.append(self._say.by_script(key=entry.issue.key, profile=self._form.script))
         brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
         for problem in verify_proposal(Proposal((entry.issue,), ()), brief, self._audience, by_model=False).problems:
             why = render_split_problem(problem.key, problem.flaw.value, problem.item, self._audience)
             remarks.append(self._say.needs_edit(why=why))
-        return self.render(VerifiedProposal((entry,), (), ()), "\n\n".join(remarks), {})
+        entries = set_overwrites_apart(entry, self._form, self._audience)
+        return self.render(VerifiedProposal(entries, (), ()), "\n\n".join(remarks), {})
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:
         """Return, for each line that resembles a linked item, that item.
@@ -227,12 +229,22 @@ class _ProposalRenderer:
         link_item = self._audience.render_item_link
         remarks = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
         remarks |= {key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()}
+        remarks |= self._describe_overwrites(issues)
         cites = self._list_cites(issues, verified, (*possible_duplicates.values(), *repeated.values()))
         for middle in self._list_forms_of_issues(issues, written, remarks, unticked_keys):
             text = "\n\n".join((*opening, *middle, *closing))
             if len(text) <= MAX_PROPOSAL_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
                 return RenderedProposal(text, DraftAuthorKind.TEMPLATE, None, cites)
         raise refusal
+
+    def _describe_overwrites(self, issues: Sequence[CheckedIssue]) -> dict[str, Markdown]:
+        """Say of each entry that would overwrite local changes why it is not ticked."""
+        say = BATCH_TEXTS[self._audience.language]
+        return {
+            checked.issue.key: say.changed_locally(name=self._audience.render_repo_name(checked.repo))
+            for checked in issues
+            if checked.repo in self._form.overwrites
+        }
 
     def _drop_issues_with_markup(self, verified: VerifiedProposal) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
         """Return the issues without those that would make each edit of the proposal invalid, and all problems."""
@@ -425,7 +437,9 @@ class _ProposalRenderer:
             body=issue.body,
             is_manual=issue.is_manual or has_manual_mark(issue.title),
             passages=issue.passages if self._may_name_passages else (),
-            script=self._script,
+            script=self._form.script,
+            copy=self._form.copy,
+            overwrite=self._form.overwrites.get(checked.repo, ""),
         )
 
     def _render_left_out_lines(

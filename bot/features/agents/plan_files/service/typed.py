@@ -19,6 +19,7 @@ from bot.features.agents.plan_files.placement import (
 )
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.plan_files.service.starting import start_without_plan
+from bot.features.agents.plan_files.service.surveys import resolve_typed_source, survey_placement
 from bot.features.agents.plan_files.service.writing import write_master_issue
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.agents.plan_files.unplanned import find_requested_issue, require_one_issue
@@ -32,6 +33,7 @@ from bot.features.agents.split.planner_choice import has_planner
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
+from bot.record.looks import CopySource
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -61,9 +63,9 @@ async def preview_typed_plan(calls: Calls, caller: Caller, typed: TypedPlan) -> 
 async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanConfirmed) -> str:
     """Open the issue that the operator has previewed, and return its name. Raises UserMistake or Outage."""
     typed = confirmed.plan
-    if confirmed.preview.is_searched:  # The look has settled the repositories.
+    if confirmed.preview.is_searched or confirmed.preview.look:  # The look has settled the repositories.
         typed = replace(typed, repositories=confirmed.preview.repositories)
-    file, preview = await prepare_typed_plan(calls, typed, caller.state.repositories, is_operator=True)
+    file, preview = await prepare_typed_plan(calls, typed, caller.state.repositories, is_operator=True, looks=False)
     if preview.terms != confirmed.preview.terms:
         raise FileRefused("", FileRefusalReason.CHANGED, "the repositories have changed meanwhile. Ask again")
     write = write_master_issue if file.is_plan else start_without_plan
@@ -71,19 +73,25 @@ async def write_typed_plan(calls: Calls, caller: Caller, confirmed: TypedPlanCon
 
 
 async def prepare_typed_plan(
-    calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *, is_operator: bool
+    calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *, is_operator: bool, looks: bool = True
 ) -> tuple[PlanFile, TypedPlanPreview]:
     """Return the plan as it would be written, and its preview, for a person who sees the ``visible`` repositories.
 
-    Raises UserMistake or Outage.
+    Without ``looks``, its script or copy is not tried. Raises UserMistake or Outage.
     """
     require_not_standing_back(calls.replica.state)
     text = await asyncio.to_thread(clean_typed_text, typed.text)
     plan = await asyncio.to_thread(build_typed_plan_text, text)
-    placement = await _place(calls, replace(typed, text=text), visible, is_operator=is_operator)
+    source = resolve_typed_source(typed, build_typed_scope(typed, visible, calls.state, is_operator=is_operator))
+    repositories = typed.repositories or (("all",) if source else ())
+    placed = replace(typed, text=text, repositories=repositories)
+    placement = await _place(calls, placed, visible, source, is_operator=is_operator)
+    look = None
+    if looks and (source or typed.looks_first):
+        placement, look = await survey_placement(calls, typed, placement, source)
     state = calls.replica.state
     home = placement.repos[0]
-    is_batch = not typed.is_plan and bool(placement.repos[1:] or typed.script)
+    is_batch = not typed.is_plan and bool(placement.repos[1:] or typed.script or source)
     file = PlanFile(plan, "", home, None, None, given=placement.repos, is_plan=typed.is_plan or is_batch)
     is_planned = has_planner(calls.ports, typed.agent)
     issue_count = None
@@ -121,10 +129,13 @@ async def prepare_typed_plan(
         draft=drafts[-1] if drafts else None,
         is_filed=split is not None and not split.undone,
         still_open=tuple(str(get_issue_ref(state, item)) for item in unfinished if item.repo in visible),
+        look=look,
     )
 
 
-async def _place(calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *, is_operator: bool) -> Placement:
+async def _place(
+    calls: Calls, typed: TypedPlan, visible: Collection[RepoId], source: CopySource | None, *, is_operator: bool
+) -> Placement:
     """Fetch what the choice of repositories needs, and place the plan by the state after that."""
     replica = calls.replica
     scope = build_typed_scope(typed, visible, replica.state, is_operator=is_operator)
@@ -138,7 +149,9 @@ async def _place(calls: Calls, typed: TypedPlan, visible: Collection[RepoId], *,
         raise convert_choice_refusal(refusal) from refusal
     except LookFailed as failure:
         raise FileRefused("", FileRefusalReason.NOT_SEARCHED, str(failure)) from failure
-    return place_typed_plan(typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts)
+    return place_typed_plan(
+        typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts, source
+    )
 
 
 def _identify_plan(

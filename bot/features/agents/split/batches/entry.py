@@ -1,8 +1,18 @@
 """Makes the one entry of a split without planning: the plan's own words, for each chosen repository. Pure."""
 
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from itertools import islice
+
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, MAX_PROPOSED_TITLE_LENGTH, Passage, ProposedIssue
+from bot.crews.proposal import (
+    MAX_PROPOSED_BODY_LENGTH,
+    MAX_PROPOSED_ISSUES,
+    MAX_PROPOSED_TITLE_LENGTH,
+    Passage,
+    ProposedIssue,
+)
 from bot.features.agents.split.flaws import ProposalFlaw
 from bot.features.agents.split.names import may_file_for_plan
 from bot.features.agents.split.passages.whole_plan import read_whole_plan
@@ -21,6 +31,36 @@ from bot.work.endings import find_reason_to_leave_out, is_dropped
 _ROOM_FOR_FENCES = 20
 _FLAWS_OF_PROSE = {ProposalFlaw.MARKUP, ProposalFlaw.MENTION, ProposalFlaw.UNKNOWN_ITEM}
 """The flaws that the same words do not have as code."""
+
+
+@dataclass(frozen=True, slots=True)
+class BatchForm:
+    """How the issues of a batch are done, if no agent does them."""
+
+    script: str = ""
+    copy: str = ""
+    """The source, with its commit."""
+    overwrites: Mapping[RepoId, str] = field(default_factory=dict)
+    """The version of each copy with local changes. Each gets an entry of its own, which is not ticked."""
+
+
+def set_overwrites_apart(entry: CheckedIssue, form: BatchForm, audience: Audience) -> tuple[CheckedIssue, ...]:
+    """Divide ``entry`` into one for all that lose nothing, and one for each copy with local changes that still fits."""
+    together = [repo for repo in entry.repos if repo not in form.overwrites]
+    groups = filter(None, (together, *([repo] for repo in entry.repos if repo in form.overwrites)))
+    return tuple(
+        replace(
+            entry,
+            issue=replace(entry.issue, key=f"N{number}", repository=_join_names(repos, audience)),
+            repo=repos[0],
+            further_repos=tuple(repos[1:]),
+        )
+        for number, repos in enumerate(islice(groups, MAX_PROPOSED_ISSUES), start=1)
+    )
+
+
+def _join_names(repos: Sequence[RepoId], audience: Audience) -> str:
+    return ", ".join(str(audience.render_repo_name(repo)) for repo in repos)
 
 
 def build_entry(brief: Brief, audience: Audience) -> CheckedIssue | None:
@@ -45,7 +85,7 @@ def build_entry(brief: Brief, audience: Audience) -> CheckedIssue | None:
     title = to_plain_line(audience.get_title_text(brief.target) or body, MAX_PROPOSED_TITLE_LENGTH - _ROOM_FOR_FENCES)
     issue = ProposedIssue(
         key="N1",
-        repository=", ".join(str(audience.render_repo_name(repo)) for repo in repos),
+        repository=_join_names(repos, audience),
         title=format_inline_code(title) if needs_quoting(title) else title,
         body=format_code_block(body) if needs_quoting(body) else body,
         skills=(),

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.split.texts import TEXTS
 from bot.features.agents.split.verified import CheckedIssue
 from bot.orchestrator.say.audience import Audience
@@ -19,13 +19,18 @@ _NAME = re.compile(r"`([\w./-]+)`")
 def describe_reach(issues: Sequence[CheckedIssue], plan: IssueId, audience: Audience) -> Iterator[str]:
     """Yield a remark for each batch, and a warning for each entry whose readers do not see ``plan``."""
     say = TEXTS[audience.language]
-    state = audience.state
     for checked in issues:
         if checked.further_repos:
             yield say.batch(key=checked.issue.key, count=len(checked.repos))
-        outside = (repo for repo in checked.repos if not may_readers_know(state, plan.repo, repo))
-        if names := ", ".join(format_inline_code(str(state.repositories[repo].snapshot.name)) for repo in outside):
-            yield say.other_readers(key=checked.issue.key, names=Markdown(names))
+        yield from warn_of_other_readers(checked.issue.key, checked.repos, plan, audience)
+
+
+def warn_of_other_readers(key: str, repos: Sequence[RepoId], plan: IssueId, audience: Audience) -> Iterator[str]:
+    """Yield a warning if some readers of ``repos`` do not see ``plan``. An empty ``key`` stands for later rounds."""
+    state = audience.state
+    outside = (repo for repo in repos if not may_readers_know(state, plan.repo, repo))
+    if names := ", ".join(format_inline_code(str(state.repositories[repo].snapshot.name)) for repo in outside):
+        yield TEXTS[audience.language].other_readers(key=key, names=Markdown(names))
 
 
 def read_warned_repositories(proposal: str) -> tuple[str, ...]:

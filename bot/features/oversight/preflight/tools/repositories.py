@@ -63,6 +63,6 @@ def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[R
             continue
         audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
         for issue in parse_proposal(proposal).issues:
-            script = issue.script if AGENT_NAME_PATTERN.fullmatch(issue.script) else ""
+            script = issue.profile if AGENT_NAME_PATTERN.fullmatch(issue.profile) else ""
             if not issue.is_manual:
                 yield from ((repo, script) for repo in resolve_repository_field(issue.repository, audience))

@@ -1,0 +1,117 @@
+"""Sorts what a look has found for a script or a copy, and tells it to a person. Pure."""
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import RepoId
+from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.orchestrator.say.audience import Audience
+from bot.record.looks import CopyState, Look, Sighting
+from bot.text.bot_address import is_hidden_character
+from bot.text.equal_diffs import group_equal
+from bot.text.escape import format_code_block
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+MAX_DIFF_CHARS = 6_000
+MAX_CHARS_OF_ALL_DIFFS = 20_000
+"""The room for diffs in a proposal. The review shows each of them whole."""
+_STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])(?=\()")
+
+
+@dataclass(frozen=True, slots=True)
+class Survey:
+    """What a script or a copy would do in the repositories that were chosen for it."""
+
+    look: Look
+    unseen: tuple[RepoId, ...] = ()
+    """The repositories that are left out, since code would reach readers who may not see it."""
+    forbidden: tuple[RepoId, ...] = ()
+    """Those that were not looked at, since the person who asked may not write there."""
+
+    @property
+    def repos(self) -> list[RepoId]:
+        return [sighting.repo for sighting in self.look.sightings]
+
+    @property
+    def safe_changes(self) -> list[Sighting]:
+        """The changes that lose nothing which somebody wrote in a copy."""
+        changes = (sighting for sighting in self.look.sightings if sighting.change and not sighting.fault)
+        return [sighting for sighting in changes if sighting.copy_state is not CopyState.CHANGED]
+
+    @property
+    def changed_copies(self) -> list[Sighting]:
+        return self.list_copies(CopyState.CHANGED)
+
+    @property
+    def failures(self) -> list[Sighting]:
+        return [sighting for sighting in self.look.sightings if sighting.fault]
+
+    @property
+    def has_changes(self) -> bool:
+        return bool(self.safe_changes or self.changed_copies)
+
+    def list_copies(self, state: CopyState) -> list[Sighting]:
+        return [sighting for sighting in self.look.sightings if sighting.copy_state is state and not sighting.fault]
+
+
+def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
+    """Yield a paragraph on what would change where, and then each diff once."""
+    say = TEXTS[audience.language]
+    source = survey.look.source
+    if source:
+        repository = audience.render_repo_name(source.repo)
+        yield say.copies_compared(path=source.path, repository=repository, commit=source.commit[:7])
+        groups = {state.value: _list_repos(survey.list_copies(state)) for state in CopyState}
+    else:
+        yield say.script_tried()
+        idle = (sighting for sighting in survey.look.sightings if not (sighting.change or sighting.fault))
+        groups = {"changes": _list_repos(survey.safe_changes), "idle": _list_repos(idle)}
+    groups |= {"failed": _list_repos(survey.failures), "unseen": [*survey.unseen], "forbidden": [*survey.forbidden]}
+    rows = (
+        say.group(outcome=outcome, names=_join_names(repos, audience), count=len(repos))
+        for outcome, repos in groups.items()
+        if repos
+    )
+    yield Markdown("\n").join(rows)
+    yield from _describe_diffs([*survey.changed_copies, *survey.safe_changes], audience)
+
+
+def _describe_diffs(changes: Sequence[Sighting], audience: Audience) -> Iterator[Markdown]:
+    say = TEXTS[audience.language]
+    room = MAX_CHARS_OF_ALL_DIFFS
+    left_out = 0
+    for group in group_equal(changes, lambda sighting: sighting.change):
+        block = _render_diff(group[0].diff)
+        if len(block) > room or find_text_flaw(block):
+            left_out += 1
+            continue
+        room -= len(block)
+        loses_changes = group[0].copy_state is CopyState.CHANGED
+        yield say.diff_heading(names=_join_names(_list_repos(group), audience), loses_changes=loses_changes)
+        yield Markdown(block)
+    if left_out:
+        yield say.more_diffs(count=left_out)
+
+
+def _render_diff(diff: str) -> str:
+    """Render a diff as a block of code. A proposal may hide nothing, so what could do that gets a backslash."""
+    lines = (line for line in diff.replace("\r\n", "\n").rstrip("\n").split("\n") if not line.startswith("index "))
+    text = "\n".join(lines)
+    if len(text) > MAX_DIFF_CHARS:
+        text = f"{text[:MAX_DIFF_CHARS]}\n…"
+    text = "".join(ascii(character)[1:-1] if _is_unprintable(character) else character for character in text)
+    return format_code_block(_STARTS_OF_INVISIBLE_MARKUP.sub(r"\\", text), "diff")
+
+
+def _is_unprintable(character: str) -> bool:
+    return character == "\r" or is_hidden_character(character)
+
+
+def _list_repos(sightings: Iterable[Sighting]) -> list[RepoId]:
+    return [sighting.repo for sighting in sightings]
+
+
+def _join_names(repos: Iterable[RepoId], audience: Audience) -> Markdown:
+    return Markdown(", ").join(map(audience.render_repo_name, repos))
