@@ -45,6 +45,7 @@ from bot.features.agents.sessions.tools.service import SessionTools
 from bot.features.agents.sessions.tools.view import format_context_sessions
 from bot.features.agents.sessions.yjs.service import SessionService
 from bot.features.agents.sessions.yjs.store import EditStore
+from bot.features.agents.split.filing_pace import estimate_filing
 from bot.features.agents.teams.planner import TeamPlanner
 from bot.features.agents.teams.roster import WorkerRoster
 from bot.features.agents.teams.solver_process import SolverProcess
@@ -502,6 +503,10 @@ class Bot:
             "messaging": self.messaging.build_status_report(),
         }
         sections["turns"] = to_plain(self.runs.collect_live_facts())
+        now = self._ports.now()
+        filing = estimate_filing(self.replica.state, self._ports.pacer, now)
+        if filing and (sentence := filing.describe(now)):
+            sections["filing"] = sentence
         sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
             sections["clock"] = self.clock.build_report()

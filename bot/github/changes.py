@@ -258,7 +258,7 @@ def _is_temporary_graphql_error(error: object) -> bool:
     """
     match error:
         case {"type": kind}:
-            return kind in ("RATE_LIMITED", "RATE_LIMIT", "SERVICE_UNAVAILABLE", "INTERNAL")
+            return kind in ("SERVICE_UNAVAILABLE", "INTERNAL")
         case {"extensions": _}:
             return False
         case _:

@@ -7,7 +7,7 @@ def extract_error_message(body: object) -> str:
     """Return the message and the ``errors`` in the body of an answer, as one short line that is safe to print."""
     if not isinstance(body, dict):
         return ""
-    message = str(body.get("message") or "")
+    message = body["message"] if isinstance(body.get("message"), str) else ""
     errors = body.get("errors")
     details = map(_format_error_detail, errors if isinstance(errors, list) else ())
     extra_details = "; ".join(detail for detail in details if detail not in message)

@@ -8,15 +8,28 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 """
 
 from dataclasses import replace
+from datetime import UTC, datetime
+from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DAY, HOUR, Duration, Instant
+from bot.github.error_message import extract_error_message
 from bot.github.port import GitHubAnswer
 
 SECOND = Duration(1_000)
 MINUTE = Duration(60_000)
 MAX_RETRY_AFTER = DAY
 """The longest ``retry-after`` that is obeyed. A value of more than a day is a mistake."""
+_CONTENT_LIMIT_WORDS = ("submitted too quickly", "blocked from content creation")
+_GRAPHQL_LIMIT_TYPES = ("RATE_LIMITED", "RATE_LIMIT")
+
+
+class LimitScope(StrEnum):
+    """What a rate limit holds back."""
+
+    REQUESTS = "requests"
+    CONTENT = "content"
+    """Only new content, such as issues, pull requests and comments. Reads go on."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +42,8 @@ class RateLimits:
     hour: Duration = HOUR
     points_per_minute: int = 900
     content_per_hour: int = 500
+    issues_per_hour: int = 150
+    """GitHub does not document its limits on new issues. Users have measured this one, and 20 a minute."""
     response_time: Duration = Duration(85 * SECOND)
     """The greatest sum of the response times within a minute.
 
@@ -37,7 +52,7 @@ class RateLimits:
     background_response_time: Duration = Duration(72 * SECOND)
     """The sum of response times at which reads that nobody waits for are held back."""
     write_gap: Duration = SECOND
-    """The time between two writes of a long series."""
+    """The time between two writes of a long series. With 0, new issues and pull requests are not paced either."""
     burst: int = 10
     """How many writes may go at once after a pause.
 
@@ -48,6 +63,16 @@ class RateLimits:
     """The time to wait after a rate limit that names no end. It doubles each time."""
     shared: bool = False
     """Whether all installations share one allowance, that of a user."""
+
+    @property
+    def issue_gap(self) -> Duration:
+        """The time between two new issues."""
+        return Duration(3 * self.write_gap)
+
+    @property
+    def pull_gap(self) -> Duration:
+        """The time between two new pull requests of a long series."""
+        return Duration(2 * self.write_gap)
 
     def speed_up(self, factor: int) -> "RateLimits":
         """Return limits with the same counts in windows that are ``factor`` times shorter. Use them for a
@@ -62,16 +87,27 @@ class RateLimits:
         )
 
 
+def find_limit_scope(answer: GitHubAnswer) -> LimitScope | None:
+    """Return what GitHub holds back if its answer means "too many requests", and otherwise None.
+
+    It says so with 429, with 403 or 422 like other refusals, or with 200 and an error of GraphQL.
+    """
+    errors = answer.body.get("errors") if isinstance(answer.body, dict) else None
+    if answer.status not in (403, 422, 429) and not (answer.status == 200 and isinstance(errors, list)):
+        return None
+    message = extract_error_message(answer.body).lower()
+    if any(words in message for words in _CONTENT_LIMIT_WORDS):
+        return LimitScope.CONTENT
+    if answer.status == 403:
+        has_limit_headers = "retry-after" in answer.headers or _read_remaining_requests(answer) == 0
+        is_limit = has_limit_headers or "rate limit" in message or "abuse" in message
+    else:
+        is_limit = answer.status == 429 or "secondary rate limit" in message or _has_graphql_limit_error(errors)
+    return LimitScope.REQUESTS if is_limit else None
+
+
 def is_rate_limited(answer: GitHubAnswer) -> bool:
-    """Return whether GitHub's answer means "too many requests". Its other refusals may have the status 403 too."""
-    if answer.status == 429:
-        return True
-    return answer.status == 403 and (
-        "retry-after" in answer.headers
-        or answer.headers.get("x-ratelimit-remaining") == "0"
-        or "rate limit" in _read_lowercase_message(answer)
-        or "abuse" in _read_lowercase_message(answer)
-    )
+    return find_limit_scope(answer) is not None
 
 
 def is_secondary_limit(answer: GitHubAnswer) -> bool:
@@ -108,6 +144,26 @@ def find_reset_if_nearly_exhausted(answer: GitHubAnswer, share: int, now: Instan
     return reset if left * share < limit else None
 
 
+def describe_limit_wait(scope: LimitScope, until: Instant) -> str:
+    """Return the sentence that tells a user which rate limit ecos waits for, and until when."""
+    subject = "new issues, pull requests or comments" if scope is LimitScope.CONTENT else "requests"
+    return (
+        f"ecos waits for GitHub's rate limit on {subject} until about {format_end_of_wait(until)}, "
+        "and then goes on by itself."
+    )
+
+
+def format_end_of_wait(until: Instant) -> str:
+    """Format ``until`` to the minute. It is rounded up, so that it never seems to be in the past."""
+    return f"{datetime.fromtimestamp((until + MINUTE - 1) // SECOND, UTC):%Y-%m-%d %H:%M} UTC"
+
+
+def _has_graphql_limit_error(errors: object) -> bool:
+    return isinstance(errors, list) and any(
+        isinstance(error, dict) and error.get("type") in _GRAPHQL_LIMIT_TYPES for error in errors
+    )
+
+
 def _read_remaining_requests(answer: GitHubAnswer) -> int | None:
     return _parse_whole_number(answer.headers.get("x-ratelimit-remaining"))
 
@@ -126,8 +182,3 @@ def _parse_whole_number(text: str | None) -> int | None:
     if text is None or not text.isascii() or not text.isdigit() or len(text) > 15:
         return None
     return int(text)
-
-
-def _read_lowercase_message(answer: GitHubAnswer) -> str:
-    message = answer.body.get("message") if isinstance(answer.body, dict) else None
-    return message.lower() if isinstance(message, str) else ""

@@ -7,37 +7,35 @@ but it obeys GitHub's own ``retry-after``.
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from operator import itemgetter
 
-from bot.basics.backoff import compute_backoff
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, InstallationId, Instant
 from bot.github.limits import (
+    LimitScope,
     RateLimits,
+    find_limit_scope,
     find_reset_if_nearly_exhausted,
-    is_rate_limited,
-    is_secondary_limit,
     read_primary_limit,
     read_retry_time,
 )
 from bot.github.port import Call, GitHubAnswer, Outcome
+from bot.github.spending.hold import LimitHold
+from bot.github.spending.new_issues import NewIssues
 from bot.github.spending.response_times import ResponseTimes
 from bot.github.spending.window import SlidingWindow
 from bot.state.pending import is_recent
 
 READ_POINTS = 1
 WRITE_POINTS = 5
-MAX_BACKOFF_FACTOR = 64
-"""The wait after a rate limit that names no end grows to at most this many times the first wait."""
 FOREGROUND_RESERVE_DIVISOR = 5
 """One part in this many of each allowance is reserved for calls that somebody waits for. So is half of each burst."""
-MIN_SPEED = 1 / 8
-SPEED_RECOVERY_PER_HOUR = 2
-"""How much the speed grows in an hour after a secondary limit has halved it. It goes from a half to full in
-15 minutes.
-"""
+PULL_BURST = 3
+"""How many pull requests may be opened at once after a pause. GitHub has refused the tenth in a row."""
 
 _LONG_AGO = Instant(0)
 _CONTENT_PATH = re.compile(r"/(issues|pulls|comments|reviews)(/\d+)?$")
+_ISSUES_PATH = re.compile(r"/repos/[^/]+/[^/]+/issues")
 _RELATION_PATH = re.compile(r"/(sub_issues?|dependencies/blocked_by(/\d+)?)$")
 _MERGE_PATH = re.compile(r"/pulls/\d+/merge$")
 
@@ -53,6 +51,14 @@ def creates_content(call: Call) -> bool:
     return call.method in ("POST", "PATCH") and _CONTENT_PATH.search(call.path) is not None
 
 
+def opens_issue(call: Call) -> bool:
+    return call.method == "POST" and _ISSUES_PATH.fullmatch(call.path) is not None
+
+
+def opens_pull(call: Call) -> bool:
+    return call.method == "POST" and call.path.endswith("/pulls")
+
+
 def get_point_cost(call: Call) -> int:
     """Return how many points ``call`` costs under GitHub's limit of points per minute."""
     return WRITE_POINTS if call.is_write else READ_POINTS
@@ -65,20 +71,23 @@ class _InstallationUsage:
     points: SlidingWindow
     content: SlidingWindow
     response_times: ResponseTimes
-    slowed_to: float = 1.0
-    """The share of the full speed after the last secondary limit. The speed grows again from ``slowed_until`` on."""
-    slowed_until: Instant = _LONG_AGO
+    issues: NewIssues
+    request_hold: LimitHold
+    content_hold: LimitHold
     rested_at: Instant = _LONG_AGO
     """When a whole burst of writes is allowed again."""
-    blocked_until: Instant = _LONG_AGO
+    pulls_rested_at: Instant = _LONG_AGO
+    """When a whole burst of pull requests is allowed again."""
     background_from: Instant = _LONG_AGO
     """When background calls may go on, if they are held back because little is left of the hour's requests."""
-    strikes: int = 0
-    """How many rate limits were hit since the last successful call."""
     latest: Instant = _LONG_AGO
     """The latest time at which a call was counted."""
     requests: tuple[int, int, Instant] | None = None
     """The requests left, the limit and its reset, as GitHub last reported them."""
+
+    def compute_write_speed(self, now: Instant) -> float:
+        """Return the share of the full speed at which writes may be sent now."""
+        return min(self.request_hold.compute_speed(now), self.content_hold.compute_speed(now))
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +110,7 @@ class Pacer:
     Writes go at once in a short burst, and then one at a time with a gap between them. A ``background`` call
     is one that nobody waits for. It leaves a share of each allowance to other calls, so that these do not
     wait behind a backlog. After a secondary limit, background calls get less, and writes are further apart.
+    New issues and pull requests have longer gaps of their own, in which other writes go on.
 
     ``now`` may go back by seconds, and calls then wait until it has caught up. If it goes back by more, call
     :meth:`set_clock_back`.
@@ -109,18 +119,20 @@ class Pacer:
     def __init__(self, limits: RateLimits | None = None) -> None:
         self._limits = limits or RateLimits()
         self._usages: dict[InstallationId | None, _InstallationUsage] = {}
+        self._runner_hold = LimitHold(LimitScope.CONTENT, self._limits)
+        self._waits: dict[tuple[InstallationId | None, bool], Instant] = {}
 
     def find_send_time(self, call: Call, now: Instant, *, background: bool = False) -> Instant:
         """Return ``now`` if ``call`` may be sent now, and otherwise the earliest time to ask again."""
         usage = self._get_or_create_usage(call.installation)
         limits = self._limits
-        speed = self._compute_speed(usage, now)
+        speed = usage.request_hold.compute_speed(now)
         share = speed * (FOREGROUND_RESERVE_DIVISOR - 1) / FOREGROUND_RESERVE_DIVISOR if background else 1
         max_response_time = limits.response_time
         if background and not call.is_write:
             max_response_time = Duration(round(limits.background_response_time * speed))
         waits = [
-            usage.blocked_until,
+            usage.request_hold.until,
             usage.points.find_spend_time(get_point_cost(call), round(limits.points_per_minute * share), now),
             usage.response_times.find_send_time(max_response_time, now),
         ]
@@ -129,6 +141,11 @@ class Pacer:
         if creates_content(call):
             reserved = limits.content_per_hour // FOREGROUND_RESERVE_DIVISOR if background else 0
             waits.append(usage.content.find_spend_time(1, limits.content_per_hour - reserved, now))
+            waits.append(usage.content_hold.until)
+        if opens_issue(call):
+            waits.append(usage.issues.find_send_time(now))
+        if opens_pull(call):
+            waits += (self._runner_hold.until, Instant(usage.pulls_rested_at - (PULL_BURST - 1) * limits.pull_gap))
         if call.is_write:
             burst = limits.burst // 2 if background else limits.burst
             waits.append(Instant(usage.rested_at - (burst - 1) * limits.write_gap))
@@ -137,7 +154,34 @@ class Pacer:
     def find_end_of_limit(self, installation: InstallationId | None) -> Instant:
         """Return the time until which GitHub's rate limits hold back background reads. That time may be in the past."""
         usage = self._get_or_create_usage(installation)
-        return max(usage.blocked_until, usage.background_from)
+        return max(usage.request_hold.until, usage.background_from)
+
+    def estimate_end_of_issues(self, installation: InstallationId | None, count: int, now: Instant) -> Instant:
+        """Return about when the last of ``count`` more issues can be opened."""
+        usage = self._get_or_create_usage(installation)
+        return usage.issues.estimate_end(count, max(now, usage.request_hold.until, usage.content_hold.until))
+
+    def record_wait(self, call: Call, until: Instant) -> None:
+        """Remember that ``call`` waits until ``until``, so that a user can be told."""
+        key = call.installation, call.is_write
+        self._waits[key] = max(until, self._waits.get(key, _LONG_AGO))
+
+    def get_waits(self) -> Mapping[tuple[InstallationId | None, bool], Instant]:
+        """Map an installation, and whether the calls write, to the latest time until which a call had to wait."""
+        return self._waits
+
+    def record_runner_limit(self, until: Instant, now: Instant, *, is_own_user: bool) -> None:
+        """Learn that GitHub takes no writes of a runner until ``until``. No pull request is allowed until then.
+
+        If ``is_own_user`` and this bot writes with the user's token too, its other content waits as well.
+        """
+        holds = [self._runner_hold]
+        if is_own_user and self._limits.shared:
+            holds += (usage.content_hold for usage in self._usages.values())
+        for hold in holds:
+            hold.extend(until)
+            hold.slow_down(now)
+        self.record_wait(Call(None, "POST", "/pulls"), until)
 
     def count_affordable_reads(self, wanted: int, now: Instant) -> float:
         """Return how many of ``wanted`` reads a minute a steady background task should make.
@@ -149,7 +193,7 @@ class Pacer:
         affordable = float(wanted)
         for usage in self._usages.values():
             fitting = min(wanted, time_budget_ms / max(1, usage.response_times.mean_ms))
-            affordable = min(affordable, fitting * self._compute_speed(usage, now))
+            affordable = min(affordable, fitting * usage.request_hold.compute_speed(now))
         return affordable
 
     def set_clock_back(self, by: Duration) -> None:
@@ -159,13 +203,14 @@ class Pacer:
         for response_times in {usage.response_times for usage in self._usages.values()}:
             response_times.set_clock_back(by)
         for usage in self._usages.values():
-            for window in (usage.points, usage.content):
-                window.set_clock_back(by)
+            for record in (usage.points, usage.content, usage.issues, usage.request_hold, usage.content_hold):
+                record.set_clock_back(by)
             usage.rested_at = Instant(usage.rested_at - by)
-            usage.blocked_until = Instant(usage.blocked_until - by)
+            usage.pulls_rested_at = Instant(usage.pulls_rested_at - by)
             usage.background_from = Instant(usage.background_from - by)
-            usage.slowed_until = Instant(usage.slowed_until - by)
             usage.latest = Instant(usage.latest - by)
+        self._runner_hold.set_clock_back(by)
+        self._waits = {key: Instant(until - by) for key, until in self._waits.items()}
 
     def record_send(self, call: Call, now: Instant) -> None:
         """Count ``call`` as sent at ``now``. Use this only after ``find_send_time(call, now)`` returned ``now``."""
@@ -177,9 +222,14 @@ class Pacer:
         usage.response_times.record_send(call, sent_at)
         if creates_content(call):
             usage.content.spend(1, sent_at)
+        speed = usage.compute_write_speed(sent_at)
         if call.is_write:
-            gap = round(self._limits.write_gap / self._compute_speed(usage, sent_at))
-            usage.rested_at = Instant(max(usage.rested_at, sent_at) + gap)
+            usage.rested_at = Instant(max(usage.rested_at, sent_at) + round(self._limits.write_gap / speed))
+        if opens_issue(call):
+            usage.issues.record_send(sent_at, speed)
+        if opens_pull(call):
+            gap = round(self._limits.pull_gap / min(speed, self._runner_hold.compute_speed(sent_at)))
+            usage.pulls_rested_at = Instant(max(usage.pulls_rested_at, sent_at) + gap)
 
     def restore_write_history(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
         """Replace the counted writes of content by those in ``written``, which any replica may have made before."""
@@ -197,26 +247,37 @@ class Pacer:
             usage.content.spend(1, written_at)
             usage.rested_at = Instant(max(usage.rested_at, written_at) + limits.write_gap)
 
+    def restore_issue_history(self, opened: Iterable[tuple[InstallationId, Instant]], now: Instant) -> None:
+        """Replace the counted new issues by those in ``opened``, which any replica may have filed before."""
+        for usage in self._usages.values():
+            usage.issues = NewIssues.create_empty(self._limits)
+        for installation, opened_at in sorted(opened, key=itemgetter(1)):
+            issues = self._get_or_create_usage(installation).issues
+            if is_recent(opened_at, now, issues.recent.length):
+                issues.record_send(min(opened_at, now))
+
     def record_outcome(self, call: Call, outcome: Outcome, now: Instant) -> None:
         """Learn from GitHub's answer to ``call``. A rate limit, or an allowance that is used up, blocks the
-        installation.
+        installation. A limit on content blocks only the calls that create some.
         """
         usage = self._get_or_create_usage(call.installation)
         usage.response_times.record_outcome(call, outcome, now)
+        if opens_issue(call):
+            # Counted from the answer, the gap is never shorter at GitHub, however long the request took.
+            usage.issues.begin_gap(now, usage.compute_write_speed(now))
         if not isinstance(outcome, GitHubAnswer):
             return
-        until = read_retry_time(outcome, now)
-        if is_rate_limited(outcome):
-            first_wait = self._limits.unexplained_wait
-            wait = compute_backoff(first_wait, usage.strikes, MAX_BACKOFF_FACTOR * first_wait)
-            usage.strikes += 1
-            until = until or Instant(now + wait)
-            if is_secondary_limit(outcome):
-                self._slow_down(usage, until, now)
-        elif outcome.status < 400:
-            usage.strikes = 0
-        if until is not None:
-            usage.blocked_until = Instant(max(usage.blocked_until, until))
+        scope = find_limit_scope(outcome)
+        if scope is not None:
+            hold = usage.content_hold if scope is LimitScope.CONTENT else usage.request_hold
+            hold.record_refusal(outcome, now)
+            self.record_wait(call, hold.until)
+        elif until := read_retry_time(outcome, now):
+            usage.request_hold.extend(until)
+        if scope is None and outcome.status < 400:
+            usage.request_hold.record_success()
+            if creates_content(call):
+                usage.content_hold.record_success()
         if outcome.headers.get("x-ratelimit-resource", "core") == "core":
             usage.background_from = (
                 find_reset_if_nearly_exhausted(outcome, FOREGROUND_RESERVE_DIVISOR, now) or usage.background_from
@@ -240,19 +301,6 @@ class Pacer:
             content_left = usage.content.count_remaining(max_content, now)
             yield RateLimitAllowance(installation, "content per hour", content_left, max_content)
 
-    def _slow_down(self, usage: _InstallationUsage, until: Instant, now: Instant) -> None:
-        """Halve the installation's speed after a secondary limit, but only once for calls that were under way
-        together.
-        """
-        if now >= usage.slowed_until:
-            usage.slowed_to = max(MIN_SPEED, self._compute_speed(usage, now) / 2)
-        usage.slowed_until = max(usage.slowed_until, until)
-
-    def _compute_speed(self, usage: _InstallationUsage, now: Instant) -> float:
-        """Return the share of the full speed at which the installation may send calls now."""
-        hours = max(0, now - usage.slowed_until) / self._limits.hour
-        return min(1.0, usage.slowed_to + hours * SPEED_RECOVERY_PER_HOUR)
-
     def _get_or_create_usage(self, installation: InstallationId | None) -> _InstallationUsage:
         if self._limits.shared and installation is not None:
             installation = next(filter(None, self._usages), installation)
@@ -263,6 +311,13 @@ class Pacer:
             # Calls that name no installation share the user's response times too.
             if limits.shared and self._usages:
                 response_times = next(iter(self._usages.values())).response_times
-            usage = _InstallationUsage(SlidingWindow(limits.minute), SlidingWindow(limits.hour), response_times)
+            usage = _InstallationUsage(
+                points=SlidingWindow(limits.minute),
+                content=SlidingWindow(limits.hour),
+                response_times=response_times,
+                issues=NewIssues.create_empty(limits),
+                request_hold=LimitHold(LimitScope.REQUESTS, limits),
+                content_hold=LimitHold(LimitScope.CONTENT, limits),
+            )
             self._usages[installation] = usage
         return usage

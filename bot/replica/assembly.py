@@ -178,7 +178,7 @@ class Replica:
         staleness = self.freshness.find_staleness(self.state.repositories)
         held_until = {
             f"{'write' if writes else 'read'} {installation}": until
-            for (installation, writes), until in context.call_queue.held_until.items()
+            for (installation, writes), until in self._pacer.get_waits().items()
             if until > now + MIN_REPORTED_PAUSE_MS
         }
         return {

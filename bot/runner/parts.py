@@ -17,6 +17,7 @@ from bot.runner.git.check import PublishRules
 from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
+from bot.runner.github.limit_gate import LimitGate
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner.prompts.task import AttemptSituation, render_prompt
@@ -58,6 +59,8 @@ class RunnerParts:
     """The environment together with the saved settings, with which profiles are read."""
     limited_processes: LimitedProcessPool = field(default_factory=LimitedProcessPool)
     """The processes in which changed files are parsed."""
+    limit_gate: LimitGate = field(default_factory=LimitGate)
+    """What holds back the requests of ``pulls`` during a rate limit."""
 
     def check_programs(self) -> None:
         """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""

@@ -24,6 +24,7 @@ from bot.runner.fallbacks import FallbackRequests
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
+from bot.runner.limit_reporter import report_rate_limits
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.profiles.changes import reload_accepted_commands
 from bot.runner.publishing.saved_reports import post_overdue_reports
@@ -130,15 +131,18 @@ class AgentRunner:
         else:
             side_tasks.append(asyncio.create_task(self._do_jobs_beside_attempts()))
         removal_task = asyncio.create_task(self._keep_removing_published_workspaces())
-        for task in (*side_tasks, removal_task):
+        limits_task = asyncio.create_task(report_rate_limits(self._parts))
+        for task in (*side_tasks, removal_task, limits_task):
             task.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
             await cancel_and_wait(*side_tasks, repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS)
             await self._shut_down_slots()
+            await cancel_and_wait(limits_task)  # What follows must not wait for a long rate limit.
+            await self._tidy_up()
         finally:
             await cancel_and_wait(
-                *side_tasks, removal_task, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
+                *side_tasks, removal_task, limits_task, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
             )
         if self._error:
             raise self._error
@@ -297,7 +301,8 @@ class AgentRunner:
             self._report_notice(f"{profile.name} continues the work of {job.taken_over[0]} on {job.item}")
         resize = (lambda _: None) if job.fallback else self._set_slot_count  # The slots are the first profile's.
         attempt = self.attempts[slot] = AttemptExecutor(parts, slot, job, resize)
-        self._last_idle_reason = ""
+        if self._last_idle_reason != runs.FILING_REASON:  # That one would be told again after each issue.
+            self._last_idle_reason = ""
         result = _RUNNER_STOPPED_RESULT
         try:
             if not self._stopping.is_set():
@@ -339,6 +344,9 @@ class AgentRunner:
         await asyncio.wait(self._tasks.values())
         if self._error is None:
             await asyncio.gather(self._jobs.sign_off(), *map(self._sign_off_slot, waiting or [1]))
+
+    async def _tidy_up(self) -> None:
+        """With ``once``, do now what a runner that stays does regularly."""
         if self._once and self._error is None:
             await post_overdue_reports(self._parts)
             await self._cleaner.remove_published_workspaces()

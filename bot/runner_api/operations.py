@@ -21,6 +21,7 @@ BEAT = Operation("runs.beat", runs.Beat, runs.BeatResult, effect=IDEMPOTENT, rig
 APPEND_TRANSCRIPT = Operation("runs.append_transcript", runs.AppendTranscript, bool, effect=IDEMPOTENT, right=RUNNER)
 END = Operation("runs.end", runs.End, runs.EndResult, effect=IDEMPOTENT, right=RUNNER)
 BASE = Operation("runs.base", runs.BaseReport, bool, effect=IDEMPOTENT, right=RUNNER)
+REPORT_RATE_LIMIT = Operation("runs.report_rate_limit", runs.ReportRateLimit, bool, effect=IDEMPOTENT, right=RUNNER)
 SIBLINGS = Operation("runs.siblings", runs.ListSiblings, runs.SiblingRepositories, effect=READS, right=RUNNER)
 PRIVATE_DEPENDENCIES = Operation(
     "runs.private_dependencies",

@@ -59,6 +59,9 @@ Count = Annotated[int, Meta(ge=0, le=1_000_000)]
 Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
 PositiveAmount = Annotated[float, Meta(ge=0.001, le=1_000_000)]
 """A limit that must be above zero. With a limit of 0 for each issue, every ready issue would get a question."""
+MAX_RATE_LIMIT_SECONDS = 3_600
+FILING_REASON = "filing"
+"""The reason for no work while the issues of a plan wait for their turn at GitHub."""
 Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
 Output = Annotated[str, Meta(max_length=MAX_OUTPUT_CHARS)]
 Sources = tuple[Annotated[int, Meta(ge=1, le=2**53)], ...]
@@ -523,6 +526,12 @@ class BaseReport(Arguments, frozen=True):
     runner: RunnerName
     repository: Annotated[str, Meta(max_length=200)]
     failure: Literal["setup-failed", "base-failed"] | None = None
+
+
+class ReportRateLimit(Arguments, frozen=True):
+    """A rate limit of GitHub holds back the runner's writes for ``seconds``."""
+
+    seconds: Annotated[float, Meta(ge=0, le=MAX_RATE_LIMIT_SECONDS)]
 
 
 class EndResult(Struct, frozen=True):

@@ -138,6 +138,7 @@ async def open_machine(tmp_path: Path, story, variant=Variant()) -> AsyncIterato
                 bot=bot,
                 folder=folder,
                 pulls=pulls,
+                limit_gate=github.limit_gate,
                 workspaces=WorkspaceStore(folder.work_folder, pulls, environment),
                 environment=environment,
                 report=lambda _: None,

@@ -10,21 +10,27 @@ import pytest
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, Instant, IssueRef, RepoName
 from bot.github.app_auth import UserAuth, parse_configured_token
+from bot.github.limits import LimitScope, RateLimits
 from bot.github.port import Call, GitHubAnswer, NoAnswer
+from bot.runner.github import limit_gate
 from bot.runner.github import sender as runner_github
+from bot.runner.github.limit_gate import LimitGate
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.system.network import proxies
+from bot.system.tasks import cancel_and_wait
 from tests.github.tiny_server import ReceivedRequest, Say, TinyServer
 
 pytestmark = pytest.mark.anyio
 READ = Call(None, "GET", "/repos/acme/api")
 WRITE = Call(None, "POST", "/repos/acme/api/pulls", body={"title": "Été \ud800"})
 SECONDARY_LIMIT = Say(403, {"message": "You have exceeded a secondary rate limit."})
+TOO_QUICK = Say(422, {"message": "Validation Failed", "errors": [{"message": "was submitted too quickly"}]})
+QUICK_LIMITS = RateLimits().speed_up(10_000)
 
 
 @asynccontextmanager
-async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer]]:
+async def connect(*answers: Say, limits: RateLimits | None = None) -> AsyncIterator[tuple[RunnerGitHub, TinyServer]]:
     """Connect to a server that gives these answers in turn, and then none."""
     waiting = asyncio.Queue[Say]()
     for answer in answers:
@@ -35,7 +41,7 @@ async def connect(*answers: Say) -> AsyncIterator[tuple[RunnerGitHub, TinyServer
 
     renewed = parse_configured_token("the-second-token", "gh")
     auth = UserAuth(parse_configured_token("the-first-token", "gh"), "gh", lambda: renewed, lambda: Instant(DAY))
-    async with TinyServer(give_answer) as server, RunnerGitHub(server.url, auth) as github:
+    async with TinyServer(give_answer) as server, RunnerGitHub(server.url, auth, LimitGate(limits)) as github:
         yield github, server
 
 
@@ -59,7 +65,7 @@ async def test_write_is_repeated_no_sooner_than_retry_after() -> None:
     ],
 )
 async def test_no_further_request_is_sent_during_a_long_rate_limit(limit: Say, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(runner_github, "LONGEST_WAIT_SECONDS", 1)
+    monkeypatch.setattr(limit_gate, "LONGEST_UNWATCHED_WAIT", 1_000)
     async with connect(limit, limit) as (github, server):
         for number in (1, 2):
             with pytest.raises(Outage, match="rate limit"):
@@ -67,14 +73,37 @@ async def test_no_further_request_is_sent_during_a_long_rate_limit(limit: Say, m
     assert len(server.asked) == 1
 
 
-@pytest.mark.parametrize(("error", "requests"), [(SECONDARY_LIMIT, 3), (Say(502), 1), (Say(403), 1)])
-async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(
-    error: Say, requests: int, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(runner_github, "DEFAULT_RATE_LIMIT_SECONDS", 0.01)
-    async with connect(error, error, error, Say(201)) as (github, server):
+@pytest.mark.parametrize(
+    ("error", "requests"), [(SECONDARY_LIMIT, 3), (TOO_QUICK, 3), (Say(422), 1), (Say(502), 1), (Say(403), 1)]
+)
+async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(error: Say, requests: int) -> None:
+    async with connect(error, error, error, Say(201), limits=QUICK_LIMITS) as (github, server):
         await github.send(WRITE)
     assert len(server.asked) == requests
+
+
+@pytest.mark.parametrize(("limit", "scope"), [(SECONDARY_LIMIT, LimitScope.REQUESTS), (TOO_QUICK, LimitScope.CONTENT)])
+async def test_watched_write_is_repeated_until_the_limit_has_ended(limit: Say, scope: LimitScope) -> None:
+    told = list[LimitScope]()
+    async with connect(*[limit] * 4, Say(201), limits=QUICK_LIMITS) as (github, _):
+        github.limit_gate.on_limit = lambda scope, _: told.append(scope)
+        answer = await github.send(WRITE)
+    assert isinstance(answer, GitHubAnswer)
+    assert (answer.status, told) == (201, [scope] * 4)
+
+
+async def test_limit_on_content_holds_the_writes_of_other_slots_but_no_read() -> None:
+    refused = asyncio.Event()
+    async with connect(TOO_QUICK, Say(), Say(201)) as (github, server):
+        github.limit_gate.on_limit = lambda *_: refused.set()
+        first = asyncio.create_task(github.send(WRITE))
+        await refused.wait()
+        second = asyncio.create_task(github.send(WRITE))
+        await github.send(READ)
+        assert not first.done()
+        assert not second.done()
+        await cancel_and_wait(first, second)
+    assert server.paths("POST") == [WRITE.path]
 
 
 @pytest.mark.parametrize(("status", "errors", "requests"), [(502, 2, 3), (503, 9, 4), (404, 1, 1)])

@@ -51,4 +51,5 @@ async def open_runner_parts(
             report=partial(print_event, terminal.redaction),
             settings=environment,
             limited_processes=limited_processes,
+            limit_gate=github.limit_gate,
         )

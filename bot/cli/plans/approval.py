@@ -13,8 +13,10 @@ from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
+from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
 from bot.cli.plans.drafting import parse_command_words
+from bot.cli.plans.github_wait import print_wait_for_github
 from bot.commands.parser import parse_terminal_command
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.service.requesting import preselect_together
@@ -102,7 +104,10 @@ def approve_draft(
     if together is not None:
         # First, since a runner may take the issues as soon as they are filed.
         call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
-    return send_approval(environment, [split.draft])
+    exit_code = send_approval(environment, [split.draft])
+    if shows_checks and not exit_code:
+        print_wait_for_github(fetch_bot_report(environment))
+    return exit_code
 
 
 def run_preflight(environment: Mapping[str, str], request: PreflightRequest, refusal: str = _NOT_APPROVED) -> None:

@@ -12,6 +12,7 @@ from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_f
 from bot.cli.output.formatting import parse_since_option, print_safe_text, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
 from bot.cli.output.times import format_duration, format_output_time, localize_times
+from bot.cli.plans.github_wait import print_wait_for_github
 from bot.cli.terminal import json_option, pass_environment
 from bot.config.folder import get_sleeps_path
 from bot.config.variables import get_data_dir
@@ -27,6 +28,7 @@ from bot.features.oversight.awareness.ranking import format_silence_command, lis
 from bot.features.oversight.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
+from bot.orchestrator.why.waits import describe_wait_for_github
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.sleeps import Sleep, load_sleeps
@@ -78,6 +80,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
                     "silences": silence_count,
                     "lines": data,
                     "stale": staleness,
+                    "rate_limit": describe_wait_for_github(report),
                     "sleeps": [sleep._asdict() for sleep in sleeps],
                 }
             )
@@ -87,6 +90,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show_table(("rule", "since", "what"), rows, piped_text)
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
+        print_wait_for_github(report)
         if sleeps and not wants_json():
             print_safe_text(_describe_sleeps(sleeps), err=True)
         if silence_count and not wants_json():

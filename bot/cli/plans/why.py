@@ -13,11 +13,13 @@ from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.output.times import localize_times
-from bot.cli.plans.turns import TurnRow, list_turn_rows, print_turns
+from bot.cli.plans.github_wait import print_wait_for_github
+from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.agents.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import HISTORY_TRACERS, format_timestamp
+from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.cause_history import (
     CauseEvent,
     contains_item,
@@ -47,8 +49,7 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
     with open_ledger_view(environment) as ledger:
         if "#" in subject or "://" in subject:
             item = ledger.resolve_item(subject)
-            turns = list_turn_rows(ledger, fetch_bot_report(environment), item)
-            _explain_item(item, subject, ledger, turns)
+            _explain_item(item, subject, ledger, fetch_bot_report(environment))
             return
         if _explain_feature_subject(subject, ledger):
             return
@@ -73,7 +74,8 @@ def _explain_cause(cause: str, events: tuple[CauseEvent, ...], ledger: LedgerVie
     yield from (f"\n{line}" for line in story.describe_pending_state(cause))
 
 
-def _explain_item(item: IssueId, subject: str, ledger: LedgerView, turns: list[TurnRow]) -> None:
+def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotReport) -> None:
+    turns = list_turn_rows(ledger, report, item)
     causes = list(find_decisions_about_item(item, ledger.history))
     if not causes and item not in ledger.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
@@ -84,6 +86,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, turns: list[T
         return
     show_markdown(replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience()))
     print_turns(turns)
+    print_wait_for_github(report)
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:
         if lines := list(trace.at(item, ledger.history, sentences)):

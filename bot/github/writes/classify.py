@@ -26,8 +26,6 @@ RATE_LIMIT_RETRY_DELAY = Duration(60_000)
 MAX_OUTAGE_DURATION = Duration(24 * 3_600_000)
 """An action that keeps failing for this long is given up."""
 MAX_REASON_LENGTH = 240
-TOO_QUICK_MESSAGE = "submitted too quickly"
-"""The words by which a 422 reports a rate limit on new content."""
 SUB_ISSUE_COLLISION_MESSAGE = "priority has already been taken"
 """The words by which a 422 reports that somebody added another sub-issue to the same parent at the same time."""
 
@@ -119,7 +117,7 @@ def classify_outcome(call: Call, timed_outcome: TimedOutcome, tries: int) -> Cal
             return RetryLater(reason, answered_at, retry_at, uncertain=sent and call.is_write)
         case NoToken(reason=reason):
             return RetryLater(reason, answered_at, retry_at, uncertain=False)
-        case GitHubAnswer() as answer if is_rate_limited(answer) or _is_422_with_message(answer, TOO_QUICK_MESSAGE):
+        case GitHubAnswer() as answer if is_rate_limited(answer):
             default_retry_at = Instant(answered_at + compute_retry_delay(RATE_LIMIT_RETRY_DELAY, tries))
             return RetryLater(
                 _describe_failed_answer(answer),
@@ -156,7 +154,7 @@ def label_failure(outcome: Outcome) -> str | None:
             return "no-answer"
         case NoToken():
             return "no-token"
-        case GitHubAnswer() if is_rate_limited(outcome) or _is_422_with_message(outcome, TOO_QUICK_MESSAGE):
+        case GitHubAnswer() if is_rate_limited(outcome):
             return "rate-limit"
         case GitHubAnswer(status) if status < 400:
             return None

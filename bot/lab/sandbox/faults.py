@@ -66,7 +66,7 @@ class Collision:
 
 @dataclass(frozen=True, slots=True)
 class TooQuick:
-    """422 instead of a new comment: it "was submitted too quickly"."""
+    """422 instead of a new comment or pull request: it "was submitted too quickly"."""
 
     retry_after_s: int | None = None
 

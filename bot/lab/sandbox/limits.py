@@ -1,9 +1,11 @@
-"""Rate limits: the hourly one with its headers, and the secondary one on creating content.
+"""Rate limits: the hourly one with its headers, and the secondary ones on creating content.
+
+GitHub does not document those on issues and pull requests. Their numbers and answers are as its users report them.
 
 https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Duration, Instant
@@ -11,11 +13,22 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
 
 SECONDARY = "You have exceeded a secondary rate limit. Please wait before you try again."
+CONTENT_BLOCKED = (
+    "You have exceeded a secondary rate limit and have been temporarily blocked from content creation. "
+    "Please retry your request again later."
+)
+ISSUES_PER_MINUTE = 20
+ISSUES_PER_HOUR = 150
+PULLS_IN_A_ROW = 9
+"""The most pull requests within a sixth of a minute. Reports name the tenth in a row, but no time."""
 
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """``None`` switches a limit off. ``minute`` and ``hour``: their length here (ms)."""
+    """``None`` switches a limit off. ``minute`` and ``hour``: their length here (ms).
+
+    Without both limits on content, there is none on issues and pull requests either.
+    """
 
     per_hour: int = 5_000
     content_per_minute: int | None = 80
@@ -31,18 +44,18 @@ class Limits:
 
 @dataclass(frozen=True, slots=True)
 class Usage:
-    """What one caller has used: requests since ``since``, and when it created content."""
+    """What one caller has used: requests since ``since``, and when it created content, issues and pulls."""
 
     since: Instant
     used: int = 0
     created: tuple[Instant, ...] = ()
+    issues: tuple[Instant, ...] = ()
+    pulls: tuple[Instant, ...] = ()
 
     def at(self, now: Instant, hour: Duration) -> "Usage":
         """The same, without what has expired."""
-        recent = tuple(when for when in self.created if now - when < hour)
-        if now - self.since >= hour:
-            return Usage(now, 0, recent)
-        return replace(self, created=recent)
+        current = replace(self, since=now, used=0) if now - self.since >= hour else self
+        return replace(current, created=_select_recent(self.created, hour, now))
 
 
 def spend(limits: Limits, usage: Usage) -> Usage:
@@ -52,20 +65,42 @@ def spend(limits: Limits, usage: Usage) -> Usage:
     return replace(usage, used=usage.used + 1)
 
 
-def create(limits: Limits, usage: Usage, now: Instant) -> Usage:
-    """Count one more creation. Raises Refusal(403) with ``retry-after`` over the secondary limit."""
+def create(limits: Limits, usage: Usage, now: Instant, path: str) -> Usage:
+    """Count one more creation at the route ``path``. Raises Refusal over a secondary limit."""
     if limits.content_per_minute is None and limits.content_per_hour is None:
         return usage
     windows = ((limits.content_per_minute, limits.minute), (limits.content_per_hour, limits.hour))
     for most, span in windows:
-        within = [when for when in usage.created if now - when < span]
+        within = _select_recent(usage.created, span, now)
         if most is not None and len(within) >= most:
-            raise secondary(max(1, (within[0] + span - now + 999) // 1000))
+            retry_after_s = max(1, (within[0] + span - now + 999) // 1000)
+            raise Refusal(403, CONTENT_BLOCKED, {"retry-after": str(retry_after_s)})
+    if path.endswith("/issues"):
+        usage = _count_issue(limits, usage, now)
+    elif path.endswith("/pulls"):
+        usage = _count_pull(limits, usage, now)
     return replace(usage, created=(*usage.created, now))
 
 
-def secondary(retry_after_s: int) -> Refusal:
-    return Refusal(403, SECONDARY, {"retry-after": str(retry_after_s)})
+def _count_issue(limits: Limits, usage: Usage, now: Instant) -> Usage:
+    """Count a new issue. Raises Refusal(403), without ``retry-after``, if there were too many."""
+    of_hour = _select_recent(usage.issues, limits.hour, now)
+    if len(of_hour) >= ISSUES_PER_HOUR or len(_select_recent(of_hour, limits.minute, now)) >= ISSUES_PER_MINUTE:
+        raise Refusal(403, CONTENT_BLOCKED)
+    return replace(usage, issues=(*of_hour, now))
+
+
+def _count_pull(limits: Limits, usage: Usage, now: Instant) -> Usage:
+    """Count a new pull request. Raises Refusal(422), without ``retry-after``, if there were too many."""
+    in_a_row = _select_recent(usage.pulls, Duration(limits.minute // 6), now)
+    if len(in_a_row) >= PULLS_IN_A_ROW:
+        error = {"resource": "PullRequest", "code": "custom", "message": "was submitted too quickly"}
+        raise Refusal(422, "Validation Failed", errors=(error,))
+    return replace(usage, pulls=(*in_a_row, now))
+
+
+def _select_recent(times: Sequence[Instant], span: Duration, now: Instant) -> tuple[Instant, ...]:
+    return tuple(when for when in times if now - when < span)
 
 
 def headers(limits: Limits, usage: Usage) -> Mapping[str, str]:

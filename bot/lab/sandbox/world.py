@@ -190,7 +190,7 @@ class World:
 
     def _count_content(self, route: Route, caller: Caller, usage: Usage, now: Instant) -> None:
         if route.creates:
-            self._usage[str(caller)] = limits.create(self._limits, usage, now)
+            self._usage[str(caller)] = limits.create(self._limits, usage, now, route.path)
 
     def _by_name(self, path: str) -> str:
         """``/repositories/{id}/…`` is another way to write ``/repos/{owner}/{repo}/…``."""

@@ -8,7 +8,7 @@ from collections.abc import Callable
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant
-from bot.github.pacer import creates_content
+from bot.github.pacer import creates_content, opens_issue
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.retry_timing import compute_earliest_retry_time
 from bot.github.writes.task import SettleResult, TimedOutcome, WriteResult, WriteTask
@@ -23,6 +23,8 @@ REDIRECT_STATUSES = (301, 302, 307, 308)
 
 MAX_PACER_WAIT_MS = 2_000
 """If the pacer delays a write by more than this, its action restarts later, with fresh reads and a new text."""
+MAX_ISSUE_WAIT_MS = 3_000
+"""The same for a new issue, so that the gap between two issues costs no second reading."""
 
 
 class Superseded(Exception):
@@ -70,8 +72,9 @@ class ActionRun:
         """
         context = self.context
         task = self.task
+        longest_wait_ms = MAX_ISSUE_WAIT_MS if opens_issue(call) else MAX_PACER_WAIT_MS
         while (ready_at := context.call_queue.try_reserve(call, self.background)) is not None:
-            if ready_at > context.now + MAX_PACER_WAIT_MS:
+            if ready_at > context.now + longest_wait_ms:
                 raise WriteDelayed(ready_at)
             await context.scheduler.sleep_until(ready_at)
             self._raise_if_superseded()

@@ -8,13 +8,13 @@ from collections import deque
 from collections.abc import Callable
 
 from bot.basics.vocabulary import InstallationId, Instant
-from bot.github.pacer import Pacer, creates_content
+from bot.github.pacer import Pacer, creates_content, opens_issue
 from bot.github.port import Call
 from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 
-CallQueueKey = tuple[bool, InstallationId | None, bool, bool]
-"""The key of a queue: whether the call is in the background, its installation, whether it writes, and whether
-it creates content.
+CallQueueKey = tuple[bool, InstallationId | None, bool, bool, bool]
+"""The key of a queue: whether the call is in the background, its installation, whether it writes, whether
+it creates content, and whether it opens an issue.
 """
 
 
@@ -26,12 +26,10 @@ class CallQueue:
         self._scheduler = scheduler
         self._now = now
         self._queues: dict[CallQueueKey, deque[WakeSignal]] = {}
-        self.held_until: dict[tuple[InstallationId | None, bool], Instant] = {}
-        """Maps (installation, whether the call writes) to the time until which the last held call had to wait."""
 
     async def wait_for_turn(self, call: Call, background: bool) -> None:
         """Wait until the pacer allows ``call``, which then counts as sent."""
-        queue_key = (background, call.installation, call.is_write, creates_content(call))
+        queue_key = (background, call.installation, call.is_write, creates_content(call), opens_issue(call))
         if queue_key not in self._queues and self.try_reserve(call, background) is None:
             return
         queue = self._queues.setdefault(queue_key, deque())
@@ -52,7 +50,7 @@ class CallQueue:
         now = self._now()
         ready_at = self._pacer.find_send_time(call, now, background=background)
         if ready_at > now:
-            self.held_until[call.installation, call.is_write] = ready_at
+            self._pacer.record_wait(call, ready_at)
             return ready_at
         self._pacer.record_send(call, now)
         return None

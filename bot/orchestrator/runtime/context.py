@@ -39,7 +39,7 @@ from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import Inbound, InstallationChanged, ItemDeleted, ItemTransferred, RepositoryChanged
 from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import Place, Text
-from bot.state.feature_tables.batches import iter_batch_starts
+from bot.state.feature_tables.batches import iter_batch_filings, iter_batch_starts
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -181,6 +181,7 @@ class WorkerContext:
         for installation, began in iter_batch_starts(self.state):
             written.setdefault(installation, []).append(began)
         self._pacer.restore_write_history(written, self.now)
+        self._pacer.restore_issue_history(iter_batch_filings(self.state), self.now)
 
     def terminate(self, error: BaseException | None) -> None:
         """End this replica. ``error`` is the exception that a coroutine did not handle, if that is the reason."""

@@ -77,6 +77,8 @@ class BotReport(PendingWorkReport, total=False):
     running: bool
     signatures: SignaturesReport
     messaging: MessagingReport
+    filing: str
+    """A sentence on the issues that wait for their turn at GitHub, if there are any."""
     turns: object
     """``LiveFacts`` as JSON."""
     background: TasksReport

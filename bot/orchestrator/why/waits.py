@@ -5,6 +5,7 @@ from functools import partial
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant
+from bot.github.limits import LimitScope, describe_limit_wait
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import format_timestamp
@@ -53,6 +54,18 @@ def list_pending_work(state: State, history: HistoryReader, report: BotReport | 
     for group in list_backlogs(state, partial(get_entry_time, history)):
         reason = _explain_wait(group, state, history, report)
         yield PendingWork(group.what, len(group.works), group.since, reason)
+
+
+def describe_wait_for_github(report: BotReport) -> str | None:
+    """Return one sentence on the rate limit that ecos waits for, or None if there is none."""
+    if report.get("polling", {}).get("unreachable"):
+        return None
+    held = report.get("held", {})
+    if ends_for_reads := [until for calls, until in held.items() if calls.startswith("read")]:
+        return describe_limit_wait(LimitScope.REQUESTS, max(ends_for_reads))
+    if "filing" in report:
+        return report["filing"]
+    return describe_limit_wait(LimitScope.CONTENT, max(held.values())) if held else None
 
 
 def _explain_wait(group: InstallationBacklog, state: State, history: HistoryReader, report: BotReport | None) -> str:

@@ -81,6 +81,7 @@ class AttemptClaim:
         self._seconds_left = job.seconds_left
         self._dollars_left = job.dollars_left
         self._heartbeat_requested = asyncio.Event()
+        self._deferred_stop: tuple[AgentAttemptEnding, str] | None = None
 
     @property
     def seconds_used(self) -> float:
@@ -124,9 +125,12 @@ class AttemptClaim:
     def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
         """Tell the attempt to stop with this ending, unless it is publishing.
 
-        A push that has begun is finished, together with its pull request.
+        A push that has begun is finished, together with its pull request. Only a rate limit, which may last an
+        hour, is not waited for: the next attempt then completes what is missing.
         """
-        if not (self.stopped.done() or self.is_publishing):
+        if self.is_publishing and not self._parts.limit_gate.is_holding_writes:
+            self._deferred_stop = ending, detail
+        elif not self.stopped.done():
             self.stopped.set_result(AttemptResult(ending, detail))
 
     async def end(self, result: AttemptResult) -> None:
@@ -187,6 +191,8 @@ class AttemptClaim:
             with suppress(TimeoutError):
                 await wait_for(self._heartbeat_requested.wait(), HEARTBEAT_INTERVAL_SECONDS)
             self._heartbeat_requested.clear()
+            if self._deferred_stop and self._parts.limit_gate.is_holding_writes:
+                self.stop(*self._deferred_stop)
             if self.stage == "agent" or self.activity == _MENDING:
                 with suppress(OSError):  # the next stage reports it
                     self._save_progress()

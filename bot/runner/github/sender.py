@@ -1,4 +1,4 @@
-"""Sends the runner's calls to GitHub with githubkit, which waits for a rate limit and then repeats the request.
+"""Sends the runner's calls to GitHub with githubkit. A call that hits a rate limit waits, and is repeated.
 
 docs/dev/decisions.md#dependencies says which parts of githubkit are left out, and why.
 """
@@ -6,68 +6,42 @@ docs/dev/decisions.md#dependencies says which parts of githubkit are left out, a
 import asyncio
 import json
 import re
-import time
 from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
-from datetime import timedelta
 from typing import Self
 from urllib.parse import urlencode
 
 import httpx
 from githubkit import GitHubCore
-from githubkit.exception import GitHubException, RateLimitExceeded, RequestError, RequestFailed
-from githubkit.retry import RetryOption
+from githubkit.exception import RequestError, RequestFailed
 from githubkit.throttling import LocalThrottler
 
 from bot.github.app_auth import UserAuth
 from bot.github.etags import EtagCache
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
-from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.watch import add_watchers
+from bot.runner.github.limit_gate import LimitGate
 from bot.system.network.clients import create_transport
 from bot.system.network.failures import describe_connection_error
 
 TIMEOUT_SECONDS = 30.0
 MAX_CONCURRENT_REQUESTS = 10
-MAX_RETRIES = 2
 READ_PAUSES_SECONDS = (0.25, 1, 3)
 """The pauses before the repetitions of a read that got no answer, or an error of the server."""
-DEFAULT_RATE_LIMIT_SECONDS = 60
-"""The wait that GitHub asks for after a rate limit that does not say when it ends."""
-LONGEST_WAIT_SECONDS = 120
-"""The longest rate limit that the runner waits for.
-
-During a longer one, calls fail without a request, so that the runner gives its issues back.
-"""
-MAX_RATE_LIMIT_SECONDS = 3600
 
 
 class RedirectToOtherHost(Exception):
     """Raised instead of following a redirect to another host, which must not get the token."""
 
 
-class _RateLimitTooLong(Exception):
-    """The request was not sent, since a rate limit lasts too long to wait for."""
-
-
 class _Throttler(LocalThrottler):
-    """Holds back the requests of all slots during a rate limit, and limits the time of each request."""
-
-    _limited_until = 0.0
-
-    def hold_requests(self, seconds: float) -> None:
-        self._limited_until = max(self._limited_until, time.monotonic() + seconds)
+    """Limits the time of each request, once it is its turn."""
 
     @asynccontextmanager
     async def async_acquire(self, request: httpx.Request) -> AsyncGenerator[None, None]:
-        async with super().async_acquire(request):
-            while (seconds := self._limited_until - time.monotonic()) > 0:
-                if seconds > LONGEST_WAIT_SECONDS:
-                    raise _RateLimitTooLong
-                await asyncio.sleep(seconds)
-            async with asyncio.timeout(TIMEOUT_SECONDS):
-                yield
+        async with super().async_acquire(request), asyncio.timeout(TIMEOUT_SECONDS):
+            yield
 
 
 class RunnerGitHub:
@@ -75,19 +49,19 @@ class RunnerGitHub:
     share it.
     """
 
-    def __init__(self, api_url: str, auth: UserAuth) -> None:
+    def __init__(self, api_url: str, auth: UserAuth, limit_gate: LimitGate | None = None) -> None:
+        self.limit_gate = limit_gate or LimitGate()
         self._url = httpx.URL(api_url)
         self._auth = auth
         self._etags = EtagCache()
-        self._throttler = _Throttler(MAX_CONCURRENT_REQUESTS)
         self._githubkit = GitHubCore(
             base_url=api_url,
             user_agent="ecos",
             async_transport=add_watchers(create_transport(self._url)),
-            async_event_hooks={"request": [self._authorize], "response": [_repair_rate_limit_headers]},
+            async_event_hooks={"request": [self._authorize], "response": [_drop_unreadable_limit_headers]},
             http_cache=False,
-            throttler=self._throttler,
-            auto_retry=self._decide_retry,
+            throttler=_Throttler(MAX_CONCURRENT_REQUESTS),
+            auto_retry=False,
         )
 
     async def __aenter__(self) -> Self:
@@ -99,13 +73,22 @@ class RunnerGitHub:
 
     async def send(self, call: Call) -> Outcome:
         """Send a call. A write is repeated only if it had no effect: after a rate limit, or with a renewed token."""
-        outcome = await self._send_with_valid_token(call)
+        outcome = await self._send_within_limits(call)
         for seconds in READ_PAUSES_SECONDS:
             if call.method != "GET" or not is_passing_failure(outcome):
                 break
             await asyncio.sleep(seconds)
-            outcome = await self._send_with_valid_token(call)
+            outcome = await self._send_within_limits(call)
         return outcome
+
+    async def _send_within_limits(self, call: Call) -> Outcome:
+        retries = 0
+        while await self.limit_gate.wait_for_turn(call):
+            outcome = await self._send_with_valid_token(call)
+            if not self.limit_gate.record_outcome(call, outcome, retries):
+                return outcome
+            retries += 1
+        return GitHubAnswer(429)
 
     async def _send_with_valid_token(self, call: Call) -> Outcome:
         token = self._auth.token
@@ -136,8 +119,6 @@ class RunnerGitHub:
             return NoAnswer(describe_connection_error(error.exc), sent=not is_unsent)
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
-        except _RateLimitTooLong:
-            return GitHubAnswer(429)
         answer = self._parse_response(response.raw_response)
         if answer.status == 200:
             self._etags.remember(call, url, answer.headers, response.content)
@@ -155,25 +136,12 @@ class RunnerGitHub:
             raise RedirectToOtherHost
         request.headers["Authorization"] = f"Bearer {self._auth.token.value}"
 
-    def _decide_retry(self, error: GitHubException, retries: int) -> RetryOption:
-        """Retry after rate limits only. After an error of the server, a write may have had its effect."""
-        if isinstance(error, RateLimitExceeded):
-            # githubkit would take 0 for a minute.
-            seconds = min(max(error.retry_after.total_seconds(), 1), MAX_RATE_LIMIT_SECONDS)
-        elif isinstance(error, RequestFailed) and is_rate_limited(self._parse_response(error.exc.response)):
-            seconds = DEFAULT_RATE_LIMIT_SECONDS  # githubkit knows a limit only by its headers
-        else:
-            return RetryOption(do_retry=False)
-        self._throttler.hold_requests(seconds)
-        may_retry = retries < MAX_RETRIES and seconds <= LONGEST_WAIT_SECONDS
-        return RetryOption(may_retry, timedelta(seconds=seconds))
 
-
-async def _repair_rate_limit_headers(response: httpx.Response) -> None:
-    """Set a default ``retry-after`` if githubkit cannot read the time in the headers, such as a date from a proxy."""
-    name = "retry-after" if "retry-after" in response.headers else "x-ratelimit-reset"
-    if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):
-        response.headers["retry-after"] = str(DEFAULT_RATE_LIMIT_SECONDS)
+async def _drop_unreadable_limit_headers(response: httpx.Response) -> None:
+    """Remove the times in the headers for which githubkit would raise, such as a date from a proxy."""
+    for name in ("retry-after", "x-ratelimit-reset"):
+        if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):
+            del response.headers[name]
 
 
 def is_passing_failure(outcome: Outcome) -> bool:

@@ -47,6 +47,15 @@ def is_being_closed_unchanged(issue: IssueId, state: State, now: Instant) -> boo
     return report is not None and now - report.at < MAX_TIME_TO_CLOSE
 
 
+def iter_batch_filings(state: State) -> Iterator[tuple[InstallationId, Instant]]:
+    """Yield where and when each issue of a batch was opened."""
+    for issue in BATCH_ISSUES.of(state):
+        item = state.items.get(issue)
+        repository = state.repositories.get(issue.repo)
+        if item and repository and repository.installation is not None:
+            yield repository.installation, item.created_at
+
+
 def iter_batch_starts(state: State) -> Iterator[tuple[InstallationId, Instant]]:
     """Yield where and when each attempt of a batch began. The pacer counts each as the write of a pull request."""
     for issue in BATCH_ISSUES.of(state):

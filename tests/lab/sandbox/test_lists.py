@@ -21,6 +21,31 @@ REPO = "/repos/gerivdb/WAZAA"
 ISSUE = f"{REPO}/issues/29"
 
 
+def test_issues_beyond_twenty_a_minute_or_150_an_hour_are_refused_without_a_time(client: Client) -> None:
+    me = client.signed_in()
+    statuses = []
+    for minute in range(8):
+        me.now = Instant(START + minute * 60_000)
+        answers = [me.call("POST", f"{REPO}/issues", {"title": "One more"}) for _ in range(21)]
+        statuses.append([answer.status for answer in answers])
+        assert "retry-after" not in answers[-1].headers
+
+    assert statuses == [[201] * 20 + [403]] * 7 + [[201] * 10 + [403] * 11]
+    assert me.status("POST", f"{ISSUE}/comments", {"body": "This goes on."}) == 201
+
+
+def test_tenth_pull_request_in_a_row_was_submitted_too_quickly(client: Client) -> None:
+    me = client.signed_in()
+    pulls = [{"title": "One more", "head": f"branch-{number}", "base": "main"} for number in range(10)]
+    *opened, refused = (me.call("POST", f"{REPO}/pulls", pull) for pull in pulls)
+
+    assert [answer.status for answer in (*opened, refused)] == [201] * 9 + [422]
+    assert b"was submitted too quickly" in refused.body
+    assert "retry-after" not in refused.headers
+    me.now = Instant(START + 10_000)
+    assert me.status("POST", f"{REPO}/pulls", pulls[-1]) == 201
+
+
 def test_a_list_comes_in_pages_that_lead_on(world: World, client: Client) -> None:
     for number in range(5):
         world.act(acts.Comment("tom", WAZAA, 29, f"number {number}"), START)

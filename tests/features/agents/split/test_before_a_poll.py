@@ -40,6 +40,7 @@ def propose_without_the_middle():
 def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
     laptop = propose_without_the_middle()
     laptop.run("approve")
+    laptop.wait(3_000)  # The second issue is filed after this gap.
     assert laptop.get_item_id(FIRST) in laptop.state.items
 
     laptop.run("split", HERE)

@@ -3,6 +3,7 @@
 from bot.api.caller import Caller
 from bot.api.operation import HandlerBinding, bind_handler
 from bot.features.agents.runs.repository_names import list_repository_names
+from bot.features.agents.runs.service.batch_pacing import record_runner_limit
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.jsonrpc import Nothing
@@ -20,6 +21,7 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.APPEND_TRANSCRIPT, runs.append_transcript),
         bind_handler(operations.END, runs.end_attempt),
         bind_handler(operations.BASE, runs.record_base_result),
+        bind_handler(operations.REPORT_RATE_LIMIT, record_runner_limit),
         bind_handler(operations.REPOSITORY_NAMES, _list_visible_names),
         bind_handler(operations.SIBLINGS, runs.list_sibling_repositories),
         bind_handler(operations.PRIVATE_DEPENDENCIES, runs.list_private_dependencies),

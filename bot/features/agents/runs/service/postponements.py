@@ -18,8 +18,10 @@ class Postponements:
         self._postponed_starts: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """For each profile and issue, until when the issue is skipped, and why."""
 
-    def postpone_start(self, caller: Caller, item: IssueId, reason: str) -> None:
-        until = Instant(caller.ports.now() + START_RETRY_DELAY)
+    def postpone_start(self, caller: Caller, item: IssueId, reason: str, end: Instant | None = None) -> None:
+        """Skip ``item`` for a while, but no longer than until the ``end`` of the reason, if that is known."""
+        retry_at = Instant(caller.ports.now() + START_RETRY_DELAY)
+        until = min(retry_at, end or retry_at)
         self._postponed_starts[caller.holder.agent, item] = until, reason
 
     def map_postponed_starts(self, caller: Caller) -> dict[IssueId, str]:

@@ -23,7 +23,7 @@ from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.joint_rules import find_open_pull
 from bot.features.agents.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.agents.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim
-from bot.features.agents.runs.service.batch_pacing import RATE_LIMIT_REASON, wait_for_room
+from bot.features.agents.runs.service.batch_pacing import wait_for_room
 from bot.features.agents.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.agents.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.agents.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
@@ -42,10 +42,12 @@ from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.features.agents.runs.watcher import build_vanished_end_call
+from bot.features.agents.split.filing_pace import Filing, estimate_filing
 from bot.features.agents.tools.backlog import RankedBacklog
 from bot.features.agents.tools.next_issue import RECHECK_INTERVAL_SECONDS
 from bot.features.agents.tools.repairs import find_repairable_pull
 from bot.features.agents.tools.waiting_calls import MIN_WAKE_INTERVAL_SECONDS
+from bot.github.limits import LimitScope, describe_limit_wait
 from bot.messaging.tokens import GrantIndex, generate_token, hash_token
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import BASE_FAULTS
@@ -212,13 +214,17 @@ class AttemptStarter:
         )
         is_looking_for_work = self._is_looking_for_work(caller, params, reason)
         is_catching_up = staleness is not None and not staleness.is_lasting
+        filing = _estimate_filing_for_runner(caller, params) if reason in NOTHING_READY_REASONS else None
         may_find_work_soon = is_looking_for_work and bool(
             is_catching_up
+            or filing
             or self.conflict_poller.find_next_poll_time(caller)
             or self._postponements.map_postponed_starts(caller)
             or self.issue_changes.list_issues_with_unread_changes(caller)
         )
-        if is_looking_for_work:
+        if filing and (sentence := filing.describe(caller.ports.now())):
+            reason, message = types.FILING_REASON, sentence
+        elif is_looking_for_work:
             message = self._postponements.explain_postponed_issues(caller, message)
         return types.NextResult(
             slots=slots,
@@ -315,8 +321,9 @@ class AttemptStarter:
             self._starts_in_progress[profile] += 1
             try:
                 with self._backlog.mark_claim_pending(item):
-                    if item in batch_issues and not await wait_for_room(caller, item):
-                        self._postponements.postpone_start(caller, item, RATE_LIMIT_REASON)
+                    if item in batch_issues and (room_at := await wait_for_room(caller, item)):
+                        reason = describe_limit_wait(LimitScope.CONTENT, room_at)
+                        self._postponements.postpone_start(caller, item, reason, room_at)
                         tried.update(batch_issues)
                     elif job := await self._try_start_attempt(caller, params, item, chain):
                         return job
@@ -468,6 +475,19 @@ class AttemptStarter:
 
 def _list_chain(caller: Caller, params: types.Next, fallbacks: Sequence[FallbackSlot]) -> tuple[Runner, ...]:
     return (describe_runner(caller, params), *(slot.runner for slot in fallbacks)) if fallbacks else ()
+
+
+def _estimate_filing_for_runner(caller: Caller, params: types.Next) -> Filing | None:
+    """Estimate the filing of the issues that may become work for this runner."""
+    if params.issue:
+        return None
+    own_plan = caller.resolve_item(params.plan) if params.plan else None
+    return estimate_filing(
+        caller.state,
+        caller.ports.pacer,
+        caller.ports.now(),
+        lambda plan: plan.repo in caller.sees and own_plan in (None, plan),
+    )
 
 
 def _explain_missing_label(caller: Caller, params: types.Next) -> str:
