@@ -6,7 +6,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner_api.pins import FailedCommand, PassedTests
-from bot.runner_api.runs import PushedWork
+from bot.runner_api.runs import PushedWork, ScriptFailure
 
 
 class AttemptResult(NamedTuple):
@@ -35,3 +35,8 @@ class AttemptResult(NamedTuple):
     """What the issue's work lacks after a reply that came with no push."""
     workflow_diff: str = ""
     """The change of workflows that needs an approval."""
+    exit_code: int | None = None
+    """The code with which a script has failed."""
+    script_failure: ScriptFailure | None = None
+    foreign_head: str = ""
+    """The newest commit of a branch that has a person's work, which a script's result would replace."""

@@ -27,6 +27,8 @@ MAX_TRANSCRIPT_CHUNK_CHARS = 20_000
 """A chunk of this length fits into one request, even if JSON escapes each character."""
 MAX_SUMMARY_CHARS = 8_000
 """The number of characters of an agent's summary that the bot keeps for the review."""
+MAX_CAUSE_CHARS = 1_500
+"""The number of characters of a script's output that a question quotes."""
 MAX_TEST_COMMANDS = 20
 """The number of test commands that the bot keeps for the review."""
 MAX_FALLBACKS = 5
@@ -84,6 +86,8 @@ def describe_hold(need: str, *, is_script: bool) -> str:
     """Say why a run waits for a person. A script uses nothing up, since its first failure asks."""
     if is_script and need in ("attempts", "turns"):
         return "a script runs again only after an answer"
+    if is_script and need == "foreign-commits":
+        return "only an answer lets the script replace a person's commits"
     return HOLD_REASON_TEXTS[need]
 
 
@@ -334,6 +338,12 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     tries_pins: bool = False
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
     copy: CopyJob | None = None
+    takes_script_causes: bool = False
+    """Whether the bot accepts ``End.script_failure`` and ``End.foreign_head``."""
+    runner_commits: tuple[str, ...] = ()
+    """The commits that runners have pushed to ``pull_request``."""
+    replaceable_heads: tuple[str, ...] = ()
+    """The commits up to which a person has allowed a script to replace all work on the branch."""
 
     @property
     def is_persons_pull(self) -> bool:
@@ -458,6 +468,18 @@ class AppendTranscript(Arguments, frozen=True):
     is_last: bool = False
 
 
+class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """Why the attempt of a script has published nothing. The texts have no secrets, and no folders of the machine."""
+
+    detail: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
+    """The runner's own words."""
+    exit_code: Annotated[int, Meta(ge=-(2**32), le=2**32)] | None = None
+    """It is set only if the script itself has failed."""
+    output: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
+    """The end of what the script or the failed tests wrote."""
+    sources: Sources = ()
+
+
 class End(Arguments, frozen=True, omit_defaults=True):
     """As :class:`Beat`. An agent that ran at an unknown cost is charged all that it was allowed.
 
@@ -484,6 +506,9 @@ class End(Arguments, frozen=True, omit_defaults=True):
     """What the issue's work lacks after a reply that came with no push."""
     workflow_diff: Annotated[str, Meta(max_length=MAX_EXACT_DIFF_CHARS)] = ""
     """With the ending ``awaits-approval``, all that the work changes in workflows."""
+    script_failure: ScriptFailure | None = None
+    foreign_head: CommitId | None = None
+    """With a script's ending ``foreign-commits``, the newest commit of the branch that has them."""
 
 
 class ListSiblings(Arguments, frozen=True):

@@ -7,7 +7,7 @@ from typing import Any
 
 from bot.basics.vocabulary import CommentId, DraftId, Duration, IssueId, Language, Permission, Relation, TextId
 from bot.features.agents.claims.discoveries.filing import FileIssue
-from bot.features.agents.claims.holds.confirmation import CloseUnchanged
+from bot.features.agents.claims.holds.confirmation import CloseNeedlessPull, CloseUnchanged
 from bot.features.agents.claims.holds.ending import EndQuestion
 from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.agents.plan_files.rules import FilePlan
@@ -512,6 +512,13 @@ CASES = {
         (CloseUnchanged, None),
         "PATCH",
         lambda s: planned(s, CloseUnchanged(s.item, TextId("why")), "PATCH", "", state="closed"),
+        lambda s: s.world.store.issues[s.item].open,
+        False,
+    ),
+    "a pull request whose script changes nothing": Case(
+        (CloseNeedlessPull, None),
+        "PATCH",
+        lambda s: planned(s, CloseNeedlessPull(s.item, s.item), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
     ),

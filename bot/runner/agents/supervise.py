@@ -149,7 +149,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     else:
         ending = await run.run(lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b""))
     SummaryStore(job.folder).save_message(job.secrets.mask(reader.find_summary()))
-    return ending
+    return replace(ending, exit_code=run.process.returncode)
 
 
 def _write_agent_file(path: Path, content: bytes) -> None:

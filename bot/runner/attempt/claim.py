@@ -152,6 +152,8 @@ class AttemptClaim:
             reply=result.reply,
             unpublished=result.unpublished,
             workflow_diff=result.workflow_diff,
+            script_failure=result.script_failure if self.job.takes_script_causes else None,
+            foreign_head=(result.foreign_head or None) if self.job.takes_script_causes else None,
         )
         answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail

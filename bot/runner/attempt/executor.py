@@ -13,20 +13,27 @@ from typing import Any
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import IssueRef
-from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.clients import FAILURES_OF_WORK, INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.agent_stage import AgentStage
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.judge import WorkJudge
+from bot.runner.attempt.script_failure import describe_script_failure
 from bot.runner.attempt.script_stage import ScriptStage
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.push_errors import ForeignCommitsConflict, NeedsPerson, PlanBranchConflict, PullClosed
+from bot.runner.git.push_errors import (
+    ForeignCommitsConflict,
+    NeedsPerson,
+    PlanBranchConflict,
+    PullClosed,
+    ResultOutdated,
+)
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -58,6 +65,7 @@ _ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
     SiblingsUnavailable: AgentAttemptEnding.CLONE_FAILED,
     NeedsPerson: AgentAttemptEnding.WORKFLOW_FILES,
     PullClosed: AgentAttemptEnding.STOPPED,
+    ResultOutdated: AgentAttemptEnding.STOPPED,
     SigningFailed: AgentAttemptEnding.SIGNING,
 }
 _OUTAGE_ENDINGS_BY_STAGE: dict[Stage, AgentAttemptEnding] = {
@@ -128,6 +136,8 @@ class AttemptExecutor:
                 await asyncio.sleep(0.05)
             with closing(lock), self.claim.transcript.follow_log():
                 result = await self._run_catching_errors()
+                if self._script and result.ending in FAILURES_OF_WORK:
+                    result = result._replace(script_failure=describe_script_failure(self._parts, self.job, result))
                 detail = self._parts.gather_secrets(self.job).mask(result.detail)
                 result = result._replace(detail=detail, reply=self._files.read_saved_attempt().reply)
                 # A failure to save must not hide a pull request, and the next stage reports it.
@@ -135,7 +145,7 @@ class AttemptExecutor:
                     self._save_result(result)
                 return result
         except OSError as error:
-            return AttemptResult(_OUTAGE_ENDINGS_BY_STAGE[self.claim.stage], str(error))
+            return self._describe_outage(error)
 
     async def _run_catching_errors(self) -> AttemptResult:
         """Run the stages, and turn an expected exception into the result that it stands for."""
@@ -145,7 +155,13 @@ class AttemptExecutor:
             ending = next(_ENDINGS_BY_EXCEPTION[kind] for kind in _ENDINGS_BY_EXCEPTION if isinstance(error, kind))
             return AttemptResult(ending, str(error))
         except Outage as error:
-            return AttemptResult(_OUTAGE_ENDINGS_BY_STAGE[self.claim.stage], str(error))
+            return self._describe_outage(error)
+
+    def _describe_outage(self, error: Exception) -> AttemptResult:
+        ending = _OUTAGE_ENDINGS_BY_STAGE[self.claim.stage]
+        if self._script and ending is AgentAttemptEnding.CRASHED:  # The script has succeeded.
+            ending = AgentAttemptEnding.REFUSED
+        return AttemptResult(ending, str(error))
 
     def _save_result(self, result: AttemptResult) -> None:
         """Save what the next attempt must know about ``result``, and add a fault or a refusal to the issue's log."""
@@ -174,7 +190,7 @@ class AttemptExecutor:
         saved = self._files.read_saved_attempt()
         job = self.job
         was_judging = saved.token == job.token and saved.stage in ("judge", "push")
-        if saved.reply and not was_judging:
+        if saved.reply and (self._script or not was_judging):
             self._files.update_attempt(reply="")
         if job.taken_over and not job.resumed:
             self._note_hand_over(*job.taken_over)
@@ -184,6 +200,8 @@ class AttemptExecutor:
             await supervise.end_leftover_processes(self._build_launch_job(workspace))
             await supervise.end_leftover_processes(prepare_probe(self._build_launch_job(workspace)))
             await self._judge.clean_up_interrupted_review(workspace)
+            if self._script:
+                return await self._run_script_stages(self._script, workspace, saved, context_task)
             if was_judging:
                 self.claim.stage = saved.stage
             elif self.claim.dollars_spent is None and job.dollars_left is not None:
@@ -207,7 +225,7 @@ class AttemptExecutor:
                 if result.ending not in (AgentAttemptEnding.TESTS_FAILED, AgentAttemptEnding.REFUSED):
                     return result
                 self._save_result(result)
-            return await self._set_up_and_work(workspace, context_task, conflicts, follows_failure=bool(saved.failure))
+            return await self._set_up_and_work(workspace, context_task, conflicts)
         except PlanBranchConflict:
             if not job.turn:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
@@ -217,24 +235,27 @@ class AttemptExecutor:
             await self._branch_lock.release()
             await cancel_and_wait(context_task)
 
+    async def _run_script_stages(
+        self, script: ScriptStage, workspace: Workspace, saved: SavedAttempt, context: asyncio.Task[ContextReport]
+    ) -> AttemptResult:
+        """Run the script, unless its result for this very base only waits for its push or its pull request."""
+        job = self.job
+        is_unapproved = saved.awaits_approval and not job.approved_workflows
+        is_held_up = saved.unpushed_turn == job.turn and not (is_unapproved or saved.is_outdated(job.text_digest))
+        conflicts = await self._prepare_workspace(workspace, keeps_result=is_held_up)
+        if workspace.has_started_over or (self._find_arrived_push(workspace) and not workspace.merges_base):
+            self._adopt_earlier_push(workspace)
+            return await self._judge.judge_work(workspace, await context, passed_before=True)
+        refusal = await script.prepare(workspace, has_conflicts=bool(conflicts))
+        return refusal or await self._set_up_and_work(workspace, context, conflicts=())
+
     async def _set_up_and_work(
-        self,
-        workspace: Workspace,
-        context: asyncio.Task[ContextReport],
-        conflicts: tuple[str, ...],
-        *,
-        follows_failure: bool,
+        self, workspace: Workspace, context: asyncio.Task[ContextReport], conflicts: tuple[str, ...]
     ) -> AttemptResult:
         """Run the set-up, and then the agent or the script."""
         if not self.claim.has_allowance:
             spent = "time" if self.job.seconds_left == 0 else "money"
             return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
-        if self._script:
-            refusal = await self._script.prepare(
-                workspace, has_conflicts=bool(conflicts), follows_failure=follows_failure
-            )
-            if refusal:
-                return refusal
         if not conflicts:
             await self._branch_lock.release()
         surroundings = await self._tester.place_surroundings(workspace)
@@ -290,7 +311,7 @@ class AttemptExecutor:
             return False
         return bool(reasons) and reasons <= _REPAIRS_POSSIBLE_WITHOUT_AGENT
 
-    async def _prepare_workspace(self, workspace: Workspace) -> tuple[str, ...]:
+    async def _prepare_workspace(self, workspace: Workspace, *, keeps_result: bool = False) -> tuple[str, ...]:
         """Prepare the workspace, and return the files in which a merge left conflicts.
 
         If there are any, the attempt holds the lock of its plan's branch, and has the newest commit there.
@@ -302,7 +323,7 @@ class AttemptExecutor:
         if workspace.has_unpublished_commit:
             # First, since rebasing work twice would put conflict markers inside conflict markers.
             await self._branch_lock.acquire(workspace)
-        conflicts = await workspace.prepare()
+        conflicts = await workspace.prepare(keeps_result=keeps_result)
         if conflicts and await self._branch_lock.acquire(workspace):
             conflicts = await workspace.prepare()
         await self._check_joint_pull_not_rejected(workspace)

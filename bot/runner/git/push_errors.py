@@ -35,3 +35,7 @@ class ForeignCommitsConflict(NeedsPerson):
 
 class PlanBranchConflict(UserMistake):
     """Commits that reached the plan's branch meanwhile conflict with the work. The issue's agent gets the conflicts."""
+
+
+class ResultOutdated(UserMistake):
+    """The branch has changed on GitHub since a script began. Its result is given up, and computed again."""

@@ -79,10 +79,14 @@ class WorkspaceRecord:
     """The dropped issue whose revert is part of the unpublished work."""
     joint_branch: str = ""
     """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
+    result_parents: tuple[str, ...] = ()
+    """The parents for a script's result, whose ``start`` lacks the earlier result that it replaces."""
 
     @property
     def parents(self) -> tuple[str, ...]:
         """The parents of the commit that publishes the work."""
+        if self.result_parents:
+            return self.result_parents
         if not self.pushed:
             return (self.base,)
         return (self.pushed,) if self.start == self.pushed else (self.pushed, self.base)

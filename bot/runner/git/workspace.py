@@ -16,7 +16,7 @@ from pathlib import Path
 
 from bot.basics.errors import Outage
 from bot.record.proof import UnpublishedChange, UnpublishedReason
-from bot.runner.git import rebasing, reverting
+from bot.runner.git import rebasing, reverting, starting_over
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import (
     build_branch_name,
@@ -40,6 +40,7 @@ from bot.runner.git.push_errors import (
     NeedsPerson,
     PlanBranchConflict,
     PullClosed,
+    ResultOutdated,
     WorkflowsUnapproved,
 )
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
@@ -171,6 +172,20 @@ class Workspace:
         return self._record.commit != self._record.start
 
     @property
+    def has_published_work(self) -> bool:
+        """Whether the branch on GitHub has work on this issue."""
+        return self.ref.number in self.joined_issues if self._joint_branch else bool(self._record.pushed)
+
+    @property
+    def has_work_of_other_issues(self) -> bool:
+        return bool(self.joined_issues.keys() - {self.ref.number})
+
+    @property
+    def has_started_over(self) -> bool:
+        """Whether the unpublished work is a script's result, which began with :meth:`start_over`."""
+        return bool(self._record.result_parents)
+
+    @property
     def had_conflicts(self) -> bool:
         """Whether the unpublished work began with conflicts, even if they are resolved by now."""
         return self._record.had_conflicts
@@ -288,9 +303,10 @@ class Workspace:
         self._record = record
         self._save_record(busy=False)
 
-    async def prepare(self) -> tuple[str, ...]:
+    async def prepare(self, *, keeps_result: bool = False) -> tuple[str, ...]:
         """Create the workspace, or rebase its work onto what GitHub has now, and return the files with conflicts.
 
+        A script's result is never rebased. It stays only with ``keeps_result``, and if nothing has moved.
         Raises PullClosed as well as Outage.
         """
         async with self._run_locked_step("clone and check out") as git:
@@ -300,7 +316,7 @@ class Workspace:
             if not self._record.commit:
                 self._initialize_record(branch, refs)
             tree = await self._sync_tree_and_record(git)
-            await self._rebase_if_outdated(git, tree, refs)
+            await self._rebase_if_outdated(git, tree, refs, keeps_result=keeps_result)
             if self.issue_to_revert != self._record.reverted_issue:
                 self._save_record(busy=True)
                 reverted = await reverting.restart_with_revert(tree, self._record, self.issue_to_revert)
@@ -360,14 +376,15 @@ class Workspace:
             record.start = record.commit
             record.base = "" if record.pushed else record.commit
 
-    async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs) -> None:
+    async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs, *, keeps_result: bool = False) -> None:
         """Rebase the work if the branch or the base on GitHub is no longer the commit that the work builds on."""
         self._record.joint_branch = self._joint_branch
         record = replace(self._record)
         tip = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
         base = refs[ORIGIN_REF_PREFIX + self.base]
         was_received = bool(record.sent) and await self._clone.was_push_received(record, tip)
-        if was_received or (tip, base) != (record.pushed, record.base):
+        is_result_given_up = self.has_started_over and not keeps_result
+        if was_received or is_result_given_up or (tip, base) != (record.pushed, record.base):
             self._save_record(busy=True)
             if not record.start:
                 default_tip = refs[ORIGIN_REF_PREFIX + record.remote.default_branch]
@@ -376,6 +393,9 @@ class Workspace:
                 record.start = record.sent
                 record.intent = replace(record.intent, restarts_checks=False)
             record.sent = ""
+            if self.has_started_over:
+                await tree.check_out(record.commit, clean=True)
+                record = replace(record, commit=record.start, result_parents=())
             await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
         tree.write_remote_refs(refs, self.base, self.branch)
         tree.write_default_branch(refs, record.remote.default_branch)
@@ -520,11 +540,17 @@ class Workspace:
             findings = await check_changes(self._clone.git, diffs_by_parent, workspace_findings, rules)
             record.has_sibling_path = PathProblem.SIBLING_PATH in findings.values()
             self._save_record(busy=record.busy)
+            unpublished = tuple(diffs[record.start])
+            is_edited = bool(unpublished) or record.had_conflicts or record.intent.restarts_checks
+            if self.has_started_over and self.has_published_work:
+                # What the branch has already needs no second approval, and even an empty result replaces that.
+                unpublished = tuple(path for path in unpublished if path in diffs[record.pushed])
+                is_edited = True
             return CheckedChanges(
                 commit=record.commit,
                 files=tuple(diffs[record.base]),
-                unpublished=tuple(diffs[record.start]),
-                edited=bool(diffs[record.start]) or record.had_conflicts or record.intent.restarts_checks,
+                unpublished=unpublished,
+                edited=is_edited,
                 findings=findings,
             )
 
@@ -552,6 +578,24 @@ class Workspace:
             )
             await self._store_commit_and_record(git, clean)
             return tuple(conflicts)
+
+    async def start_over(self) -> bool:
+        """Take the issue's published work out of the files, and return whether conflicts have prevented that.
+
+        The workspace must have no unpublished work. The next push replaces the earlier work with one new commit.
+        """
+        async with self._run_locked_step("check out the base of") as git:
+            record = self._record
+            start: str | None = record.start
+            if record.pushed:
+                self._save_record(busy=True)
+                tree = await self._open_tree(git)
+                keeps_other_work = self.has_work_of_other_issues
+                start = await starting_over.check_out_start(tree, record, keeps_other_work=keeps_other_work)
+            if start is None:
+                return True
+            await self._store_commit_and_record(git, starting_over.start_record_over(record, start))
+            return False
 
     def copy_record(self) -> WorkspaceRecord:
         """Return the state of the collected work, for :meth:`return_to`."""
@@ -651,7 +695,7 @@ class Workspace:
 
         The result is False if people changed the branch or its base meanwhile. The work was then rebased, and
         must be collected and tested again. Besides Outage, this raises ContentRefused, PullClosed,
-        PlanBranchConflict and NeedsPerson.
+        PlanBranchConflict, ResultOutdated and NeedsPerson.
         """
         self.raise_for_findings(changes)
         async with self._run_locked_step("push the branch of") as git:
@@ -666,10 +710,12 @@ class Workspace:
     async def _rebase_finished_work(self, git: Git, refs: Refs) -> None:
         """Rebase finished work onto ``refs``.
 
-        Raises PullClosed, and for conflicts PlanBranchConflict or ForeignCommitsConflict.
+        Raises PullClosed, ResultOutdated, and for conflicts PlanBranchConflict or ForeignCommitsConflict.
         """
         if self._joint_branch != self._record.joint_branch:
             await check_not_rejected(self._pulls, self.ref, self._record.joint_branch)
+        if self.has_started_over:
+            raise ResultOutdated(f"{self.branch} or its base has changed meanwhile, so the script must run again")
         tree = await self._sync_tree_and_record(git)
         finished_record = replace(self._record, set_up=False)
         await self._rebase_if_outdated(git, tree, refs)
@@ -731,6 +777,7 @@ class Workspace:
             had_conflicts=False,
             intent=replace(record.intent, restarts_checks=False),
             reverted_issue=None,
+            result_parents=(),
         )
         self._record.unpublished.note_push()
         self._save_record(busy=True)
@@ -760,7 +807,8 @@ class Workspace:
             message = revert_message or add_issue_trailer(
                 message, self.ref.number, repairs_whole_pull=self.repairs_whole_pull
             )
-            if self.merges_base and changes.edited and not record.had_conflicts:
+            replaces_work = self.has_started_over and self.has_published_work
+            if self.merges_base and changes.edited and not (record.had_conflicts or replaces_work):
                 subject = f"Merge branch '{self.base}'"
                 parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
         return await self._author.create_commit(changes.tree, parents, message)

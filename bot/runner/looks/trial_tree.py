@@ -50,7 +50,7 @@ class TrialTree:
         tree = await self.open_tree()
         await tree.check_out(self.clone.commit, clean=False)
         base = self.clone.remote.default_branch
-        tree.write_remote_refs({ORIGIN_REF_PREFIX + base: self.clone.commit}, base)
+        tree.write_default_branch({ORIGIN_REF_PREFIX + base: self.clone.commit}, base)
         return tree
 
     async def open_tree(self, intent: WorkIntent = WorkIntent()) -> WorkingTree:

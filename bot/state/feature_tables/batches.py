@@ -9,6 +9,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -40,6 +41,14 @@ def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | Non
     report = questions[-1]
     is_last_word = report.answer is None and report.at >= run.attempts[-1].began
     return report if report.unchanged_in and is_last_word else None
+
+
+def find_pull_of_script(issue: IssueId, state: State) -> IssueId | None:
+    """Return the pull request that a script has opened for ``issue``, unless other issues have work in it too."""
+    run = AGENT_RUNS.of(state).get(issue)
+    if not (run and run.is_scripted and run.pull and issue in BATCH_ISSUES.of(state)):
+        return None
+    return run.pull if list_pull_members(run.pull, state).keys() <= {issue} else None
 
 
 def is_being_closed_unchanged(issue: IssueId, state: State, now: Instant) -> bool:

@@ -39,6 +39,8 @@ class AgentQuestion:
     """Whether ecos read the question back from its comment on GitHub."""
     unchanged_in: IssueId | None = None
     """The plan in whose joint run the agent found that the issue needs no change, which it asks to confirm."""
+    foreign_head: str = ""
+    """The commit up to which an answer lets a script replace a person's work on the issue's branch."""
 
 
 def _merge_questions_after_transfer(
@@ -83,6 +85,12 @@ def find_unconfirmed_no_change(item: IssueId, state: State) -> AgentQuestion | N
     """
     question = find_open_question(item, state)
     return question if question and question.unchanged_in else None
+
+
+def list_replaceable_heads(item: IssueId, state: State) -> tuple[str, ...]:
+    """List the commits up to which a person's answer has allowed the script of ``item`` to replace all work."""
+    questions = QUESTIONS.of(state).get(item, ())
+    return tuple(question.foreign_head for question in questions if question.foreign_head and question.answer)
 
 
 def find_newly_answered_issues(asker: ClaimHolder, state: State, now: Instant) -> tuple[set[IssueId], set[IssueId]]:

@@ -1,6 +1,6 @@
 """The table of finished work that is not pushed yet, since it changes a workflow.
 
-``features/agents/runs`` writes it.
+``features/agents/runs`` writes it. ``features/agents/repairs`` removes the result of a script that is to run again.
 """
 
 from bot.basics.frozen import dataclass

@@ -108,6 +108,7 @@ STRINGS = {
     "ClaimLost.login": "an account",
     "ClaimMoved.instance": "a short name of letters and digits, chosen by the agent",
     "QuestionPosted.notified": "accounts",
+    "QuestionAsked.foreign_head": "the id of a commit",
     "ReplyPosted.agent": "that of a registered agent",
     "WorkBarred.agent": "that of a registered agent",
     "HolderAddressed.login": "an account",

@@ -66,7 +66,7 @@ class ScriptedWorkspace(Workspace):
         self.record.pushed = tip
         self.record.commit = self.record.start = "merge" if is_behind else tip
 
-    async def prepare(self):
+    async def prepare(self, *, keeps_result):
         return tuple(self.record.conflicts)
 
     async def collect_changes(self):

@@ -66,7 +66,13 @@ CLAIMING = Feature(
         *paths.LOG_DESCRIPTIONS,
         *offers.LOG_DESCRIPTIONS,
     ),
-    write_kinds=(*writes.WRITE_KINDS, filing.WRITE_KIND, ending.WRITE_KIND, confirmation.WRITE_KIND),
+    write_kinds=(
+        *writes.WRITE_KINDS,
+        filing.WRITE_KIND,
+        ending.WRITE_KIND,
+        confirmation.WRITE_KIND,
+        confirmation.PULL_WRITE_KIND,
+    ),
     maintained_aspects=(writes.KEPT_LABEL,),
     receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(

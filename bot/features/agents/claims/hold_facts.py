@@ -84,6 +84,7 @@ class QuestionAsked(Fact):
     text: TextId
     not_planned: bool = False
     unchanged_in: IssueId | None = None
+    foreign_head: str = ""
 
 
 @kind("question-recognised")
@@ -210,7 +211,9 @@ class CycleRefused(Message):
 
 
 def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    question = AgentQuestion(fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in)
+    question = AgentQuestion(
+        fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in, foreign_head=fact.foreign_head
+    )
     _append_question(branch, fact.item, question, index)
 
 

@@ -26,6 +26,7 @@ from bot.features.agents.repairs.persons_pulls import (
     find_request_obstacle,
     gather_sighting,
 )
+from bot.features.agents.repairs.script_reruns import can_rerun_script, rerun_script
 from bot.features.agents.repairs.tracking import list_repair_read_keys
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.orchestrator.inputs import name_lookup
@@ -190,6 +191,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     if PlanTakesWishes(item) in situation.observed.details and not by_agent:
         return _handle_wish_for_plan(command, item, speaker, situation)
     if (pull := _choose_pull(item, state)) is None:
+        if can_rerun_script(item, state) and not by_agent:
+            return CommandAnswer(None, (rerun_script(item, speaker.provenance.login, state, situation.now),))
         return CommandAnswer(RepairRefused(item))
     origin = speaker.origin
     is_persons = is_persons_pull(pull, state)

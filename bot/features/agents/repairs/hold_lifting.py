@@ -40,11 +40,10 @@ def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
     if need is InterventionReason.TURNS and agent_run.most_turns_used < agent_run.max_repair_turns:
         return True
     needs_work = list_repair_causes(pull, state) or list_repairable_failures(pull, state)
-    return (
-        need in (InterventionReason.TURNS, *BUDGET_EXHAUSTED_NEEDS)
-        and not needs_work
-        and have_checks_recovered(pull, state)
+    is_only_for_repair = need in (InterventionReason.TURNS, *BUDGET_EXHAUSTED_NEEDS) or (
+        need is InterventionReason.FOREIGN_COMMITS and agent_run.is_scripted
     )
+    return is_only_for_repair and not needs_work and have_checks_recovered(pull, state)
 
 
 def lift_holds_for_repair_request(item: IssueId, login: str, state: State, now: Instant) -> Iterator[Fact]:

@@ -115,6 +115,8 @@ class EndCalled(FeatureInbound):
     lacks_work: bool = False
     """Whether one of those may be part of the work."""
     workflow_diff: WorkflowDiff | None = None
+    foreign_head: str = ""
+    """The commit up to which ``question`` asks whether a script may replace a person's work."""
 
 
 @kind("base-called")

@@ -209,7 +209,8 @@ def _decide_question(
     """
     if call.question is None or call.need is not need or call.item != item:
         return EMPTY_DECISION
-    facts = RunLeftToPerson(item, need), QuestionAsked(item, by, call.question)
+    foreign_head = call.foreign_head if isinstance(call, EndCalled) else ""
+    facts = RunLeftToPerson(item, need), QuestionAsked(item, by, call.question, foreign_head=foreign_head)
     return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
 
 

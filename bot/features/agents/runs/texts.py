@@ -5,6 +5,8 @@ from bot.features.agents.runs import facts
 from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
+from bot.record.clients import AgentAttemptEnding
+from bot.runner_api.runs import ScriptFailure
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import MessageTemplates
 
@@ -16,11 +18,33 @@ def render_question(need: InterventionReason, name: str, language: Language) -> 
     return str(TEXTS[language].question(need=need.value, name=name)).strip()
 
 
-def render_script_question(need: InterventionReason, name: str, label: str | None, language: Language) -> str:
-    """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents."""
+def render_script_question(
+    need: InterventionReason,
+    name: str,
+    label: str | None,
+    language: Language,
+    *,
+    ending: AgentAttemptEnding | None,
+    failure: ScriptFailure,
+) -> str:
+    """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents.
+
+    ``ending`` and ``failure`` are those of its last attempt. The result is plain text, which is escaped when it is
+    posted.
+    """
+    say = TEXTS[language]
+    if need is InterventionReason.FOREIGN_COMMITS:
+        return str(say.script_replaces(label=label or "")).strip()
     if need not in (InterventionReason.ATTEMPTS, InterventionReason.TURNS):
         return render_question(need, name, language)
-    return str(TEXTS[language].script_question(need=need.value, name=name, label=label or "")).strip()
+    is_repair = need is InterventionReason.TURNS
+    paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
+    if failure.detail and failure.exit_code is None:
+        paragraphs.append(f"{say.script_cause()} {failure.detail}")
+    if failure.output:
+        paragraphs.append(f"{say.script_output()}\n{failure.output}")
+    paragraphs.append(str(say.script_question(is_repair=is_repair, name=name, label=label or "")))
+    return "\n\n".join(paragraph.strip() for paragraph in paragraphs)
 
 
 def describe_awaited_push(language: Language) -> str:

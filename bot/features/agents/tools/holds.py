@@ -26,7 +26,7 @@ from bot.record.text import Text
 from bot.runner_api import agent_tools as tools
 from bot.runner_api.agent_tools import QuestionEntry
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.batches import BATCH_ISSUES, find_accepted_no_change
+from bot.state.feature_tables.batches import BATCH_ISSUES, find_accepted_no_change, find_pull_of_script
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
@@ -201,9 +201,13 @@ def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> Iss
     """Return the plan of the joint run or the batch of ``item``, if ``question`` says that it needs no change."""
     member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
     run = AGENT_RUNS.of(caller.state).get(item)
-    batch = BATCH_ISSUES.of(caller.state).get(item) if run and run.is_running and not run.pull else None
+    if run is None or not says_no_change_is_needed(question):
+        return None
+    if find_pull_of_script(item, caller.state) and run.is_running:  # Its new result replaces the earlier one.
+        return BATCH_ISSUES.of(caller.state)[item].plan
+    batch = BATCH_ISSUES.of(caller.state).get(item) if run.is_running and not run.pull else None
     group = member or batch
-    if run is None or group is None or (member and member.pull) or not says_no_change_is_needed(question):
+    if group is None or (member and member.pull):
         return None
     # An agent also calls an issue done if it finds the unpublished work of an earlier attempt.
     endings = {attempt.ending for attempt in run.attempts[:-1]}

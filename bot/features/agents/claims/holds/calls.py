@@ -8,7 +8,7 @@ from itertools import islice
 
 from bot.basics.vocabulary import Instant, IssueId, Relation
 from bot.features.agents.claims.hold_facts import AskCalled, BlockCalled, CycleRefused, QuestionAsked, QuestionPosted
-from bot.features.agents.claims.holds.confirmation import CloseUnchanged
+from bot.features.agents.claims.holds.confirmation import CloseNeedlessPull, CloseUnchanged
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.agents.claims.messages import WorkRefused
 from bot.features.agents.claims.of_repairs.second_run import doubt_failures, withhold_question
@@ -21,7 +21,7 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.batches import BATCH_ISSUES, find_pull_of_script
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.repairs import WithheldQuestion
 from bot.state.keys import make_item_key
@@ -61,7 +61,8 @@ def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
 def _decide_question(call: AskCalled, release_facts: tuple[Fact, ...], situation: Situation) -> Decision:
     """Release the claim, and post the question, unless a second run of failed checks may make it needless."""
     item = call.item
-    doubts = doubt_failures(item, situation.known, situation.now) if call.found_nothing_to_mend else ()
+    is_about_checks = call.found_nothing_to_mend and not call.unchanged_in
+    doubts = doubt_failures(item, situation.known, situation.now) if is_about_checks else ()
     facts = (*release_facts, *doubts)
     if doubts:
         question = WithheldQuestion(item, call.by, call.text, call.notified)
@@ -69,7 +70,9 @@ def _decide_question(call: AskCalled, release_facts: tuple[Fact, ...], situation
             return Decision((*facts, withheld))
     asked = QuestionAsked(item, call.by, call.text, call.not_planned, unchanged_in=call.unchanged_in)
     if call.unchanged_in and item in BATCH_ISSUES.of(situation.known):
-        return Decision((*facts, asked), (CloseUnchanged(item, call.text),))
+        pull = find_pull_of_script(item, situation.known)
+        pull_closings = (CloseNeedlessPull(pull, item),) if pull else ()
+        return Decision((*facts, asked), (CloseUnchanged(item, call.text), *pull_closings))
     post = QuestionPosted(
         call.by, call.text, call.notified, call.not_planned, needs_no_change=call.unchanged_in is not None
     )

@@ -395,6 +395,7 @@ class RunService:
             reply=reply_texts[0].id if reply_texts else None,
             amended_proof=proof_texts[0].id if proof_texts else None,
             lacks_work=any(change.may_be_work for change in params.unpublished or ()),
+            foreign_head=params.foreign_head or "",
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, diff_texts = workflows.add_workflow_diff(self._calls, call, params.workflow_diff)
@@ -402,7 +403,7 @@ class RunService:
         self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
         ended = rules.build_attempt_ended(call, booking)
         need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
-        texts = build_question_texts(self._calls, caller, item, need)
+        texts = build_question_texts(self._calls, caller, item, need, ending=ending, failure=params.script_failure)
         await self._runner_calls.submit(
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,

@@ -11,6 +11,7 @@ from bot.features.agents.runs.service.deliveries import list_commits_to_judge
 from bot.features.agents.runs.service.joint_selection import describe_joint_run
 from bot.features.agents.runs.service.questions import get_item_language
 from bot.features.agents.runs.service.units import compute_remaining
+from bot.findings.foreign_commits import list_runner_commits
 from bot.findings.of_commits import list_commits_to_restore
 from bot.findings.stored import read_proof
 from bot.runner_api import runs as types
@@ -21,6 +22,7 @@ from bot.state.feature_tables.attempts import (
     Run,
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
+from bot.state.feature_tables.holds import list_replaceable_heads
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merge_tests import list_finished_tests
@@ -86,6 +88,7 @@ def add_attempt_to_job(
     member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
     judged = list_commits_to_judge(job, booking.item, caller)
     approved = find_approved_workflows(booking.item, state)
+    pull = IssueId(booking.item.repo, job.pull_request) if job.pull_request else None
     return replace_struct(
         job,
         judged_commits=judged,
@@ -95,7 +98,7 @@ def add_attempt_to_job(
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
         repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
         commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
-        tries_pins=bool(job.pull_request and has_failed_with_pins(IssueId(booking.item.repo, job.pull_request), state)),
+        tries_pins=bool(pull and has_failed_with_pins(pull, state)),
         takes_delivery=True,
         takes_results=True,
         takes_pushes=True,
@@ -103,6 +106,9 @@ def add_attempt_to_job(
         takes_transcript=True,
         takes_replies=True,
         takes_workflows=True,
+        takes_script_causes=True,
+        runner_commits=tuple(sorted(list_runner_commits(pull, state))) if pull else (),
+        replaceable_heads=list_replaceable_heads(booking.item, state),
         approved_workflows=approved.diff.digest if approved else "",
         books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),

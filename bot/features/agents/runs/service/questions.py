@@ -2,15 +2,17 @@
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.vocabulary import IssueId, Language
+from bot.basics.vocabulary import IssueId, Language, RepoId, Visibility
 from bot.features.agents.runs.texts import render_question, render_script_question
+from bot.features.agents.tools.disclosure import find_hidden_repository_name
+from bot.record.clients import AgentAttemptEnding
 from bot.record.text import Text
-from bot.state.feature_tables.attempts import (
-    InterventionReason,
-)
+from bot.runner_api.runs import ScriptFailure
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.repo_settings import resolve_settings
 from bot.state.views import get_issue_ref
+from bot.state.visibility import may_show_code
 
 
 def get_item_language(caller: Caller, item: IssueId) -> Language:
@@ -19,15 +21,41 @@ def get_item_language(caller: Caller, item: IssueId) -> Language:
 
 
 def build_question_texts(
-    calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
+    calls: Calls,
+    caller: Caller,
+    item: IssueId,
+    need: InterventionReason | None,
+    *,
+    ending: AgentAttemptEnding | None = None,
+    failure: ScriptFailure | None = None,
 ) -> tuple[Text, ...]:
-    """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
+    """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need.
+
+    ``ending`` and ``failure`` are those of the attempt that is ending, if there is one.
+    """
     if need is None:
         return ()
     language = get_item_language(caller, item)
     name = str(get_issue_ref(caller.state, item))
     if find_script(item, caller.state):
-        question = render_script_question(need, name, caller.state.policy.agent_rules.runner_label, language)
+        run = AGENT_RUNS.of(caller.state).get(item)
+        if ending is None and run and run.attempts:
+            ending = run.attempts[-1].ending
+        shown = _select_what_readers_may_see(caller, item, failure or ScriptFailure())
+        label = caller.state.policy.agent_rules.runner_label
+        question = render_script_question(need, name, label, language, ending=ending, failure=shown)
     else:
         question = render_question(need, name, language)
     return (calls.build_text(question, item),)
+
+
+def _select_what_readers_may_see(caller: Caller, item: IssueId, failure: ScriptFailure) -> ScriptFailure:
+    """Return ``failure``, or only its exit code if its texts may tell what the readers of ``item`` must not know.
+
+    In a public repository they always may, since a script and its output are the user's own.
+    """
+    state = caller.state
+    is_public = state.repositories[item.repo].snapshot.visibility is Visibility.PUBLIC
+    may_quote_hidden_code = not all(may_show_code(state, RepoId(source), item.repo) for source in failure.sources)
+    hidden_name = find_hidden_repository_name(caller, f"{failure.detail}\n{failure.output}", item.repo)
+    return ScriptFailure(exit_code=failure.exit_code) if is_public or may_quote_hidden_code or hidden_name else failure

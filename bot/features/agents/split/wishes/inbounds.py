@@ -20,7 +20,7 @@ class WishSubmitted(FeatureInbound):
 
 @dataclass(frozen=True, slots=True)
 class Handover:
-    """A recipient of a wish, with the pull request that is to be repaired for it."""
+    """A recipient of a wish, with the pull request that is to be repaired for it, or itself if it has none."""
 
     recipient: IssueId
     pull: IssueId

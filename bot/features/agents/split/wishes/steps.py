@@ -4,6 +4,7 @@ from collections.abc import Container, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemState, RepoId
+from bot.features.agents.repairs.script_reruns import can_rerun_script
 from bot.features.agents.split.facts import SPLITS
 from bot.features.agents.split.wishes.inbounds import Handover, WishAdvanced
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
@@ -66,7 +67,10 @@ def address_wish(wish: Wish, concerned: Sequence[IssueId], permitted: Container[
 
 
 def hand_over(plan: IssueId, before: Wish, wish: Wish, state: State) -> WishAdvanced:
-    """Return the step from ``before`` to ``wish``, in which each recipient that has a pull request by now gets it."""
+    """Return the step from ``before`` to ``wish``, in which each recipient that has a pull request by now gets it.
+
+    So does an issue whose script has stopped before its pull request.
+    """
     pending = []
     missed = [*wish.missed]
     handovers = []
@@ -74,7 +78,10 @@ def hand_over(plan: IssueId, before: Wish, wish: Wish, state: State) -> WishAdva
         if not has_state(item, ItemState.OPEN, state):
             missed.append(item)
         elif (pull := find_pull_for_wish(item, state)) is None:
-            pending.append(item)
+            if can_rerun_script(item, state) and item not in wish.unbegun:
+                handovers.append(Handover(item, item))
+            else:
+                pending.append(item)
         elif item not in wish.unbegun:
             handovers.append(Handover(item, pull))
     after = replace(wish, pending=tuple(pending), missed=tuple(missed))

@@ -1,0 +1,51 @@
+"""Describes why a script's attempt has failed, for the question that a person gets on GitHub."""
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from bot.runner.agents.log import read_log_sources
+from bot.runner.parts import RunnerParts
+from bot.runner.result import AttemptResult
+from bot.runner.testing.wording import take_last_lines
+from bot.runner_api.runs import MAX_CAUSE_CHARS, RunnerJob, ScriptFailure
+from bot.text.hidden_text import strip_invisible_characters
+
+_MAX_OUTPUT_LINES = 15
+_OWN_LINE_PREFIXES = ("--- ", "=== ")
+"""How the runner's own lines in a log begin. They have whole command lines."""
+_FOLDERS_PATTERN = re.compile(
+    r"""
+      (?<=["']) ~?/ (?:[^/\n"']+/)+
+    | \b[A-Za-z]:(?!//)[\\/]+ (?:[^\\/\n"':<>|]+[\\/]+)*
+    | (?<![\w./\\]) (?:file://|~)? (?:/|\\+) (?:[^\s\\/"':<>|]+(?:/|\\+))+
+    """,
+    re.VERBOSE,
+)
+"""Matches the folders of an absolute path: in quotes, on a drive of Windows, or else without a space."""
+
+
+def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptResult) -> ScriptFailure:
+    """Return the cause of ``result``, without secrets and without this machine's folders. Raises OSError."""
+    home = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
+
+    def clean(text: str) -> str:
+        masked = parts.gather_secrets(job).mask(strip_invisible_characters(text))
+        return hide_folders(masked, (parts.folder.root, Path(home)))
+
+    output = clean(result.whole_output or result.output)
+    lines = [line for line in output.splitlines() if line.strip() and not line.startswith(_OWN_LINE_PREFIXES)]
+    return ScriptFailure(
+        detail=clean(result.detail)[:MAX_CAUSE_CHARS],
+        exit_code=result.exit_code,
+        output=take_last_lines("\n".join(lines[-_MAX_OUTPUT_LINES:]), MAX_CAUSE_CHARS),
+        sources=read_log_sources(parts.folder.get_issue_files(job.item).log),
+    )
+
+
+def hide_folders(text: str, known_folders: Iterable[Path]) -> str:
+    """Leave only the file's name of each absolute path in ``text``. ``known_folders`` may have spaces."""
+    for folder in known_folders:
+        if folder.name:
+            text = text.replace(str(folder), "~").replace(folder.as_posix(), "~")
+    return _FOLDERS_PATTERN.sub("…/", text)
