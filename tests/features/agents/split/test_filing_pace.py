@@ -82,3 +82,9 @@ def test_runner_without_work_is_told_of_the_filing_and_that_more_will_come() -> 
 
     assert (answer.reason, answer.more) == (FILING_REASON, True)
     assert "more issues as fast as GitHub's rate limit allows, until about 20" in answer.message
+
+
+def test_reason_stays_for_the_last_issues_so_that_a_runner_says_it_once() -> None:
+    answer = begin_filing(3).next()
+
+    assert (answer.reason, answer.more) == (FILING_REASON, True)

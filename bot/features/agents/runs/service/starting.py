@@ -222,10 +222,11 @@ class AttemptStarter:
             or self._postponements.map_postponed_starts(caller)
             or self.issue_changes.list_issues_with_unread_changes(caller)
         )
-        if filing and (sentence := filing.describe(caller.ports.now())):
-            reason, message = types.FILING_REASON, sentence
-        elif is_looking_for_work:
+        if is_looking_for_work:
             message = self._postponements.explain_postponed_issues(caller, message)
+        if filing:
+            reason = types.FILING_REASON
+            message = filing.describe(caller.ports.now()) or message
         return types.NextResult(
             slots=slots,
             reason=reason,
