@@ -1,7 +1,8 @@
 """``everywhere``: a script changes all repositories of an account under ``ecos up``, beside all-repos.
 
 Each size runs twice. With GitHub's real limits, on a clock that skips idle time, it counts requests up to the last
-merge. With no limits, in real time, it takes the time to the last pull request, as it does for the peer.
+merge. With no limits, in real time, it takes the time to the last pull request, as it does for the peer. That run also
+shows the CPU time, the checks before the approval that got no answer, and the time until the merge's list appears.
 """
 
 import asyncio
@@ -10,7 +11,7 @@ import tempfile
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from contextlib import asynccontextmanager
+from contextlib import AsyncExitStack, asynccontextmanager
 from functools import partial
 from itertools import chain
 from pathlib import Path
@@ -52,15 +53,21 @@ def run(size: Size) -> dict[str, Any]:
         rows.add(f"{count}, no limits", uvloop.run(measure(_measure_time, has_limits=False)))
         rows.add(f"{count}, real limits", uvloop.run(measure(_measure_cost, has_limits=True)))
     peer_rows = [f"all-repos, {count}" for count in size.changed_repositories]
+    fewest, most = min(size.changed_repositories), max(size.changed_repositories)
+    time_ratios = {
+        f"ecos / all-repos, {count}": rows.ratio(f"{count}, no limits", f"all-repos, {count}", "last_pull_s")
+        for count in size.changed_repositories
+    }
+    cpu_ratios = {
+        f"{measure}, {most} / {fewest}": rows.ratio(f"{most}, no limits", f"{fewest}, no limits", measure)
+        for measure in ("own_cpu_per_repository_s", "all_cpu_per_repository_s")
+    }
     return {
         "name": "everywhere",
         "ecos": rows.table(row for row in rows.samples if row not in peer_rows),
         "peers": rows.table(peer_rows) or {"all-repos": peers.MISSING},
         "floor": {},
-        "ratios": {
-            f"ecos / all-repos, {count}": rows.ratio(f"{count}, no limits", f"all-repos, {count}", "last_pull_s")
-            for count in size.changed_repositories
-        },
+        "ratios": time_ratios | cpu_ratios,
     }
 
 
@@ -98,16 +105,28 @@ async def _measure_peer(account: Account) -> Measures:
 
 
 async def _measure_time(account: Account) -> Measures:
+    count = account.repository_count
     async with _run_ecos(account) as ecos:
         began_at = account.clock()
-        cpu_before = machine.cpu_seconds(ecos.pid)
+        own_cpu_before = machine.cpu_seconds(ecos.pid)
+        children_cpu_before = machine.children_cpu_seconds(ecos.pid)
         async with _start_plan(account):
             first_issue_at = account.clock()
-            await _wait_for_pulls(account, account.repository_count, ecos)
+            await _wait_for_pulls(account, count, ecos)
+        own_cpu = machine.cpu_seconds(ecos.pid) - own_cpu_before
+        children_cpu = machine.children_cpu_seconds(ecos.pid) - children_cpu_before
+        await _wait_for_review(account, ecos)
+        merge_began_at = account.clock()
+        async with _start_merge(account):
+            listed_at = account.clock()
         return {
             "first_issue_s": (first_issue_at - began_at) / SECOND,
             "last_pull_s": _compute_seconds_to_last_pull(account, began_at),
-            "own_cpu_s": machine.cpu_seconds(ecos.pid) - cpu_before,
+            "own_cpu_s": own_cpu,
+            "own_cpu_per_repository_s": own_cpu / count,
+            "all_cpu_per_repository_s": (own_cpu + children_cpu) / count,
+            "preflight_timeouts": _count_preflight_timeouts(account),
+            "merge_list_s": (listed_at - merge_began_at) / SECOND,
         }
 
 
@@ -121,15 +140,20 @@ async def _measure_cost(account: Account) -> Measures:
             for sample in range(1, DISK_SAMPLES + 1):
                 await _wait_for_pulls(account, count * sample // DISK_SAMPLES, ecos)
                 folder_sizes.append(machine.folder_mb(account.home))
-        await _wait_until(account, lambda: "waits for your review" in _read_output(account), ecos)
+        await _wait_for_review(account, ecos)
         await _wait_a_minute(account, ecos)  # A person does not merge in the second of the last push.
         merge_began_at = account.clock()
-        await _merge_plan(account)
+        async with _start_merge(account) as merge:
+            listed_at = account.clock()
+            await _wait_for_merges(account, merge)
         merged_at = max(pull.closed_at or 0 for pull in account.list_pulls())
         await _wait_a_minute(account, ecos)  # The last merge's follow-up counts too.
         requests = account.list_requests(since=began_at)
         return {
             "last_pull_s": _compute_seconds_to_last_pull(account, began_at),
+            "preflight_timeouts": _count_preflight_timeouts(account),
+            "merge_list_s": (listed_at - merge_began_at) / SECOND,
+            "lists_shown_again": _read_output(account).count("The list has changed"),
             "merge_s": (merged_at - merge_began_at) / SECOND,
             "memory_mb": machine.resident_mb(ecos.pid),
             "peak_folder_mb": max(folder_sizes),
@@ -180,13 +204,32 @@ async def _start_plan(account: Account) -> AsyncIterator[None]:
         yield
 
 
-async def _merge_plan(account: Account) -> None:
-    """Merge with one command, and fail unless each default branch then has the change once."""
-    world = account.github.world
+def _count_preflight_timeouts(account: Account) -> int:
+    """Count the warnings of the approval about checks that have not ended. One may name many repositories."""
+    return _read_output(account).count("Not all was checked")
+
+
+@asynccontextmanager
+async def _start_merge(account: Account) -> AsyncIterator[ChildProcess]:
+    """Ask for the merge, and enter the block once its list has all pull requests."""
+    store = account.github.world.store
     master = account.list_items()[0].at
-    plan = f"{world.store.full_name(world.store.repositories[master.repo])}#{master.number}"
-    async with _start(account, _build_command(account, "merge", plan, "--yes")) as merge:
-        await _wait_until(account, lambda: not any(pull.open for pull in account.list_pulls()), merge)
+    plan = f"{store.full_name(store.repositories[master.repo])}#{master.number}"
+
+    def is_listed() -> bool:
+        return _read_output(account).count(" into main: ") >= account.repository_count
+
+    async with AsyncExitStack() as running:
+        with account.clock.hold():
+            merge = await running.enter_async_context(_start(account, _build_command(account, "merge", plan, "--yes")))
+            await _wait_until(account, is_listed, merge)
+        yield merge
+
+
+async def _wait_for_merges(account: Account, merge: ChildProcess) -> None:
+    """Wait for the last merge, and fail unless each default branch then has the change once."""
+    world = account.github.world
+    await _wait_until(account, lambda: not any(pull.open for pull in account.list_pulls()), merge)
     assert not account.git.forbidden, account.git.forbidden
     with account.clock.hold():
         for repo in world.store.repositories:
@@ -225,6 +268,10 @@ async def _wait_until(account: Account, condition: Condition, process: ChildProc
 
 async def _wait_for_pulls(account: Account, count: int, process: ChildProcess) -> None:
     await _wait_until(account, lambda: len(account.list_pulls()) >= count, process)
+
+
+async def _wait_for_review(account: Account, ecos: ChildProcess) -> None:
+    await _wait_until(account, lambda: "waits for your review" in _read_output(account), ecos)
 
 
 async def _wait_a_minute(account: Account, ecos: ChildProcess) -> None:

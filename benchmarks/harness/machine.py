@@ -50,8 +50,18 @@ def pin(core: int | None) -> None:
 
 def cpu_seconds(pid: int) -> float:
     """CPU time of a process with all its threads, user and system."""
-    fields = Path(f"/proc/{pid}/stat").read_text("ascii").rpartition(")")[2].split()
+    fields = _read_status_fields(pid)
     return (int(fields[11]) + int(fields[12])) / TICKS
+
+
+def children_cpu_seconds(pid: int) -> float:
+    """CPU time of the processes that a process has started, and that have ended."""
+    fields = _read_status_fields(pid)
+    return (int(fields[13]) + int(fields[14])) / TICKS
+
+
+def _read_status_fields(pid: int) -> list[str]:
+    return Path(f"/proc/{pid}/stat").read_text("ascii").rpartition(")")[2].split()
 
 
 def resident_mb(pid: int) -> float:

@@ -26,6 +26,7 @@ def adjust_time(clock_file: str, *, runs_bot: bool) -> None:
         patch("time.monotonic_ns", clock.read_monotonic_ns).start()
         patch("time.monotonic", lambda: time.monotonic_ns() / 1e9).start()
         patch("asyncio.events.new_event_loop", lambda: asyncio.SelectorEventLoop(SkippingSelector(clock))).start()
+        patch("bot.cli.agents.runner_parts.MAX_IDLE_PROCESSES", 0).start()  # No time is skipped beside a child.
 
 
 if __name__ == "__main__":

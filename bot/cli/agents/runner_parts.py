@@ -22,6 +22,9 @@ from bot.runner.github.sender import RunnerGitHub
 from bot.runner.parts import RunnerParts
 from bot.system.limited_process import LimitedProcessPool
 
+MAX_IDLE_PROCESSES = 2
+"""How many processes that parse changed files are kept for the next commit. Each takes about 20 MB."""
+
 
 @asynccontextmanager
 async def open_runner_parts(
@@ -38,7 +41,7 @@ async def open_runner_parts(
     refuse_token_redirect(settings, terminal.environment)
     auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     api = settings.github_api_url
-    limited_processes = LimitedProcessPool(max_idle=2)
+    limited_processes = LimitedProcessPool(MAX_IDLE_PROCESSES)
     async with aclosing(bot), aclosing(limited_processes), RunnerGitHub(api, auth) as github:
         pulls = PullRequestClient(github, api, lambda: auth.token.value)
         yield RunnerParts(
