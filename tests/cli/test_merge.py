@@ -10,12 +10,15 @@ from bot.app.lifecycle import run_replica
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.cli.main import main
+from bot.cli.plans.merge import is_same_list
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
+from bot.features.pulls.merging.arguments import MergeList, MergeListRow
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
 from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 from bot.system.clock import wall_clock
 from tests.cli.living import STORY, WAZAA, build_bot_environment
 from tests.features.pulls.merging.pins_harness import make_rehearsal, store_rehearsal
@@ -116,3 +119,64 @@ async def test_merge_command_asks_whether_to_wait_for_a_release(tmp_path, monkey
             assert MERGE_REQUESTS.of(replica.bot.state)[pull].pulls[0].awaits_pins
     printed = capfd.readouterr().out
     assert printed.index("that version stays") < printed.index("will wait until you release")
+
+
+@pytest.mark.slow
+@pytest.mark.anyio
+async def test_large_merge_is_listed_without_github_and_asks_again_only_if_github_differs(tmp_path, monkeypatch, capfd):
+    monkeypatch.setattr("bot.features.pulls.merging.tools.stored_listing.MAX_UNPACED_PULLS", 0)
+    store = build_seeded_store(STORY)
+    file = tmp_path / "ecosystem.yml"
+    file.write_text("owners: [gerivdb]\nmerge: true\n")
+    world = World(replace(store, user_tokens=store.user_tokens.set("ghp_a", store.logins["anna"])))
+    pull, commented = (IssueId(store.repository_named(WAZAA).id, number) for number in (40, 41))
+    for item in (pull, commented):
+        world.act(
+            acts.OpenPull("anna", WAZAA, "Work", "", item.number, {f"{item.number}.py": "1"}), wall_clock() - HOUR
+        )
+    world.act(acts.Comment("anna", WAZAA, 41, "This breaks the import."), wall_clock() - HOUR)
+
+    async def merge(item, typed):
+        monkeypatch.setattr("sys.stdin", Keyboard(typed))
+        capfd.readouterr()
+        await asyncio.to_thread(main, ("merge", f"WAZAA#{item.number}"), variables)
+        return "".join(capfd.readouterr())
+
+    async with shell.running(world, None, tmp_path / "journal.jsonl", wall_clock) as box:
+        variables = build_bot_environment(tmp_path / "data", box.api_url)
+        del (variables["ECOS_APP_ID"], variables["ECOS_PRIVATE_KEY"], variables["ECOS_WEBHOOK_SECRET"])
+        variables |= {"ECOS_POLL": "yes", "GH_TOKEN": "ghp_a", "ECOS_ECOSYSTEM": str(file)}
+        settings = replace(read_settings(variables), user=build_user_auth("github.com", variables), crews=None)
+        async with run_replica(settings) as replica:
+            bot = replica.bot
+            while len(bot.state.head_commits) < 2 or pull.repo not in MANIFEST_SUMMARIES.of(bot.state):  # noqa: ASYNC110
+                await asyncio.sleep(0.05)
+            printed = await merge(commented, "y\nn\n")
+            assert printed.count("WAZAA#41 at") == printed.count("Merge 1 pull request") == 2
+            assert printed.count("This breaks the import") == 1
+            assert not MERGE_REQUESTS.of(bot.state)
+
+            printed = await merge(pull, "y\n")
+    assert "now compares this list" in printed
+    assert printed.count("Merge 1 pull request") == 1
+    assert box.world.store.issues[pull].merged_at
+
+
+ROW = MergeListRow(item="acme/api#2", title="Work", url="", head="5d1c0aa1", base="main", stage="", note="")
+STORED_LIST = MergeList("acme/api#1", True, True, (ROW,), (), (), is_running=False, is_stored=True)
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_same"),
+    [
+        ({"is_stored": False, "listed_at": 5}, True),
+        ({"pulls": (replace(ROW, head="5d1c0aa2"),)}, False),
+        ({"pulls": (replace(ROW, base="release"),)}, False),
+        ({"pulls": (replace(ROW, branch_update="ecos merges its base into it."),)}, False),
+        ({"pulls": (ROW, replace(ROW, item="acme/web#2"))}, False),
+        ({"left_out": (replace(ROW, item="acme/web#2", note="waits."),)}, False),
+        ({"warnings": (replace(ROW, note="has an unanswered comment."),)}, False),
+    ],
+)
+def test_answer_to_a_stored_list_holds_only_if_github_gives_the_same_list(changes, is_same):
+    assert is_same_list(STORED_LIST, replace(STORED_LIST, **changes)) is is_same

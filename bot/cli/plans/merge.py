@@ -52,6 +52,10 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 from bot.text.equal_diffs import group_repeated
 
+COMPARING_NOTICE = (
+    "ecos now compares this list with GitHub, which can take minutes. Keep this command running: "
+    "the merge has not begun."
+)
 LONG_MERGE_SECONDS = 60.0
 """Only a merge that takes longer says that the machine may fall asleep."""
 POLL_INTERVAL_SECONDS = 1.0
@@ -141,7 +145,12 @@ def merge_command(
         wait_for_pins=wait_for_pins,
         without_ci=without_ci,
     )
-    merge_list = _show_merge_list(environment, asked)
+    merge_list = _show_merge_list(environment, replace(asked, may_be_stored=True))
+    is_confirmed = False
+    if merge_list.is_stored:
+        if not (yes or _confirm_merge(merge_list, asked)):
+            raise UserMistake("nothing was merged")
+        merge_list, is_confirmed = _compare_with_github(environment, asked, merge_list)
     may_ask_to_close = has_terminal() and not (yes or wants_json())
     if merge_list.is_merged:
         message = f"Nothing to do: everything of {merge_list.item} is merged already."
@@ -158,15 +167,14 @@ def merge_command(
     if not yes and _choose_to_wait(merge_list):
         wait_for_pins = True
         merge_list = _show_merge_list(environment, replace(asked, wait_for_pins=True))
-    if not (yes or _confirm_merge(merge_list, asked)):
+    if not (yes or is_confirmed or _confirm_merge(merge_list, asked)):
         raise UserMistake("nothing was merged")
-    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in merge_list.pulls)
     call_as_operator(
         environment,
         REQUEST_OPERATION,
         RequestMerge(
             item,
-            shown,
+            _list_shown_pulls(merge_list),
             despite_checks,
             releases=named,
             offers=registrations,
@@ -202,9 +210,34 @@ def _cancel_merge(environment: Mapping[str, str], item: str) -> int:
 
 def _show_merge_list(environment: Mapping[str, str], asked: ListMerge) -> MergeList:
     merge_list = call_as_operator(environment, LIST_OPERATION, asked)
+    _print_merge_list(merge_list, asked)
+    return merge_list
+
+
+def _print_merge_list(merge_list: MergeList, asked: ListMerge) -> None:
     for line in describe_merge_list(merge_list, despite_checks=asked.despite_checks):
         print_safe_text(line, err=wants_json())
-    return merge_list
+
+
+def _compare_with_github(environment: Mapping[str, str], asked: ListMerge, stored: MergeList) -> tuple[MergeList, bool]:
+    """Return the list as GitHub has it now, and whether it says the same as ``stored``. If not, print it."""
+    print_safe_text(COMPARING_NOTICE, err=True)
+    current = call_as_operator(environment, LIST_OPERATION, asked)
+    if is_same_list(stored, current):
+        return replace(current, listed_at=stored.listed_at), True
+    print_safe_text("The list has changed. It is now:", err=True)
+    _print_merge_list(current, asked)
+    return current, False
+
+
+def is_same_list(first: MergeList, second: MergeList) -> bool:
+    """Return whether a person who has agreed to ``first`` would read nothing else in ``second``."""
+    has_same_lines = [*describe_merge_list(first)] == [*describe_merge_list(second)]
+    return has_same_lines and _list_shown_pulls(first) == _list_shown_pulls(second)
+
+
+def _list_shown_pulls(merge_list: MergeList) -> tuple[ShownPull, ...]:
+    return tuple(ShownPull(row.item, row.head, row.base, row.tester, row.gap, row.trial) for row in merge_list.pulls)
 
 
 def describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:

@@ -187,6 +187,8 @@ class ListMerge:
     despite_checks: bool = False
     wait_for_pins: bool = False
     without_ci: bool = False
+    may_be_stored: bool = False
+    """Whether a large merge may be listed from what ecos has read, without asking GitHub."""
 
     @property
     def pause_seconds(self) -> int:
@@ -218,6 +220,8 @@ class MergeList:
     """Whether the last request goes on only once a runner takes a job that none of the connected ones may."""
     to_fix: tuple[str, ...] = ()
     """The pull requests at which the request has stopped for a conflict or a failure."""
+    is_stored: bool = False
+    """Whether GitHub was not asked for this list."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,7 +38,7 @@ from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
 
 
-def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
+def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | None = None) -> MergePrediction:
     """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
     state = audience.state
     pulls = sort_for_merging(find_open_pulls(item, audience), audience)
@@ -52,7 +52,7 @@ def predict_from_state(item: IssueId, audience: Audience) -> MergePrediction:
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
-    merge = _imagine_request(item, pinned_pulls, audience, None)
+    merge = _imagine_request(item, pinned_pulls, audience, waivers)
     _add_failed_tests(merge, state)
     return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge))
 

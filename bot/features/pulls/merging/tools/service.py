@@ -66,6 +66,7 @@ from bot.features.pulls.merging.texts import (
     explain_omission,
 )
 from bot.features.pulls.merging.tools.pacing import choose_sender
+from bot.features.pulls.merging.tools.stored_listing import list_merge_from_state
 from bot.features.pulls.merging.write import is_merge_under_way
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
@@ -107,12 +108,16 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
     waived = [*map(caller.resolve_item, arguments.despite_checks_of)]
     listing = MergeListing({}, ())
     prediction = None
-    if not arguments.only_request:
-        waivers = Waivers(arguments.despite_checks, waived, arguments.without_ci)
+    waivers = Waivers(arguments.despite_checks, waived, arguments.without_ci)
+    may_be_stored = arguments.may_be_stored and audience.state.policy.merge
+    stored = list_merge_from_state(item, audience, waivers) if may_be_stored else None
+    if stored:
+        listing, prediction = stored
+    elif not arguments.only_request:
         send = choose_sender(item, audience, caller.ports)
         listing, prediction = await fetch_judged_listing(item, audience, send, waivers)
     _refuse_stray_waivers(waived, listing, audience)
-    return describe_merge(
+    merge_list = describe_merge(
         item,
         listing,
         audience,
@@ -125,6 +130,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         registrations=arguments.offers,
         wait_for_pins=arguments.wait_for_pins,
     )
+    return replace(merge_list, is_stored=stored is not None)
 
 
 async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> JudgedChecks:
