@@ -1,0 +1,150 @@
+"""An approved copy becomes a pull request, unless it would lose local changes or show code to the wrong readers."""
+
+import json
+
+import pytest
+from msgspec.structs import replace
+
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName, Visibility
+from bot.lab.runs.lab import USER
+from bot.lab.sandbox import acts
+from bot.record.looks import COPY_PROFILE
+from bot.runner_api.operations import NEXT
+from tests.runner.copies.harness import ISSUE, PLAN, REQUEST, open_shared_files
+from tests.runner.git.origin import UNKNOWN_TOKEN
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+
+HOOK = "hooks/check"
+OLD, NEW = "#!/bin/sh\necho vérifié\n", "#!/bin/sh\necho vérifié\nexit 0\n"
+
+
+@pytest.fixture
+async def shared(tmp_path):
+    async with open_shared_files(tmp_path) as opened:
+        yield opened
+
+
+async def test_folder_is_copied_from_the_approved_commit_although_a_link_in_it_is_dead(shared):
+    notes = {".kilocode/mcp.json": "{}\n", ".kilocode/rules.md": "See [the design](../DESIGN.md).\n"}
+    hook = ".kilocode/check"
+    commit = await shared.push("api", {hook: OLD, "DESIGN.md": "# Design\n"}, {hook: NEW, **notes})
+    await shared.push("web", {hook: OLD.replace("\n", "\r\n")})
+    await shared.approve_copy(".kilocode")
+    await shared.push("api", {hook: "not approved\n"})
+
+    assert await shared.run_copies() == ["pull-request"]
+
+    checkout = await shared.clone_pull()
+    copied = {path: (checkout / path).read_bytes().decode() for path in (hook, *notes)}
+    assert copied == {hook: NEW.replace("\n", "\r\n"), **notes}
+    description = shared.lab.pulls()[ISSUE][0].body
+    assert f"ecos copied `.kilocode` from `shop/api`, at commit `{commit[:12]}`." in description
+    assert "DESIGN.md" in description
+    assert await shared.run_copies() == []
+
+
+async def test_copy_that_has_become_equal_needs_no_change(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    await shared.push("web", {HOOK: NEW})
+
+    assert await shared.run_copies() == ["asked"]
+    assert (shared.lab.is_closed(ISSUE), shared.lab.pulls()) == (True, {})
+
+
+@pytest.mark.guard
+async def test_local_changes_since_the_approval_are_overwritten_only_after_that_answer(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    await shared.push("web", {HOOK: "mine\n"})
+
+    assert await shared.run_copies() == ["asked"]
+    assert "has local changes" in "".join(shared.lab.comments(ISSUE))
+    await shared.say(ISSUE, "Do not overwrite it.")
+    assert await shared.run_copies() == ["asked"]
+    assert not shared.lab.pulls()
+    await shared.say(ISSUE, "overwrite")
+    assert await shared.run_copies() == ["pull-request"]
+    assert ((await shared.clone_pull()) / HOOK).read_bytes() == NEW.encode()
+
+
+async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    await shared.push("web", {".gitignore": "hooks\n"})
+
+    assert await shared.run_copies() == ["asked"]
+    assert "git ignores hooks/check here" in "".join(shared.lab.comments(ISSUE))
+    await shared.push("web", {".gitignore": None})
+    await shared.say(ISSUE, "Done.")
+    assert await shared.run_copies() == ["pull-request"]
+
+
+async def test_local_change_that_conflicts_with_the_pull_request_is_overwritten_only_after_that_answer(shared):
+    await shared.push("api", {HOOK: OLD}, {HOOK: NEW})
+    await shared.push("web", {HOOK: OLD})
+    await shared.approve_copy(HOOK)
+    assert await shared.run_copies() == ["pull-request"]
+    await shared.push("web", {HOOK: OLD + "exit 1\n"})
+    await shared.say(f"shop/web#{shared.lab.pulls()[ISSUE][0].at.number}", "/ecos repair")
+
+    assert await shared.run_copies() == ["asked"]
+    await shared.say(ISSUE, "overwrite")
+    assert await shared.run_copies() == ["pull-request"]
+    assert ((await shared.clone_pull()) / HOOK).read_bytes() == NEW.encode()
+
+
+@pytest.mark.guard
+async def test_copied_workflow_waits_for_its_approval(shared):
+    path = ".github/workflows/ci.yml"
+    await shared.push("api", {path: "on: push\n"})
+    await shared.approve_copy(path)
+
+    assert (await shared.run_copies(), shared.lab.pulls()) == (["awaits-approval"], {})
+    for _ in ("show the diff", "approve it"):
+        await shared.say(PLAN, "/ecos approve --workflows")
+    assert await shared.run_copies() == ["pull-request"]
+
+
+@pytest.mark.guard
+async def test_secret_that_the_repository_has_removed_is_not_copied_back(shared):
+    secret = f"token={UNKNOWN_TOKEN}\n"
+    await shared.push("api", {HOOK: secret}, {HOOK: secret + "exit 0\n"})
+    await shared.push("web", {HOOK: secret})
+    await shared.approve_copy(HOOK)
+    await shared.push("web", {HOOK: None})
+
+    assert (await shared.run_copies(), shared.lab.pulls()) == (["refused"], {})
+    assert UNKNOWN_TOKEN not in "".join(shared.lab.comments(ISSUE))
+
+
+@pytest.mark.guard
+async def test_copy_is_not_given_to_an_older_runner_nor_once_its_repository_is_public(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    with pytest.raises(UserMistake, match="upgrade this runner"):
+        await shared.machine.parts.bot.call(NEXT, replace(REQUEST, makes_copies=False))
+
+    shared.lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
+    await shared.lab.stage.rest()
+
+    assert await shared.run_copies() == []
+    async with shared.lab.command("why", ISSUE) as why:
+        assert "its readers may not see the code" in " ".join((await why)[1].split())
+
+
+@pytest.mark.guard
+async def test_copy_is_not_given_to_a_token_that_lacks_its_source(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    async with shared.lab.command("agent", "revoke", COPY_PROFILE) as revoking:
+        await revoking
+    async with shared.lab.command("agent", "add", COPY_PROFILE, "--repositories", "shop/web", "--json") as adding:
+        token = json.loads((await adding)[1])["token"]
+
+    answer = await shared.machine.parts.bot.call(NEXT, REQUEST, token)
+
+    assert answer.job is None
+    assert "a source that this runner's token does not cover" in answer.message
