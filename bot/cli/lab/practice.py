@@ -43,6 +43,7 @@ from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedReposito
 from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
+from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
@@ -89,7 +90,8 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
             variables |= install_profile(build_profile(example, OWNER, folder), folder)
             variables |= {PLANNER_VARIABLE: PROFILE, REVIEWER_VARIABLE: PROFILE}
         elif agent and _is_script(agent, terminal):
-            print_safe_text(f"{agent} is a script, so no agent works here. Use `ecos split SENTENCE --script {agent}`.")
+            options = "--copy REPOSITORY:PATH" if agent == COPY_PROFILE else f"SENTENCE --script {agent}"
+            print_safe_text(f"{agent} is a script, so no agent works here. Use `ecos split {options}`.")
             agent = NO_AGENT
         elif agent == NO_AGENT:
             raise Misconfigured(_NO_AGENT_ERROR)

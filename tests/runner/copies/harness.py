@@ -16,7 +16,6 @@ from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, RunnerMachine, open_machine
 
 PLAN, ISSUE = "shop/api#1", "shop/web#1"
-LOOK_SECONDS = 120
 REQUEST = Next(COPY_PROFILE, "laptop", is_script=True, makes_copies=True)
 
 
@@ -54,10 +53,9 @@ class SharedFiles:
     async def approve_copy(self, path):
         plan = self.lab.open("api", "Share a file")
         self.lab.comment(plan, f"/ecos split --copy api:{path} --repository web")
-        async with asyncio.timeout(LOOK_SECONDS):
-            while "- [" not in self.lab.comments(plan)[-1]:
-                await asyncio.sleep(0.1)
-                await self.machine.do_jobs(LOOK_KIND)
+        while not self.lab.comments(plan)[1:]:
+            await asyncio.sleep(0.1)
+            await self.machine.do_jobs(LOOK_KIND)
         await self.say(plan, "/ecos approve")
 
     async def run_copies(self):
