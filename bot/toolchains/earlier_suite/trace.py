@@ -24,6 +24,7 @@ from bot.toolchains.table import SUITES
 MAX_STEPS = 20_000
 """The number of steps after which a trace ends, since scripts may call each other in ever new folders."""
 
+_VERBS_OF_WRAPPERS = ("run", "exec", "cover", "report")
 _ASSIGNMENT = re.compile(r"\w+=")
 _WINDOWS_SUFFIXES = (".cmd", ".bat", ".exe", ".com", ".ps1")
 _TOOL_PATH = re.compile(
@@ -83,7 +84,7 @@ def _follow_wrapper(call: Call, files: CommitFiles) -> Iterator[Step]:
             continue
         # Without `./`, a file further on may be the argument of a linter.
         is_script = call.locate(word) in files.paths and word.startswith(("./", ".\\"))
-        is_operand = previous == "run" or (position == 1 and word not in ("run", "exec"))
+        is_operand = previous == "run" or (position == 1 and word not in _VERBS_OF_WRAPPERS)
         is_other_program = is_operand and word[:1].isalpha()
         if name_program(word) in _PROGRAMS or is_script or is_other_program:
             yield call.skip_words(position)

@@ -29,6 +29,7 @@ _TOOLS_BY_OTHER_NAME = {
     **dict.fromkeys(("next lint", "expo lint", "ng lint"), "eslint"),
     **dict.fromkeys(("unittest", "py.test"), "pytest"),
     "markdownlint-cli": "markdownlint",
+    "_mocha": "mocha",
     "ruff": "ruff check",
     "vue-tsc": "tsc",
     "react-scripts test": "jest",
@@ -43,7 +44,7 @@ _RUNNERS = {
 """The programs that only lead to other calls."""
 _IDLE_PROGRAMS = {
     *("echo", "printf", "true", "false", "exit", ":", "$", "}", "fi", "done", "set", "export", "source", "."),
-    *("rm", "rimraf", "mkdir", "sleep", "coverage", "uv", "poetry"),
+    *("rm", "rimraf", "mkdir", "sleep", "coverage", "istanbul", "uv", "poetry"),
 }
 _WHOLE_PROJECT = {"run", ".", "./", "./...", "discover"}
 _SETTINGS_OPTIONS = ("-c", "--config", "-p", "--project", "--rootdir")
@@ -51,6 +52,7 @@ _FILTER_OPTION = re.compile(r"-[kmt]|--(?:noEmit|lib|doc|dir|grep|ignore.*|exclu
 _REPORTING_OPTIONS = {
     *("--reporter", "--test-reporter", "--format", "--output-format", "--max-warnings", "--ext", "--tb", "-o", "-n"),
     *("--cov", "--cov-report", "--maxWorkers", "--timeout", "-timeout", "--import", "--require", "--loader", "-D"),
+    "--report",
 }
 """The options whose value does not choose what is checked."""
 

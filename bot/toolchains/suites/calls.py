@@ -17,6 +17,7 @@ WRAPPERS = {
 VERBS_BY_WRAPPER = {
     **dict.fromkeys(("uv", "poetry", "pipenv", "pdm", "hatch", "pixi", "conda", "pipx", "coverage"), ("run",)),
     **dict.fromkeys(("npm", "pnpm", "yarn", "bun", "bundle"), ("exec", "dlx", "x")),
+    "istanbul": ("cover",),
 }
 """The programs that start another one after one of these words."""
 _TOKEN = re.compile(r"""(?:"[^"\n]*"|'[^'\n]*'|[^\s;&|()"'`])+|[;&|()`\n]""")

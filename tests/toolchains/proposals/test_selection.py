@@ -28,6 +28,14 @@ PYTHON = "uv run --no-project python"
         ),
         ({"test:unit": "jest unit", "test:api": "jest api", "test:live": "jest live"}, "test:unit test:api"),
         ({"test:unit": "vitest run src", "test:coverage": "vitest run --coverage", "test": "vitest"}, "test"),
+        (
+            {
+                "test": "mocha --reporter spec --bail test/",
+                "test-cov": "istanbul cover node_modules/mocha/bin/_mocha --report lcovonly -- --reporter dot test/",
+                "test-ci": "istanbul cover --print=none node_modules/mocha/bin/_mocha -- test/ && istanbul report lcov",
+            },
+            "test",
+        ),
         ({"test": "jest tests/unit", "test:all": "jest"}, "test:all"),
         ({"test": "jest", "test:db": "jest --config db.json"}, "test test:db"),
         ({"test": "jest", "lint": "eslint .", "check": "npm run lint && npm test && knip"}, "test lint"),
