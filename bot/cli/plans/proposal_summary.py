@@ -65,6 +65,9 @@ def _describe_notes(text: str) -> Iterator[str]:
     """Yield who wrote the proposal, its warnings and its closing sections, as plain text."""
     lines_for_github = {*_list_lines_for_github()}
     for line in comment.extract_notes(text):
+        if isinstance(line, list):
+            yield quote_lines("\n".join(line), "  ")
+            continue
         if line in lines_for_github:
             continue
         words = strip_github_markup(line)

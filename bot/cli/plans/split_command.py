@@ -19,7 +19,6 @@ from bot.features.agents.split.choice.words import split_repository_names
 from bot.record.draft import RepeatPeriod
 from bot.record.message import MistakeKind
 from bot.record.policy import AGENT_NAME_PATTERN
-from bot.text.escape import format_inline_code
 from bot.text.searches import is_search
 
 OPTIONS = (
@@ -100,7 +99,7 @@ def run_split(
         option = "--look" if look else "--every"
         raise UserMistake(f"Nothing was written: {option} needs --script PROFILE or --copy REPO:PATH")
     if source and not words:
-        words = [f"Copy {format_inline_code(source.path)} from {source.repository}"]
+        words = [f"Copy {source.path} from {source.repository}"]
     if not words:
         return _ask_what_to_split("An argument is missing.")
     options = SplitOptions(

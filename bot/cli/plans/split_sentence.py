@@ -111,13 +111,16 @@ def _has_nothing_to_propose(preview: TypedPlanPreview, options: SplitOptions) ->
     return look is not None and not look.has_changes and bool(look.faults or not options.every)
 
 
-def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan) -> TypedPlanAnswer:
-    """Ask the bot what it would write, and show what its look has found, if it makes one."""
+def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan, options: SplitOptions) -> TypedPlanAnswer:
+    """Ask the bot what it would write, and show what its look has found, unless the proposal follows at once."""
     if typed.copy or typed.looks_first:
         print_safe_text("Looking at the repositories. Nothing is written meanwhile.", err=True)
     answer = call_as_operator(environment, PREVIEW_TYPED, typed)
     if answer.preview and (look := answer.preview.look):
-        print_safe_text("\n".join(_list_look_lines(look)), err=True)
+        if not options.yes or _has_nothing_to_propose(answer.preview, options):
+            print_safe_text("\n".join(_list_look_lines(look)), err=True)
+        for fault in look.faults:
+            print_safe_text(f"Warning: {fault}", err=True)
     return answer
 
 
@@ -128,7 +131,6 @@ def _list_look_lines(look: LookReport) -> Iterator[str]:
             yield from (f"    {line}" for line in piece)
         elif piece:
             yield strip_github_markup(piece).replace("**", "")
-    yield from (f"Warning: {fault}" for fault in look.faults)
 
 
 def _agree_on_repositories(
@@ -137,7 +139,7 @@ def _agree_on_repositories(
     """Show what would be written until the person confirms it. Raises UserMistake if they do not."""
     yes = options.yes
     while True:
-        answer = _fetch_preview(environment, typed)
+        answer = _fetch_preview(environment, typed, options)
         preview = answer.preview
         if preview is None:
             if yes or not has_terminal():

@@ -226,11 +226,16 @@ def extract_issue_remarks(text: str) -> dict[str, str]:
     return remarks
 
 
-def extract_notes(text: str) -> Iterator[str]:
-    """Yield the lines of a proposal that are neither code nor an issue's checkbox, heading or remark."""
+def extract_notes(text: str) -> Iterator[str | list[str]]:
+    """Yield the lines of a proposal that are not an issue's checkbox, heading, remark or block.
+
+    Of all code, only a diff counts. It comes as a list of its lines.
+    """
     is_under_key = False
     for piece in split_lines_and_code_blocks(text):
         if isinstance(piece, list):
+            if not is_under_key and piece and piece[0].startswith("diff --git "):
+                yield piece
             is_under_key = False
             continue
         if heading := _HEADING.match(piece):

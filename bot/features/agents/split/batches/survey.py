@@ -17,6 +17,7 @@ TEXTS = MessageTemplates(__file__)
 MAX_DIFF_CHARS = 6_000
 MAX_CHARS_OF_ALL_DIFFS = 20_000
 """The room for diffs in a proposal. The review shows each of them whole."""
+_GIT_HEADER = re.compile(r"index [0-9a-f]+\.\.")
 _STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])(?=\()")
 
 
@@ -57,7 +58,7 @@ class Survey:
 
 
 def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
-    """Yield a paragraph on what would change where, and then each diff once."""
+    """Yield a paragraph on what would change where, and then, once each, the diffs that a person must judge."""
     say = TEXTS[audience.language]
     source = survey.look.source
     if source:
@@ -75,7 +76,8 @@ def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
         if repos
     )
     yield Markdown("\n").join(rows)
-    yield from _describe_diffs([*survey.changed_copies, *survey.safe_changes], audience)
+    # A copy that is only behind gets what the source's history has, so its diff can wait for the review.
+    yield from _describe_diffs(survey.changed_copies if source else survey.safe_changes, audience)
 
 
 def _describe_diffs(changes: Sequence[Sighting], audience: Audience) -> Iterator[Markdown]:
@@ -97,7 +99,7 @@ def _describe_diffs(changes: Sequence[Sighting], audience: Audience) -> Iterator
 
 def _render_diff(diff: str) -> str:
     """Render a diff as a block of code. A proposal may hide nothing, so what could do that gets a backslash."""
-    lines = (line for line in diff.replace("\r\n", "\n").rstrip("\n").split("\n") if not line.startswith("index "))
+    lines = (line for line in diff.replace("\r\n", "\n").rstrip("\n").split("\n") if not _GIT_HEADER.match(line))
     text = "\n".join(lines)
     if len(text) > MAX_DIFF_CHARS:
         text = f"{text[:MAX_DIFF_CHARS]}\n…"

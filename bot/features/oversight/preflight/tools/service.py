@@ -139,7 +139,8 @@ class PreflightService:
             *of_github,
             *_check_adoption(repos, state),
             *(check_steps_between(caller, plan) if plan else ()),
-            *(check_outside_users(caller, repos, plan) if plan else ()),
+            # A script's change seldom reaches a library's users. If it can, the review names them.
+            *(check_outside_users(caller, repos, plan) if plan and needs_agent else ()),
             *of_machine.findings,
         )
         return replace(
