@@ -14,7 +14,7 @@ _GITHUB_SETTINGS = re.compile(
     | (?:ISSUE|PULL_REQUEST)_TEMPLATE(?:\.md|/.+) )""",
     re.VERBOSE | re.IGNORECASE,
 )
-_AUTOMATION_FOLDERS = (".github/workflows/", ".github/actions/")
+_AUTOMATION = (".github/workflows/", ".github/actions/", ".githooks/", ".husky/", ".pre-commit-config.yaml")
 _ROOT_DOCUMENT = re.compile(
     r"(?i)(?:readme|change(?:s|log)|history|news|contributing|code_of_conduct|security|architecture|agents)"
     r"(?:[._-]\w\w)?\.(?:md|rst|adoc)"
@@ -34,8 +34,8 @@ def find_change_reach(paths: Collection[str]) -> ChangeReach:
 
 
 def _is_outside_packages(path: str, layout: Layout) -> bool:
-    """Return whether ``path`` is a test, a document or a workflow, which no user of a package runs."""
-    if path.startswith(_AUTOMATION_FOLDERS) or _ROOT_DOCUMENT.fullmatch(path):
+    """Return whether ``path`` is a test, a document, a workflow or a hook, which no user of a package runs."""
+    if path.startswith(_AUTOMATION) or _ROOT_DOCUMENT.fullmatch(path):
         return True
     if is_manifest(path) and not path.endswith(SOURCE_SUFFIXES):  # It may be that of a package or a workspace.
         return False

@@ -11,6 +11,7 @@ PATHS_BY_REACH = {
         "README.md docs/guide/start.md .github/dependabot.yml",
         "src/vat.test.ts packages/shop/__tests__/cart.js vat_test.go",
         ".github/workflows/ci.yml .github/actions/setup/action.yml",
+        ".githooks/pre-commit .husky/commit-msg .pre-commit-config.yaml",
     ),
     "all-users": (
         "",
