@@ -30,6 +30,7 @@ from benchmarks import (
     group,
     growth,
     ingest,
+    look,
     messaging,
     pbft,
     performance,
@@ -53,6 +54,7 @@ from bot.features.feature_list import register_features
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "whole-path": whole_path.run,
     "everywhere": everywhere.run,
+    "look": look.run,
     "ingest": ingest.run,
     "reply": reply.run,
     "fold": fold.run,
@@ -81,6 +83,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
 SIZES = {
     "whole-path": replace(FULL, repetitions=1),
     "everywhere": replace(FULL, repetitions=1),
+    "look": replace(FULL, repetitions=1),
     "run": replace(FULL, repetitions=1),
     "review-page": replace(FULL, repetitions=1),
     "changed-files": replace(FULL, repetitions=1),

@@ -31,6 +31,7 @@ ROOT = Path(__file__).parents[1]
 ROWS = {
     "whole-path": {"plain", "planner and reviewer", "pin", "three slots", "one-line fix"},
     "everywhere": {"2, no limits", "2, real limits"},
+    "look": {"file, 2", "text, 2", "copy, 2", "script, 2"},
     "ingest": {"door", "river"},
     "agents": {"3 agents, one in 2 s", "3 agents, one a second", "3 agents, no pause"},
     "reply": {"reply"},

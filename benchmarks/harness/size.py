@@ -30,7 +30,7 @@ class Size:
     """Items in each of the two repositories of ``scan``."""
     repositories: tuple[int, ...] = (50, 100, 200)
     changed_repositories: tuple[int, ...] = (22, 200)
-    """The sizes of the account in ``everywhere``."""
+    """The sizes of the account in ``everywhere`` and ``look``."""
     planned: int = 200
     """Issues in the plan of ``run``."""
     reviewed: int = 40
