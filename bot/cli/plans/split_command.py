@@ -92,8 +92,9 @@ def run_split(
 ) -> int:
     """Split the item, sentence or file that the first of ``words`` is, and return the exit code."""
     if repositories:  # Click gives the option only one word of `--repository "shop-*" file:package.json`.
-        repositories = (*repositories, *filter(is_search, words))
-        words = [word for word in words if not is_search(word)]
+        searches = [*filter(is_search, words if copy else words[1:])]
+        repositories = (*repositories, *searches)
+        words = [word for word in words if word not in searches]
     source = _parse_copy_option(copy, script)
     if (look or every) and not (script or source):
         option = "--look" if look else "--every"

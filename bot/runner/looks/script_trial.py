@@ -51,7 +51,7 @@ class ScriptTrials:
         ending = await supervise.run_agent(job, "", progress)
         if ending.kind != "exited":
             raise TrialFailed(_add_output(ending.detail, ending.output))
-        sighting = await trial.read_change(self._intent.add_words("\n".join(summary.read_with_names(0))))
+        sighting = await trial.collect_change(self._intent.add_words("\n".join(summary.read_with_names(0))))
         if not sighting.change:
             await _refuse_ignored_work(trial, installed)
         return sighting

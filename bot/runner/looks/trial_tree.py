@@ -63,20 +63,24 @@ class TrialTree:
             shutil.copyfile(shallow, self.path / ".git" / "shallow")
         return tree
 
-    async def read_change(self, intent: WorkIntent) -> Sighting:
-        """Return a sighting with the change that would be published. Raises TrialFailed if it would be refused."""
+    async def collect_change(self, intent: WorkIntent) -> Sighting:
+        """Commit what a script has left, without litter, and describe it. Raises TrialFailed."""
         base = self.clone.commit
         tree = await self.open_tree(intent)
         tree.moved_submodules = set(await tree.read_submodule_heads())
         commit = await tree.commit_files(base, base)
         record = WorkspaceRecord(self._ref, self.clone.remote, self._branch, commit=base, start=base, intent=intent)
-        commit = await tidy_commit(tree, record, commit)
-        changes = await read_diff(tree.git, base, commit)
+        return await self.describe_change(tree, await tidy_commit(tree, record, commit))
+
+    async def describe_change(self, tree: WorkingTree, revision: str) -> Sighting:
+        """Return a sighting with the change up to ``revision``. Raises TrialFailed if that may not be published."""
+        base = self.clone.commit
+        changes = await read_diff(tree.git, base, revision)
         if findings := await check_changes(tree.git, {base: changes}, tree.uncommittable_paths, self._rules):
             raise TrialFailed(f"the change cannot be published: {describe_findings(findings, self._rules.secrets)}")
         if not changes:
             return Sighting(self.clone.target.repo)
-        diff = await tree.git("diff-tree", *COMPARABLE_DIFF_OPTIONS, base, commit)
+        diff = await tree.git("diff-tree", *COMPARABLE_DIFF_OPTIONS, base, revision)
         return Sighting(self.clone.target.repo, change=digest_diff(diff), diff=self._prepare_for_readers(diff))
 
     def _prepare_for_readers(self, diff: str) -> str:

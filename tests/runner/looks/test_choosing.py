@@ -1,8 +1,11 @@
 """``--repository`` chooses by what a runner finds in the files, from a comment and from the terminal."""
 
+import asyncio
+
 import pytest
 
 from bot.basics.vocabulary import RepoName, Visibility
+from bot.cli.main import main
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed
 from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.lab.runs.lab import USER, shop
@@ -88,3 +91,18 @@ async def test_terminals_command_looks_once_and_the_next_one_looks_again(machine
     assert preview.repositories == ("shop/vault", "shop/web")
     assert ("web" in proposal, "site" in proposal) == (True, False)
     assert again.repositories == ("shop/api", "shop/vault", "shop/web")
+
+
+async def test_search_after_the_terminals_option_narrows_it_and_one_that_finds_nothing_writes_nothing(machine, capfd):
+    lab = machine.lab
+
+    async def split(*repositories):
+        arguments = ["split", "Move the tool", "--no-plan", "--yes", "--repository", *repositories]
+        return await asyncio.to_thread(main, arguments, lab.environment()), "".join(capfd.readouterr())
+
+    async with serve_looks(machine):
+        code, said = await split("api,web", "text:sync.py, weekly")
+        assert (code, '"text:sync.py, weekly" finds nothing' in said, len(lab.stage.world.store.issues)) == (1, True, 0)
+        _, said = await split("api,web,vault", "text:tools\\sync.py, daily.")
+
+    assert "Repositories: shop/web, shop/vault\n" in said

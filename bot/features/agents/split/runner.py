@@ -180,7 +180,8 @@ class SplitRunner(DraftRunner):
         draft, brief = self._require_draft_and_brief(draft_id)
         survey = None
         if draft.copy or draft.looks_first:
-            survey = await survey_for_draft(draft, choice.repos or [draft.item.repo], self._context)
+            task = f"{brief.title}\n\n{brief.text}"
+            survey = await survey_for_draft(draft, task, choice.repos or [draft.item.repo], self._context)
             draft, brief = self._require_draft_and_brief(draft_id)
             if LOOK_STEP not in dict(draft.steps):
                 await self._log_own_step(draft_id, draft.item, LOOK_STEP, serialize_changes(survey.look), stands=())

@@ -11,7 +11,6 @@ from bot.runner.copies.rules import SourceFiles
 from bot.runner.copies.source import load_source
 from bot.runner.copies.target import apply_copy
 from bot.runner.folder import IssueFiles
-from bot.runner.git.intent import WorkIntent
 from bot.runner.jobs.session import JobSession
 from bot.runner.looks.scratch_clone import ScratchClone, clone_tip
 from bot.runner.looks.script_trial import ScriptTrials
@@ -38,8 +37,8 @@ async def run_job(session: JobSession) -> None:
     question = order.question
     source = None
     if question.script:
-        if not parts.profile.script:
-            detail = f"{question.script} is an agent, and no script: name a profile with `script: true`"
+        if not parts.profile.script or parts.profile.makes_copies:
+            detail = f"{question.script} is no script of yours: name a profile with `script: true`"
             await session.report(LookReport(failure=LookFailure.UNKNOWN_SCRIPT, detail=detail))
             return
         await asyncio.to_thread(parts.check_programs)
@@ -117,5 +116,5 @@ async def _try_copy(trial: TrialTree, source: SourceFiles) -> Sighting:
     outcome = await apply_copy(tree.git, trial.path, source)
     sighting = Sighting(trial.clone.target.repo)
     if outcome.state is not CopyState.EQUAL:
-        sighting = await trial.read_change(WorkIntent(changes_line_ends=True, changes_modes=True))
+        sighting = await trial.describe_change(tree, (await tree.git("write-tree")).strip())
     return replace(sighting, copy_state=outcome.state, copy_version=outcome.version)

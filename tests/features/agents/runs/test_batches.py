@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import replace
+from html import unescape
 
 import pytest
 
@@ -199,6 +200,15 @@ def test_dashboard_gives_a_sentence_for_several_repositories_to_a_script():
     text = view(harness).words(OPEN_DRAFTS.of(harness.state)[page.rpartition("/")[2]].body)
     [entry] = parse_proposal(write_fields(text, {"N1.script": "tag"}, Language.FRENCH)).issues
     assert (entry.repository, entry.script) == ("WAZAA, FLUENCE", "tag")
+
+
+def test_dashboard_names_the_nearest_language_and_keeps_a_search_as_it_was_typed():
+    anna = Visitor(AgentHarness(), "anna")
+
+    answer = anna.post("/actions/new-plan", text="use ruff", repositories="language:pyton, text:a, b")
+
+    assert (answer.status_code, "<bdi>python</bdi>" in answer.text) == (400, True)
+    assert 'value="language:pyton, text:"a, b""' in unescape(answer.text)
 
 
 def test_planners_entry_for_two_repositories_waits_for_the_library():

@@ -39,7 +39,7 @@ async def survey_placement(
 
     Raises FileRefused.
     """
-    question = LookQuestion(script=typed.script, copy=source)
+    question = LookQuestion(script=typed.script, copy=source, task=typed.text)
     try:
         survey = await make_survey(
             placement.repos, question, placement.repos[0], calls, adds_copies=bool(typed.repositories)

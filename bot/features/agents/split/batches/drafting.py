@@ -28,8 +28,8 @@ def is_for_existing_copies(draft: Draft, audience: Audience) -> bool:
     return bool(draft.copy) and not (draft.repositories or list_given_repositories(draft.item, audience))
 
 
-async def survey_for_draft(draft: Draft, repos: Sequence[RepoId], context: WorkerContext) -> Survey:
-    """Look at ``repos`` for the proposal ``draft``. Raises NoDraft if nothing can be proposed."""
+async def survey_for_draft(draft: Draft, task: str, repos: Sequence[RepoId], context: WorkerContext) -> Survey:
+    """Look at ``repos`` for ``draft``, whose issues say ``task``. Raises NoDraft if nothing can be proposed."""
     audience = build_item_audience(draft.item, context)
     source = _read_source(draft.copy, audience) if draft.copy else None
     if source is None and not is_script_name(draft.script):
@@ -38,7 +38,7 @@ async def survey_for_draft(draft: Draft, repos: Sequence[RepoId], context: Worke
     try:
         survey = await make_survey(
             [repo for repo in repos if repo not in forbidden],
-            LookQuestion(script=draft.script, copy=source),
+            LookQuestion(script=draft.script, copy=source, task=task),
             draft.item.repo,
             context,
             adds_copies=not is_for_existing_copies(draft, audience),

@@ -1,0 +1,78 @@
+"""Who may take a look, and how the bot puts its reports together."""
+
+import asyncio
+from types import SimpleNamespace
+
+import pytest
+
+from bot.basics.vocabulary import RepoName, Visibility
+from bot.features.agents.split.looks.asking import LookFailed, build_look_job, look_at
+from bot.orchestrator.jobs.board import JobBoard
+from bot.orchestrator.jobs.job import Taker
+from bot.orchestrator.jobs.rights import find_job_obstacle
+from bot.record.looks import LOOK_KIND, CopySource, LookQuestion, Sighting
+from bot.record.snapshots import RepositorySnapshot
+from bot.runner_api.looks import LookReport
+from bot.state.model import Repository, State
+from tests.state.harness import APP, INSTALLATION, OWNER
+
+SEARCH = LookQuestion(searches=("text:x",))
+SCRIPT = LookQuestion(script="fix")
+COPY = LookQuestion(copy=CopySource(3, "hook"))
+
+
+@pytest.mark.parametrize(
+    ("question", "agent", "works", "has_grant", "obstacle"),
+    [
+        (SEARCH, "kilo", {1, 2}, True, None),
+        (SEARCH, "kilo", {1}, True, "repositories"),
+        (SEARCH, "kilo", {1, 2}, False, "not-granted"),
+        (COPY, "kilo", {1, 2}, True, "repositories"),
+        (SCRIPT, "fix", {1, 2}, False, None),
+        (SCRIPT, "fix", {1}, False, "repositories"),
+        (SCRIPT, "kilo", {1, 2}, True, "no-runner"),
+    ],
+)
+def test_runner_must_cover_all_that_it_looks_at_and_only_a_script_tries_itself(
+    question, agent, works, has_grant, obstacle
+):
+    taker = Taker(
+        agent=agent, runner="far", profile=agent, kinds={LOOK_KIND}, works=frozenset(works), takes_all_jobs=has_grant
+    )
+
+    assert find_job_obstacle(build_look_job("look 1", (1, 2), question), taker) == obstacle
+
+
+def build_poster(*, is_leading=True):
+    state = State(app=APP)
+    for repo in (1, 2, 3):
+        snapshot = RepositorySnapshot(repo, RepoName("acme", f"r{repo}"), OWNER.id, Visibility.PRIVATE)
+        state.repositories = state.repositories.set(repo, Repository(snapshot, INSTALLATION))
+    return SimpleNamespace(state=state, job_board=JobBoard(), is_leading=is_leading, create_signal=asyncio.Event)
+
+
+@pytest.mark.anyio
+async def test_runner_that_takes_over_gets_the_rest_and_the_same_source_and_a_stray_sighting_is_dropped():
+    poster = build_poster()
+    asking = asyncio.create_task(look_at((1, 2), COPY, poster))
+    await asyncio.sleep(0)
+    (posted,) = poster.job_board.posted
+
+    def report(**fields):
+        posted.result = LookReport(**fields)
+        posted.on_change()
+
+    report(source=CopySource(3, "hook", "abc"))
+    report(sighting=Sighting(2, change="same", diff="+x"))
+    report(sighting=Sighting(3))
+    order = posted.build_order()
+    report(sighting=Sighting(1, change="same"))
+
+    assert ([target.name for target in order.targets], order.question.copy.commit) == (["acme/r1"], "abc")
+    assert [(row.repo, row.diff) for row in (await asking).sightings] == [(1, "+x"), (2, "+x")]
+
+
+@pytest.mark.anyio
+async def test_member_of_a_group_that_does_not_lead_refuses_at_once():
+    with pytest.raises(LookFailed, match="leader"):
+        await look_at((1,), SEARCH, build_poster(is_leading=False))
