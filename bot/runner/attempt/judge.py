@@ -139,11 +139,17 @@ class WorkJudge:
             await self._claim.ensure_still_valid()  # it may have asked a question
             return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
         try:
-            if job.joint and await workspace.rebase_onto_newest_tip():
+            if job.joint and self._may_take_long_to_check() and await workspace.rebase_onto_newest_tip():
                 return None
         except Outage as outage:  # The work has passed its check, so the agent is not the cause.
             return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
         return await self._test_and_publish(workspace, changes, context, is_idle=is_idle)
+
+    def _may_take_long_to_check(self) -> bool:
+        """Return whether a fetch before the checks can save work. The push fetches the branch in any case."""
+        profile = self._parts.profile
+        is_checked = profile.reviewer_profile or profile.test_commands_for(self._job.repository)
+        return bool(is_checked or self._job.turn or not profile.script)
 
     async def _ask_about_undone_pull(self, workspace: Workspace) -> AttemptResult:
         """Ask the person about a repair that leaves nothing to merge. The next agent starts from the branch again."""

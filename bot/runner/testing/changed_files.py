@@ -98,6 +98,8 @@ class _Inspection:
         self._deadline = self._clock() + MAX_SECONDS
         self._faults: list[BrokenFile] = []
         self._removed_words: set[str] = set()
+        self._last_contents: dict[str, bytes] = {}
+        """The blobs of the last batch. Of a small change, they are all that the check of links needs."""
         self.garbled: dict[str, dict[str, int]] = {}
         self.unlisted_count = 0
         """The number of dead links that are only counted, since their file has so many."""
@@ -159,6 +161,9 @@ class _Inspection:
         return suspects
 
     async def _read_batches(self, files: Sequence[_Versions]) -> AsyncIterator[list[_Contents]]:
+        if all(object_id in self._last_contents for object_id in _list_ids(files)):
+            yield self._pair_with_contents(files)
+            return
         sizes = await read_blob_sizes(self._git, _list_ids(files))
         batches: list[list[_Versions]] = []
         room_bytes = 0
@@ -173,8 +178,12 @@ class _Inspection:
             batches[-1].append(file)
             room_bytes -= old_bytes + new_bytes
         for batch in batches:
-            contents = await read_blob_contents(self._git, _list_ids(batch))
-            yield [(file, contents.get(file.old_id, b""), contents.get(file.new_id, b"")) for file in batch]
+            self._last_contents = await read_blob_contents(self._git, _list_ids(batch))
+            yield self._pair_with_contents(batch)
+
+    def _pair_with_contents(self, files: Sequence[_Versions]) -> list[_Contents]:
+        contents = self._last_contents
+        return [(file, contents.get(file.old_id, b""), contents.get(file.new_id, b"")) for file in files]
 
     def _check_deadline(self) -> None:
         if self._clock() > self._deadline:
