@@ -61,6 +61,8 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """The commits that runners made, and that have their verdicts."""
     expects_commands: bool = True
     """Whether the repository is known to have a test command. Otherwise the job is only about its files."""
+    script_task: str | None = None
+    """The text of its issue, if it has only the result of the profile's script, which a moved base may outdate."""
 
 
 class ReportedFiles(Struct, frozen=True):
@@ -91,6 +93,8 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     rehearsal: PinRehearsal | None = field(default=None, name="trial")
     tried_locks: LockPatches = LockPatches()
     proof: CommitProof | None = None
+    is_script_outdated: bool = False
+    """Whether the outcome is ``conflict`` because the script gives another result on the base than the merge would."""
 
 
 class UserTestJob(PullJob, frozen=True, kw_only=True):

@@ -47,6 +47,19 @@ class Chore:
         await self.lab.stage.rest()
         return [event.ending for event in events if event.ending]
 
+    async def merge(self, script, test=()):
+        """Ask for the merge, and do its jobs with ``script`` until it has ended."""
+        self.machine.configure(command=("sh", "-c", script), test=test)
+        loop = self.machine.build_job_loop()
+        await loop.run_until_idle()
+        await self.say(PULL, "/ecos merge --without-ci")
+        for _ in range(4):
+            self.lab.skip(30_000)
+            await self.lab.stage.rest()
+            await loop.run_until_idle()
+        await loop.sign_off()
+        await self.lab.stage.rest()
+
     async def write_on_base(self, path, text):
         self.lab.act(acts.WriteFile(REVIEWER, API, path, text))
         self.lab.skip(11 * 60_000)  # GitHub is asked about conflicts again.
@@ -229,3 +242,25 @@ async def test_repair_runs_a_mended_script_again_that_has_failed_or_awaits_an_ap
     assert await chore.run("exit 1") == ["pull-request"]
 
     assert await chore.read(WORKFLOW) == "#v4"
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("test", [(("true",),), pytest.param((), marks=pytest.mark.long)])
+async def test_merge_stops_if_the_moved_base_gives_another_result_and_goes_on_if_it_gives_the_same(chore, test):
+    script = 'for file in *.txt; do sed s/b/B/ "$file" > new && mv new "$file"; done'
+    await chore.run(script, test)
+    await chore.write_on_base("more.txt", "b\n")
+    assert await chore.run(script, test) == []
+
+    await chore.merge(script, test)
+    assert not chore.lab.is_closed(PULL)
+    assert "its script gives another result" in "".join(chore.lab.comments(PULL)), chore.lab.comments(PULL)
+    assert await chore.run(script, test) == ["pull-request"]
+    assert await chore.read("more.txt") == "B"
+    assert not chore.lab.is_closed(PULL)
+
+    await chore.write_on_base("unrelated.txt", "c\n")
+    head = await chore.fetch_head()
+    await chore.merge(script, test)
+    assert chore.lab.files("api")["more.txt"] == "B\n", chore.lab.comments(PULL)
+    assert (await chore.person.api("/pulls/3")).json()["head"]["sha"] == head

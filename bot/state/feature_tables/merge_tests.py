@@ -117,6 +117,8 @@ class MergeTest:
     """Whether its fault is that no runner took it."""
     profile: str = ""
     """The profile whose job it was, if test commands ran. Earlier releases did not record it."""
+    is_script_outdated: bool = False
+    """Whether its conflict is that the pull request's script gives another result on the newest base."""
 
     @property
     def head(self) -> str:

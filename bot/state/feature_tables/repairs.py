@@ -8,7 +8,7 @@ from sys import maxsize
 from types import MappingProxyType
 from typing import NamedTuple
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, Permission, TextId, UserId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
@@ -170,6 +170,13 @@ MERGED_PULL_MAKERS = FeatureTable("merged_pull_makers", IssueId, str)
 def get_repair_state(pull: IssueId, state: State) -> RepairState:
     """Return the repair state of ``pull``, or an empty one if none is stored."""
     return REPAIRS.of(state).get(pull, EMPTY_REPAIR_STATE)
+
+
+def add_conflict(repair: RepairState, head: str, now: Instant) -> RepairState:
+    """Return ``repair`` with the request to resolve a conflict of the commit ``head``, in place of an earlier one."""
+    conflict = Request(f"{RepairReason.CONFLICTS}:{head}", now, (head,))
+    others = (request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS)
+    return replace(repair, requests=(*others, conflict))
 
 
 def find_profile_that_opened(pull: IssueId, issue: IssueId, state: State) -> str:

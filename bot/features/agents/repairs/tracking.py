@@ -23,6 +23,7 @@ from bot.state.feature_tables.repairs import (
     RepairReason,
     RepairState,
     Request,
+    add_conflict,
     find_issue_for_repair,
     find_profile_that_opened,
     get_repair_state,
@@ -113,9 +114,7 @@ def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: S
     """Return ``repair`` updated with the merge conflict, review, dismissal or push that ``inbound`` reports."""
     match inbound:
         case ConflictSeen(pull_id, commit) if commit == situation.known.head_commits.get(pull_id):
-            conflict = Request(f"{RepairReason.CONFLICTS}:{commit}", situation.now, (commit,))
-            others = (request for request in repair.requests if request.flaw is not RepairReason.CONFLICTS)
-            return replace(repair, requests=(*others, conflict))
+            return add_conflict(repair, commit, situation.now)
         case ReviewDismissed(_, _, review, reviewer):
             return _apply_stance(repair, reviewer, review, ReviewStance.DISMISSED)
         case CommentWritten(item=pull, comment=review, stance=ReviewStance() as stance):

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -24,7 +25,7 @@ from bot.state.feature_tables.merge_tests import (
     list_finished_tests,
 )
 from bot.state.feature_tables.merges import is_awaiting_merge
-from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.repairs import add_conflict, get_repair_state, is_agent_pull
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -90,6 +91,8 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
             is_for_merge = test.unrequested_at is None or is_awaiting_merge(pull, state)
             if test.outcome is MergeTestOutcome.FAILED and is_for_merge and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
+            if test.is_script_outdated and is_agent_pull(pull, state):
+                facts.append(RepairNoted(pull, add_conflict(get_repair_state(pull, state), test.head, situation.now)))
             return Decision((*facts, TerminalCommandAnswered(())))
         case UserTestCalled(pull, test):
             return Decision((UserTested(pull, test), TerminalCommandAnswered(())))

@@ -27,6 +27,7 @@ from bot.orchestrator.say.merge_ordering import compute_merge_order
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
+from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
     MergeCause,
@@ -36,7 +37,9 @@ from bot.state.feature_tables.merges import (
     find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
-from bot.state.feature_tables.repairs import is_agent_pull, is_persons_pull, is_push_allowed
+from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull, is_persons_pull, is_push_allowed
+from bot.state.feature_tables.run_requests import find_script
+from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -101,6 +104,8 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     result = find_commit_result(pinned.pull, pinned.head, audience.state)
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
+    if pinned.stage is MergeStage.CONFLICT and _is_by_script(pinned.pull, audience.state):
+        return TEXTS[language].script_conflict()
     is_by_agent = is_agent_pull(pinned.pull, audience.state)
     words = TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
     return words + _offer_repair(pinned.pull, audience, language) if pinned.stage is MergeStage.CONFLICT else words
@@ -210,6 +215,10 @@ def explain_note(
     )
     if note.cause is MergeCause.TEST_CONFLICT and note.items:
         return explain_mutual_conflict(note, pull, audience, language)
+    if note.cause is MergeCause.TEST_CONFLICT:
+        tests = list_finished_tests(pull, audience.state)
+        if tests and tests[-1].is_script_outdated:
+            return say.script_outdated()
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
         return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
@@ -218,6 +227,11 @@ def explain_note(
         return say.checks_await_pin(note=values)
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
+
+
+def _is_by_script(pull: IssueId, state: State) -> bool:
+    issue = find_issue_for_repair(pull, state)
+    return issue is not None and bool(find_script(issue, state))
 
 
 def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:

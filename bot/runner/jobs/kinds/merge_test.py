@@ -18,6 +18,7 @@ from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.jobs.head_merger import CommitsConflict, HeadMerger, JobOutdated
 from bot.runner.jobs.pull_head import use_pull_files
 from bot.runner.jobs.pull_proof import find_start_of_foreign_commits, prove_changes, summarize_new_failures
+from bot.runner.jobs.script_check import is_result_outdated
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
@@ -62,6 +63,8 @@ async def run_job(session: JobSession) -> None:
 
 
 def _describe_outcome(report: ReportMergeTest) -> str:
+    if report.is_script_outdated:
+        return "would not give what its script makes of the base now"
     if report.rehearsal and report.rehearsal.has_failed:
         return "fails once its pins have moved, that is, with the new versions of its libraries"
     if report.outcome in ("passed", "no-command") and report.proof and report.proof.files and report.proof.files.broken:
@@ -80,9 +83,11 @@ class _MergeTestRun:
         self._parts = parts
         self._job = job
         files = parts.folder.get_issue_files(job.pull_request)
+        self._files = files
         self._tester = CommitTester(parts, files, files.log)
         self._merger = HeadMerger(parts, job.heads, files.log)
         self._has_stand_ins = False
+        self._is_script_outdated = False
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
         self._new_failures: list[str] = []
@@ -118,6 +123,7 @@ class _MergeTestRun:
             rehearsal=self._rehearsal,
             tried_locks=self._tried_locks,
             proof=proof and clean_proof(proof, self._parts.gather_secrets().mask),
+            is_script_outdated=self._is_script_outdated,
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:
@@ -126,6 +132,9 @@ class _MergeTestRun:
         base = await self._fetch_base()
         commit = await self._merger.merge_heads(base)
         start = await self._merger.merge_dependencies(base)
+        if start == base.commit and await self._has_base_outdated_script(base, commit):
+            self._is_script_outdated = True
+            return "conflict"
         files = await check_changed_files(
             parts.workspaces.get_clone(base.remote).git, start, commit, parts.limited_processes
         )
@@ -171,6 +180,15 @@ class _MergeTestRun:
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"
+
+    async def _has_base_outdated_script(self, base: BaseCommit, merged: str) -> bool:
+        """Return whether the pull request has a script's result, and ``base`` has moved so that it gives another."""
+        job = self._job
+        has_moved = merged != job.heads[-1].commit
+        is_on_default_branch = base.branch == base.remote.default_branch
+        if job.script_task is None or not (self._parts.profile.script and has_moved and is_on_default_branch):
+            return False
+        return await is_result_outdated(self._parts, base, merged, job.script_task, self._files)
 
     async def _prove_foreign_commits(self, judge: CommitJudge, judgement: Judgement, start: str) -> CommitProof:
         job = self._job

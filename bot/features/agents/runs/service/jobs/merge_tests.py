@@ -20,10 +20,12 @@ from bot.findings.stored import list_pull_findings
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, TestedCommands
 from bot.record.codec import encode_document
+from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import find_pattern
 from bot.record.proof import CommitProof, clean_proof
 from bot.record.text import Text
 from bot.runner_api import merge_tests as types
+from bot.state.feature_tables.batches import find_pull_of_script
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
@@ -34,6 +36,8 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
+from bot.state.feature_tables.repairs import find_issue_for_repair
+from bot.state.feature_tables.run_requests import find_script
 
 
 class MergeTestJobs(JobKind[types.ReportMergeTest]):
@@ -65,7 +69,8 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         if due is None:
             return None
         request, pinned, order = due
-        return build_test_job(pinned, order, max(request.entry, order.after), caller)
+        number = max(request.entry, order.after)
+        return build_test_job(pinned, order, number, caller, script_task=_read_script_task(pinned, caller))
 
     async def record_result(self, caller: Caller, lease: Lease, result: types.ReportMergeTest) -> bool:
         if result.files.repository_id != lease.item.repo:
@@ -84,7 +89,24 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         return test
 
 
-def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, caller: Caller) -> types.MergeTestJob:
+def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
+    """Return the text of the issue whose script has made all of ``pinned``, or ``None`` if there is no such issue."""
+    state = caller.state
+    pull = pinned.pull
+    issue = find_issue_for_repair(pull, state)
+    if issue is None or find_pull_of_script(issue, state) != pull:
+        return None
+    has_moved_pins = any(result.moved_from for result in get_pull_tests(pull, state).results)
+    is_tested_by_script = find_script(issue, state) == pinned.test_plan.job_owner != COPY_PROFILE
+    if not is_tested_by_script or has_moved_pins or has_foreign_commits(pull, pinned.head, state):
+        return None
+    snapshot = state.items[issue]
+    return "\n".join(caller.get_stored_text(text) or "" for text in (snapshot.title, snapshot.body) if text)
+
+
+def build_test_job(
+    pinned: PinnedPull, order: MergeTestOrder, number: int, caller: Caller, *, script_task: str | None = None
+) -> types.MergeTestJob:
     """Describe the test of ``pinned`` for its runner. ``number`` tells it from earlier ones."""
     state = caller.state
     pull = pinned.pull
@@ -113,6 +135,7 @@ def build_test_job(pinned: PinnedPull, order: MergeTestOrder, number: int, calle
         judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),
         expects_commands=bool(pinned.test_plan.profile),
+        script_task=script_task,
     )
 
 
@@ -156,6 +179,7 @@ def _build_test(
         failures=failures if names else None,
         is_only_of_files=outcome is MergeTestOutcome.NO_COMMAND and not job.expects_commands,
         profile=job.profile if outcome in (MergeTestOutcome.PASSED, MergeTestOutcome.FAILED) else "",
+        is_script_outdated=report.is_script_outdated and outcome is MergeTestOutcome.CONFLICT,
     )
     if report.proof and outcome is not MergeTestOutcome.FAULT:
         proof = clean_proof(report.proof)
