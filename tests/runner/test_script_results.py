@@ -62,7 +62,6 @@ class Chore:
 
     async def write_on_base(self, path, text):
         self.lab.act(acts.WriteFile(REVIEWER, API, path, text))
-        self.lab.skip(11 * 60_000)  # GitHub is asked about conflicts again.
         await self.lab.stage.rest()
 
     async def fetch_head(self):
@@ -189,7 +188,6 @@ async def test_persons_merge_of_the_base_counts_as_their_work_only_if_it_changes
     assert await chore.run(replace_in("list.txt", "a", "AA")) == [ending]
 
 
-@pytest.mark.guard
 async def test_approval_of_a_workflow_covers_only_the_result_for_that_file(chore):
     script = replace_in(WORKFLOW, "v3", "v4")
     await chore.write_on_base(WORKFLOW, "# one\n# v3\n")

@@ -141,7 +141,7 @@ class ScriptStage:
             mark = render_agent_mark(workspace.base_commit)
             words = self._say.pull_needless(base=workspace.base, commit=workspace.base_commit[:12])
             pull = IssueRef(workspace.ref.repo, job.pull_request)
-            with suppress(Outage):  # The issue says so too.
+            with suppress(Outage):  # The pull request is closed all the same.
                 await post_comment_once(self._parts.pulls.github, pull, f"{words}\n\n{mark}", mark)
         if await post_question(self._parts, job, workspace, str(self._say.script_unchanged())):
             return AttemptResult(AgentAttemptEnding.ASKED, "it needs no change")

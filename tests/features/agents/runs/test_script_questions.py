@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.vocabulary import RepoName
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
@@ -12,7 +12,7 @@ from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
-from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question, list_replaceable_heads
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
@@ -97,3 +97,59 @@ def test_dashboard_of_ecos_up_approves_only_a_script_that_it_has(tmp_path):
     profiles.parent.mkdir(parents=True)
     profiles.write_text(f"{PROFILE}: {{script: true, command: [fix]}}", "utf-8")
     assert anna.post("/actions/approve", **form).is_redirect
+
+
+@pytest.mark.guard
+def test_question_in_a_public_repository_has_the_exit_code_but_not_the_output():
+    harness = BatchHarness(1)
+    harness.approve()
+    failure = runs.ScriptFailure(detail="a detail", exit_code=3, output="a private line")
+
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED, script_failure=failure)
+
+    question = view(harness).words(find_open_question(harness.get_item_id(ISSUE), harness.state).text)
+    assert "exit code 3" in question
+    assert "private line" not in question
+    assert "a detail" not in question
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("output", "source", "is_shown"),
+    [("a line", None, True), ("a line", 999_999, False), ("a line of gerivdb/Vault", None, False)],
+)
+def test_question_has_no_output_that_may_tell_of_a_hidden_repository(output, source, is_shown):
+    harness = BatchHarness(1)
+    harness.approve()
+    job = harness.job()
+    harness.act(acts.ChangeVisibility("anna", REPOSITORY, Visibility.PRIVATE))
+    harness.settle()
+    failure = runs.ScriptFailure(exit_code=3, output=output, sources=(source,) if source else ())
+
+    harness.end(job, AgentAttemptEnding.CRASHED, script_failure=failure)
+
+    question = view(harness).words(find_open_question(harness.get_item_id(ISSUE), harness.state).text)
+    assert ("a line" in question) == is_shown
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("is_answered", [True, False])
+def test_only_an_answer_lets_a_script_replace_a_persons_commits(is_answered):
+    harness = BatchHarness(1)
+    harness.approve()
+    pull = harness.get_item_id(harness.join(harness.job()))
+    harness.wait(MINUTE)
+    head = harness.state.head_commits[pull]
+    harness.run(harness.log_calls.submit_and_await_decision(ConflictSeen(pull, head)))
+    harness.wait(3 * MINUTE)
+    harness.end(harness.job(), AgentAttemptEnding.FOREIGN_COMMITS, foreign_head=head)
+
+    if is_answered:
+        harness.tell("Go on.", ISSUE)
+    else:  # The person resolves the conflict.
+        harness.act(acts.Push("anna", REPOSITORY, pull.number))
+    harness.wait(MINUTE)
+
+    issue = harness.get_item_id(ISSUE)
+    assert find_open_question(issue, harness.state) is None
+    assert list_replaceable_heads(issue, harness.state) == ((head,) if is_answered else ())

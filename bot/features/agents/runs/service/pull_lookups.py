@@ -1,6 +1,7 @@
 """Asks GitHub for what only it knows about the pull requests of agent runs: their branches and merge conflicts."""
 
 import asyncio
+from collections import Counter
 from collections.abc import Awaitable
 from contextlib import suppress
 
@@ -14,7 +15,8 @@ from bot.features.agents.claims.pull_lookup import fetch_pull_from_github
 from bot.features.agents.repairs.persons_pulls import explain_obstacle, fetch_push_obstacle
 from bot.features.agents.runs.branches import get_head_branch_name
 from bot.record.fact import ItemObserved
-from bot.record.payload import Decided, Payload
+from bot.record.inbound import CommitsPushed
+from bot.record.payload import Decided, Payload, Received
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, get_repair_state, list_repair_causes
 
@@ -65,26 +67,26 @@ def _needs_conflict_polling(caller: Caller, pull: IssueId) -> bool:
 class ConflictPoller:
     """Polls GitHub for merge conflicts in the pull requests of agent runs.
 
-    No webhook reports a conflict. So GitHub is asked after each push, and after each merge in the repository.
+    No webhook reports a conflict. So GitHub is asked after each push, also to the default branch, and after each
+    merge in the repository.
     """
 
     def __init__(self, calls: Calls) -> None:
         self._calls = calls
-        self._merge_counts: dict[RepoId, int] = {}
+        self._base_moves = Counter[RepoId]()
         self._polls: dict[IssueId, tuple[object, Instant, int]] = {}
         """For each pull request: the version last polled, when the next poll is due, and how many polls got
         no answer.
         """
 
     def on_entry_folded(self, payload: Payload | None) -> None:
-        """Count the merges in a log entry, since a merge can cause conflicts in the repository's other pull
-        requests.
-        """
-        if not isinstance(payload, Decided):
-            return
-        for fact in payload.facts:
-            if isinstance(fact, ItemObserved) and fact.item.state is ItemState.MERGED:
-                self._merge_counts[fact.item.id.repo] = self._merge_counts.get(fact.item.id.repo, 0) + 1
+        """Count the merges and the pushes to a default branch in a log entry, since they can cause conflicts."""
+        if isinstance(payload, Decided):
+            observed = (fact.item for fact in payload.facts if isinstance(fact, ItemObserved))
+            self._base_moves.update(item.id.repo for item in observed if item.state is ItemState.MERGED)
+        inbound = payload.inbound if isinstance(payload, Received) else None
+        if isinstance(inbound, CommitsPushed) and inbound.source.repository and not inbound.numbers:
+            self._base_moves[inbound.source.repository.id] += 1
 
     def find_next_poll_time(self, caller: Caller) -> Instant | None:
         """Return when GitHub is next asked about a pull request whose mergeability it is still computing, or None."""
@@ -106,7 +108,7 @@ class ConflictPoller:
             if pull in REPAIRS.of(state) and not list_repair_causes(pull, state)
         }
         for pull in REPAIRS.of(state):
-            version = state.head_commits.get(pull), self._merge_counts.get(pull.repo)
+            version = state.head_commits.get(pull), self._base_moves[pull.repo]
             polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
             if (polled_version != version or due_at <= now) and _needs_conflict_polling(caller, pull):
                 if len(requests) == MAX_CONFLICT_POLLS_AT_ONCE:
