@@ -18,6 +18,7 @@ from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_issue_findings, read_plan_objections
 from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
@@ -175,6 +176,8 @@ def _list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Ite
 
 def _list_questions(taken: Iterable[IssueId], missing: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
     for item in (*taken, *missing):
+        if audience.now is not None and is_being_closed_unchanged(item, audience.state, audience.now):
+            continue
         if audience.is_open(item) and (question := find_open_question(item, audience.state)):
             kind = FindingKind.NO_CHANGE if question.unchanged_in else FindingKind.QUESTION
             words = strip_invisible_characters(audience.words(question.text) or "")
