@@ -33,6 +33,8 @@ class DropPreview(Struct, frozen=True, kw_only=True):
     waiting_for_it: tuple[str, ...]
     """The other items that depend on it."""
     sentences: tuple[str, ...]
+    issues: tuple[str, ...] = ()
+    """If it is a plan, the open issues that are closed with it."""
 
 
 class FollowDrop(Arguments, frozen=True):

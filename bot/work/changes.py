@@ -11,7 +11,7 @@ from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
-from bot.state.feature_tables.drops import DROPPED_BASES
+from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
 from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
@@ -42,6 +42,7 @@ _TABLES_AFFECTING_OTHER_ITEMS = (
     DIGEST_DUE_TIMES,
     WAIVERS,
     DROPPED_BASES,
+    DROPS,
     BRANCHES,
     JOINT_RUN_MEMBERS,
     REMOVED_WORK,

@@ -4,6 +4,7 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.drops import DROPS
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 
@@ -14,7 +15,7 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
     if snapshot is None:
         return None
     if snapshot.state is ItemState.OPEN:
-        return _find_reason_left_out(item, state)
+        return _find_early_end(item, state)
     if snapshot.kind is ItemKind.PULL_REQUEST:
         if is_on_side_branch(item, state):
             return None
@@ -23,14 +24,22 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
 
 
 def is_open(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` is open on GitHub, and its batch has not left it out."""
+    """Return whether ``item`` is open on GitHub, and is neither left out of its batch nor dropped with its plan."""
     snapshot = state.items.get(item)
-    return snapshot is not None and snapshot.state is ItemState.OPEN and _find_reason_left_out(item, state) is None
+    return snapshot is not None and snapshot.state is ItemState.OPEN and _find_early_end(item, state) is None
 
 
 def is_left_out(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is open on GitHub, and its batch goes on without it."""
     return get_end_reason(item, state) in (ReasonKind.LEFT_OUT_ARCHIVED, ReasonKind.LEFT_OUT_NO_PULLS)
+
+
+def _find_early_end(item: IssueId, state: State) -> ReasonKind | None:
+    """Return why ``item`` has ended although it is open on GitHub, or None."""
+    # To close a large plan takes minutes, in which no agent may go on with it.
+    if (drop := DROPS.of(state).get(item)) and drop.plan:
+        return ReasonKind.NOT_PLANNED
+    return _find_reason_left_out(item, state)
 
 
 def _find_reason_left_out(item: IssueId, state: State) -> ReasonKind | None:

@@ -33,6 +33,9 @@ def drop_command(environment: Mapping[str, str], issue: str, *, yes: bool) -> in
     The command says what builds on the issue, and asks first. That work is tested again, and goes to an agent if
     it fails. A pull request that has no other work is closed. The bot must be running. The exit code is 1 while
     the work is not out; ecos does not merge it meanwhile.
+
+    If ISSUE is a plan, the command lists its open issues and the pull requests of agents and scripts, asks once,
+    and closes them with the plan. Merged work and people's pull requests stay.
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can drop an issue: propose it with `ecos ask`")
@@ -75,6 +78,7 @@ def _show_outcome(preview: DropPreview, progress: DropProgress) -> int:
         "item": preview.item,
         "stage": progress.stage,
         "pull_requests": preview.pull_requests,
+        "issues": preview.issues,
         "built_on_it": preview.built_on_it,
         "waiting_for_it": preview.waiting_for_it,
         "message": progress.message,

@@ -1,14 +1,16 @@
 """The page that says what dropping an issue does, and the form that confirms it."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from hashlib import sha256
 
-from bot.basics.vocabulary import IssueId, Permission
+from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.agents.runs.drops.effects import fetch_drop_effects
 from bot.features.agents.runs.drops.facts import DropCalled, DropEffects
+from bot.features.agents.runs.drops.plan_effects import check_rights
 from bot.features.agents.runs.drops.texts import describe_effects
 from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.drops import DROPS
@@ -26,9 +28,15 @@ class DropQuestion:
     """Identifies the effects that are shown. It is None if the drop is refused."""
 
 
-async def _fetch_effects(issue: IssueId, request: Request) -> DropEffects:
-    # Work that the viewer cannot see must be tested again too.
-    return await fetch_drop_effects(issue, request.parts.state, request.parts.calls.ports.github.send)
+async def _fetch_effects(issue: IssueId, viewer: Viewer, request: Request) -> DropEffects:
+    async def list_writable(repos: Sequence[RepoId]) -> list[RepoId]:
+        visible = (repo for repo in repos if repo in viewer.sees)
+        return [repo for repo in visible if (await viewer.role(repo)).is_at_least(Permission.WRITE)]
+
+    # This is the whole state, since work that the viewer cannot see must be tested again too.
+    state = request.parts.state
+    effects = await fetch_drop_effects(issue, state, request.parts.calls.ports.github.send, viewer.sees.__contains__)
+    return await check_rights(effects, state, list_writable)
 
 
 def _describe_effects(effects: DropEffects, viewer: Viewer) -> list[str]:
@@ -54,9 +62,9 @@ async def _show_drop(viewer: Viewer, request: Request) -> DropQuestion:
     sentences = [_NO_RIGHT]
     version = None
     if await viewer.has_permission(Permission.WRITE, issue.repo):
-        effects = await _fetch_effects(issue, request)
+        effects = await _fetch_effects(issue, viewer, request)
         sentences = _describe_effects(effects, viewer)
-        version = None if effects.refusal else _compute_version(sentences)
+        version = None if effects.is_refused else _compute_version(sentences)
     return DropQuestion(
         item=viewer.describe_item(issue),
         review=format_item_path(viewer, review),
@@ -72,13 +80,15 @@ async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:
     review = find_item_by_path(viewer, request.form.get("review", ""))
     if not (await viewer.role(issue.repo)).is_at_least(Permission.WRITE):
         raise Forbidden(_NO_RIGHT)
-    effects = await _fetch_effects(issue, request)
+    effects = await _fetch_effects(issue, viewer, request)
     version = _compute_version(_describe_effects(effects, viewer))
-    if not effects.refusal and version == request.form.get("version"):
+    if not effects.is_refused and version == request.form.get("version"):
         await submit_for_decision(request.parts, DropCalled(issue, viewer.user, effects))
     elif issue not in DROPS.of(request.parts.state):  # Else this is the second half of a double click.
         raise PageOutdated
     notice = message("The issue is dropped. Its pull request is not merged while it has that work.")
+    if (drop := DROPS.of(request.parts.state).get(issue)) and drop.plan:
+        notice = message("The plan is dropped. ecos closes its issues and pull requests.")
     return FormNotice(notice, f"/review/{format_item_path(viewer, review)}")
 
 

@@ -36,6 +36,8 @@ class IssueDrop:
     """The head of ``pull`` at which ``stage`` was reached."""
     pulls_to_close: tuple[IssueId, ...] = ()
     """The pull requests that have no other work."""
+    plan: IssueId | None = None
+    """The plan that was dropped as a whole, if so. The issue has then ended even before GitHub has closed it."""
 
 
 DROPS = FeatureTable("drops", IssueId, IssueDrop)

@@ -77,7 +77,6 @@ def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
     desk.do(acts.MergePull, FIRST)
     refusals = {
         desk.issues[0]: "is merged already",
-        desk.plan: "has open parts",
         SECOND: "is no issue",
         other: "cannot tell which commits",
     }

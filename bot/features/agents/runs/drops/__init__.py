@@ -1,1 +1,1 @@
-"""Drops one issue: closes it as not planned, and has its work taken out of its pull request."""
+"""Drops an issue or a whole plan: closes it as not planned, and has its work taken out or its pull requests closed."""

@@ -11,9 +11,11 @@ from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
+from bot.record.clients import AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.drops import DROPS, IssueDrop
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.model import State
 from bot.work.endings import is_dropped
@@ -31,7 +33,9 @@ def close_dropped_items(inbound: Inbound, situation: Situation, changes: Decisio
     """Yield the actions that close what a decision has made due."""
     before = changes.before
     after = changes.after
-    for issue in sorted({*changes.faces, *DROPS.find_changed_keys(before, after)}):
+    for issue in sorted(
+        {*changes.faces, *DROPS.find_changed_keys(before, after), *AGENT_RUNS.find_changed_keys(before, after)}
+    ):
         if (drop := DROPS.of(after).get(issue)) is None:
             continue
         earlier = DROPS.of(before).get(issue)
@@ -43,14 +47,34 @@ def close_dropped_items(inbound: Inbound, situation: Situation, changes: Decisio
 
 
 def _list_items_to_close(issue: IssueId, state: State) -> tuple[IssueId, ...]:
+    drop = DROPS.of(state)[issue]
+    if drop.plan:
+        # An attempt may have opened its pull request just before it was stopped.
+        return issue, *sorted({*drop.pulls_to_close, *_list_late_pulls(issue, drop, state)})
     # An open issue whose pull request is closed would go back to an agent.
     if has_state(issue, ItemState.OPEN, state):
         return (issue,)
-    return issue, *DROPS.of(state)[issue].pulls_to_close
+    return issue, *drop.pulls_to_close
+
+
+def _list_late_pulls(issue: IssueId, drop: IssueDrop, state: State) -> tuple[IssueId, ...]:
+    run = AGENT_RUNS.of(state).get(issue)
+    if run is None or run.pull is None or not run.attempts:
+        return ()
+    last = run.attempts[-1]
+    has_opened_it = last.ending is AgentAttemptEnding.PULL_REQUEST and not last.repairs
+    return (run.pull,) if has_opened_it and (last.ended or 0) >= drop.at else ()
 
 
 def _is_still_due(action: CloseDropped, audience: Audience) -> bool:
-    return action.issue in DROPS.of(audience.state) and not is_dropped(action.item, audience.state)
+    state = audience.state
+    drop = DROPS.of(state).get(action.issue)
+    if drop is None:
+        return False
+    if action.item not in state.items or has_state(action.item, ItemState.OPEN, state):
+        return True
+    # Of a plan, what was finished meanwhile stays so.
+    return not (drop.plan or is_dropped(action.item, state))
 
 
 def _build_close_call(task: WriteTask) -> Call:

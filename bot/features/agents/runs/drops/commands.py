@@ -1,15 +1,19 @@
 """Parses and carries out the command ``/ecos drop``."""
 
+from collections.abc import Sequence
+
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Permission
+from bot.basics.vocabulary import Permission, RepoId
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.agents.runs.drops.effects import fetch_drop_effects
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
-from bot.features.agents.runs.drops.rules import begin_drop, list_drop_read_keys
+from bot.features.agents.runs.drops.plan_effects import check_rights
+from bot.features.agents.runs.drops.rules import begin_drop, list_drop_read_keys, list_effect_read_keys
 from bot.features.agents.runs.drops.texts import DropAnswered
+from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.pulls.merging.commands import is_new_comment_by_person
 from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.command_answer import (
@@ -34,8 +38,8 @@ from bot.record.inbound import CommentWritten
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
-from bot.state.keys import make_item_key
 from bot.text.mentions import ItemMention
+from bot.work.status import build_work_for_readers
 
 YES_OPTION = "yes"
 
@@ -46,7 +50,7 @@ class Drop(Command):
 
     target: ItemMention | None = None
     is_confirmed: bool = False
-    """Whether to drop the issue even if other work builds on it."""
+    """Whether to drop the issue even if it is a plan, or other work builds on it."""
 
 
 def _parse_drop_arguments(filling: ArgumentParser) -> Drop:
@@ -81,8 +85,12 @@ async def _gather_effects(asked: GatherRequest, asking: GatherSources) -> Gather
         (outcome,) = await ask_github(asking, (call,), asked.own)
         return outcome
 
-    effects = await fetch_drop_effects(issue, state, send)
-    asked.wanted.update(list_drop_read_keys(issue, state), map(make_item_key, effects.built_on_it))
+    async def list_writable(repos: Sequence[RepoId]) -> Sequence[RepoId]:
+        return (await fetch_write_rights(repos, asked, asking)).writable
+
+    readers = build_work_for_readers(state, written.item.id.repo)
+    effects = await check_rights(await fetch_drop_effects(issue, state, send, readers.sees), state, list_writable)
+    asked.wanted.update(list_drop_read_keys(issue, state), list_effect_read_keys(effects))
     return (effects,), ()
 
 
@@ -98,7 +106,7 @@ def _handle_drop(command: Drop, speaker: Speaker, situation: Situation) -> Comma
     effects = situation.observed.details.get(DropEffects)
     if effects is None or effects.item != issue:
         effects = DropEffects(issue, DropRefusal.NO_NEW_COMMENT)
-    if effects.refusal or (effects.built_on_it and not command.is_confirmed):
+    if effects.is_refused or ((effects.built_on_it or effects.plan) and not command.is_confirmed):
         has_failed = effects.refusal is not DropRefusal.DROPPED
         return CommandAnswer(DropAnswered(effects), failed=has_failed)
     person = Actor(speaker.provenance.by, speaker.provenance.login)

@@ -1,8 +1,11 @@
 """Finds what dropping an issue would do. It asks GitHub, since the state may lag. Its coroutines raise Outage."""
 
+from collections.abc import Callable
+
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
+from bot.features.agents.runs.drops.plan_effects import fetch_plan_effects, is_whole_plan
 from bot.features.agents.runs.joint_rules import find_open_pull
 from bot.features.pulls.merging.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.dropped_work import fetch_issues_with_work, list_stated_issues
@@ -21,24 +24,28 @@ from bot.work.graph import find_reachable
 from bot.work.status import WorkModel, build_work_for_readers
 
 
-async def fetch_drop_effects(issue: IssueId, state: State, send: Send) -> DropEffects:
-    """Return what dropping ``issue`` would do, or why it is refused."""
+async def fetch_drop_effects(issue: IssueId, state: State, send: Send, sees: Callable[[RepoId], bool]) -> DropEffects:
+    """Return what dropping ``issue`` would do, or why it is refused.
+
+    Of a plan, only the work in the repositories that the person ``sees`` is dropped.
+    """
     if is_standing_back(state):
         return DropEffects(issue, DropRefusal.STANDS_BACK)
     shown = await fetch_issue(issue, state, send)
     if shown is None or shown.kind is not ItemKind.ISSUE or issue not in state.items:
         return DropEffects(issue, DropRefusal.NO_ISSUE)
-    work = build_work_for_readers(state, None)
-    parts = work.find_open_child_work_items(issue)
-    if any(state.items[part].kind is ItemKind.ISSUE for part in parts):
-        return DropEffects(issue, DropRefusal.PLAN)
-    effects = await _locate_work(issue, state, send)
+    visible_work = WorkModel(state, sees)
+    if is_whole_plan(issue, visible_work):
+        effects = await fetch_plan_effects(issue, visible_work, send)
+    else:
+        effects = await _locate_work(issue, state, send)
     if effects.refusal:
         return effects
-    if shown.state is not ItemState.OPEN and not (effects.pull or effects.pulls_to_close):
+    has_open_parts = effects.plan is not None and bool(effects.plan.parts or effects.plan.filing_in)
+    if shown.state is not ItemState.OPEN and not (effects.pull or effects.pulls_to_close or has_open_parts):
         refusal = DropRefusal.DROPPED if shown.marks.not_planned else DropRefusal.COMPLETED
         return DropEffects(issue, refusal)
-    return _add_dependents(effects, work)
+    return effects if effects.plan else _add_dependents(effects, build_work_for_readers(state, None))
 
 
 async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:

@@ -2,7 +2,8 @@
 
 from enum import StrEnum
 
-from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
@@ -20,12 +21,34 @@ class DropRefusal(StrEnum):
     NO_NEW_COMMENT = "no-new-comment"
     NO_ISSUE = "no-issue"
     PLAN = "plan"
+    """A pull request of the plan has other work too."""
     MERGED = "merged"
     COMPLETED = "completed"
     MIXED_PULL = "mixed-pull"
     """ecos cannot tell the issue's work from the rest of its pull request."""
     DROPPED = "dropped"
     STANDS_BACK = "stands-back"
+
+
+@dataclass(frozen=True, slots=True)
+class DroppedPart:
+    """An issue that is closed with its plan, and the pull requests that are closed after it."""
+
+    issue: IssueId
+    pulls: tuple[IssueId, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class PlanEffects:
+    """What dropping a plan does besides closing it."""
+
+    parts: tuple[DroppedPart, ...] = ()
+    pulls_of_people: tuple[IssueId, ...] = ()
+    """The open pull requests that no agent or script has made. They stay open."""
+    filing_in: tuple[RepoId, ...] = ()
+    """The repositories of a split whose issues are still being filed."""
+    forbidden: tuple[RepoId, ...] = ()
+    """The repositories in which the person lacks write rights. If there are any, nothing is dropped."""
 
 
 @kind("drop-effects")
@@ -41,6 +64,16 @@ class DropEffects(FeatureDetail):
     """The issues whose work in a joint run builds on it."""
     waiting_for_it: tuple[IssueId, ...] = ()
     """The other items that depend on it, and that stay blocked."""
+    plan: PlanEffects | None = None
+    """The further effects, if ``item`` is a plan."""
+
+    @property
+    def is_refused(self) -> bool:
+        return bool(self.refusal or (self.plan and self.plan.forbidden))
+
+    def list_all_pulls_to_close(self) -> list[IssueId]:
+        parts = self.plan.parts if self.plan else ()
+        return sorted({*self.pulls_to_close, *(pull for part in parts for pull in part.pulls)})
 
 
 @kind("drop-called")

@@ -1,4 +1,4 @@
-"""Declares the feature that drops one issue."""
+"""Declares the feature that drops an issue or a plan."""
 
 from bot.features.agents.runs.drops import closing, commands, facts, rules, texts
 from bot.orchestrator.feature import Feature

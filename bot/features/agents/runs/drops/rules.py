@@ -5,17 +5,29 @@ from collections.abc import Iterable, Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.runs.drops.facts import BasisDropped, DropCalled, DropChanged, DropEffects, RevertCalled
+from bot.features.agents.runs.drops.facts import (
+    BasisDropped,
+    DropCalled,
+    DropChanged,
+    DropEffects,
+    DroppedPart,
+    PlanEffects,
+    RevertCalled,
+)
 from bot.features.agents.runs.joint_facts import MemberChanged, MemberLeft
 from bot.features.agents.runs.joint_rules import build_retest_request, list_joint_run_items
 from bot.features.agents.runs.pin_facts import CommitTested
 from bot.features.agents.runs.removals.facts import WorkRemoved
 from bot.features.agents.runs.removals.rules import decide_work_removal
+from bot.features.agents.split.facts import SPLITS, SplitUndone, hide_local_login
+from bot.features.plans.drafts.facts import DraftEnded, DraftEndReason
+from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.dropped_work import build_drop_note
 from bot.features.pulls.merging.facts import MergeEnded
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
+from bot.record.draft import DraftPurpose
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.kind import Fact
@@ -56,6 +68,9 @@ def decide_drops(inbound: Inbound, situation: Situation) -> Decision:
 def begin_drop(effects: DropEffects, person: Actor, state: State, now: Instant) -> Iterator[Fact]:
     """Yield the facts with which ``person`` drops an issue, whether on the terminal or in a comment."""
     issue = effects.item
+    if effects.plan:
+        yield from _begin_plan_drop(effects, effects.plan, person, state, now)
+        return
     run = AGENT_RUNS.of(state).get(issue)
     drop = IssueDrop(
         by=person,
@@ -78,6 +93,29 @@ def begin_drop(effects: DropEffects, person: Actor, state: State, now: Instant) 
         if drop.pull and drop.pull in list_needed_pulls(pull, state):
             yield _keep_merge_order(pull, drop.pull, drop)
     yield from _hand_down_needs(effects, drop, state)
+
+
+def _begin_plan_drop(
+    effects: DropEffects, whole: PlanEffects, person: Actor, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Yield the facts that end a plan with its issues, its merges, its proposals and the filing of its issues."""
+    plan = effects.item
+    parts = (*whole.parts, DroppedPart(plan, effects.pulls_to_close))
+    for part in parts:
+        yield DropChanged(part.issue, IssueDrop(person, now, DropStage.OUT, pulls_to_close=part.pulls, plan=plan))
+    issues = {part.issue for part in parts}
+    pulls = {*effects.list_all_pulls_to_close()}
+    for requested_item, request in sorted(MERGE_REQUESTS.of(state).items()):
+        for pinned in request.waiting_pulls:
+            if requested_item in issues or pinned.pull in pulls:
+                note = build_drop_note(sorted(issue for issue in issues if issue.repo == pinned.pull.repo) or [plan])
+                yield MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED, note)
+    by = Provenance(person.id, person.login, Permission.WRITE)
+    for draft in list_open_drafts(plan, state, DraftPurpose.SPLIT):
+        yield DraftEnded(draft, DraftEndReason.REJECTED, by)
+    split = SPLITS.of(state).get(plan)
+    if whole.filing_in and split and not split.undone:
+        yield SplitUndone(plan, hide_local_login(by))
 
 
 def _hand_down_needs(effects: DropEffects, drop: IssueDrop, state: State) -> Iterator[Fact]:
@@ -178,11 +216,17 @@ def list_drop_read_keys(issue: IssueId, state: State) -> Iterable[str]:
     return map(make_item_key, sorted(items))
 
 
+def list_effect_read_keys(effects: DropEffects) -> Iterable[str]:
+    """List the keys of the further items that a drop with ``effects`` changes."""
+    parts = effects.plan.parts if effects.plan else ()
+    return map(make_item_key, (*effects.built_on_it, *(part.issue for part in parts)))
+
+
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, DropCalled | RevertCalled):
         yield from list_drop_read_keys(inbound.item, state)
     if isinstance(inbound, DropCalled):
-        yield from map(make_item_key, inbound.effects.built_on_it)
+        yield from list_effect_read_keys(inbound.effects)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

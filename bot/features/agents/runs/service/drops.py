@@ -8,11 +8,13 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, ItemState, Language
 from bot.features.agents.runs.drops.effects import fetch_drop_effects
 from bot.features.agents.runs.drops.facts import DropCalled, DropRefusal
+from bot.features.agents.runs.drops.plan_effects import can_be_closed
 from bot.features.agents.runs.drops.texts import describe_effects
 from bot.features.pulls.merging.job_wait_texts import explain_job_wait
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.runner_api import drops as types
+from bot.state.feature_tables.batches import PLANS_BEING_FILED
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending, list_pending_drops
 from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.joint_runs import has_state
@@ -21,7 +23,7 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 
 _MESSAGES_BY_STAGE = {
-    "closing": "ecos has yet to close {issue} or its pull request. `ecos why '{issue}'` says why.",
+    "closing": "ecos has yet to close {issue} or some of its work. `ecos why '{issue}'` says why.",
     "due": "The work of {issue} is still in {pull}, which is not merged until ecos takes it out where {profile} runs.",
     "conflict": (
         "The revert of {issue} has conflicts in {pull}, which ecos does not merge until they are resolved. "
@@ -39,7 +41,7 @@ async def drop_issue(calls: Calls, caller: Caller, request: types.DropIssue) -> 
     state = caller.state
     ports = caller.ports
     issue = caller.resolve_item(request.item)
-    effects = await fetch_drop_effects(issue, state, ports.github.send)
+    effects = await fetch_drop_effects(issue, state, ports.github.send, state.repositories.__contains__)
     audience = _build_audience(caller)
     sentences = tuple(map(str, describe_effects(effects, audience, Language.ENGLISH)))
     if effects.refusal not in (None, DropRefusal.DROPPED):
@@ -54,7 +56,8 @@ async def drop_issue(calls: Calls, caller: Caller, request: types.DropIssue) -> 
         item=str(get_issue_ref(state, issue)),
         title=audience.get_title_text(issue) or "",
         is_dropped=effects.refusal is DropRefusal.DROPPED,
-        pull_requests=name_items((effects.pull, *effects.pulls_to_close)),
+        pull_requests=name_items((effects.pull, *effects.list_all_pulls_to_close())),
+        issues=name_items(part.issue for part in effects.plan.parts) if effects.plan else (),
         built_on_it=name_items(effects.built_on_it),
         waiting_for_it=name_items(effects.waiting_for_it),
         sentences=sentences,
@@ -94,7 +97,9 @@ def _build_audience(caller: Caller) -> Audience:
 
 
 def _name_stage(issue: IssueId, drop: IssueDrop, state: State) -> str:
-    if any(has_state(item, ItemState.OPEN, state) for item in (issue, *drop.pulls_to_close)):
+    drops = {issue: drop} | {part: own for part, own in DROPS.of(state).items() if own.plan == issue}
+    items = (item for dropped, own in drops.items() for item in (dropped, *own.pulls_to_close))
+    if issue in PLANS_BEING_FILED.of(state) or any(can_be_closed(item, state) for item in items):
         return "closing"
     if drop.stage is DropStage.OUT or is_drop_pending(drop, state):
         return drop.stage.value
