@@ -120,7 +120,7 @@ def group_by_reviewed_item(pulls: Iterable[IssueId], finder: TurnFinder) -> dict
 def _is_finished(plan: IssueId, finder: TurnFinder) -> bool:
     """Return whether all work of ``plan`` is handed in, and none of its pull requests is about to change."""
     work = finder.work
-    if count_unfinished_issues(plan, work):
+    if plan in finder.items_being_filed or count_unfinished_issues(plan, work):
         return False
     turns = map(finder.find_turn, filter(work.is_open, find_contained_work(plan, work)))
     at_open_pulls = (turn for turn in turns if turn.pull and work.is_open(turn.pull))

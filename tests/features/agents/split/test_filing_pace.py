@@ -4,13 +4,15 @@ from collections import Counter
 
 import pytest
 
-from bot.basics.vocabulary import HOUR
+from bot.basics.vocabulary import HOUR, RepoName
 from bot.features.agents.split.filing_pace import estimate_filing
 from bot.github.limits import MINUTE
-from bot.lab.sandbox import limits
+from bot.lab.sandbox import acts, limits
 from bot.lab.sandbox.journal import Requested
+from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.runs import FILING_REASON
 from tests.features.agents.runs.batch_harness import BatchHarness
+from tests.features.oversight.awareness.needs_harness import read_needs
 
 pytestmark = pytest.mark.slow
 
@@ -88,3 +90,19 @@ def test_reason_stays_for_the_last_issues_so_that_a_runner_says_it_once() -> Non
     answer = begin_filing(3).next()
 
     assert (answer.reason, answer.more) == (FILING_REASON, True)
+
+
+@pytest.mark.parametrize("option", ["--together", "--no-together"])
+def test_plan_is_not_called_ready_for_review_while_its_issues_are_filed(monkeypatch, option) -> None:
+    monkeypatch.setattr(limits, "ISSUES_PER_HOUR", 1)
+    harness = BatchHarness(2)
+    harness.tell(f"/ecos approve {option}")
+    job = harness.job()
+    if job.joint:
+        harness.join(job)
+    else:
+        harness.act(acts.OpenPull("anna", RepoName("gerivdb", "shop-0"), "Work", "Closes #1", 2, head="ecos/1-work"))
+        harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=2)
+    harness.settle()
+
+    assert harness.get_item_id(harness.plan) not in [entry.item for entry in read_needs(harness) if entry.pulls]

@@ -101,6 +101,7 @@ class TurnFinder:
         """The plans whose joint run will get another commit by itself, or after an answer."""
         members = JOINT_RUN_MEMBERS.of(self._state)
         plans = {plan for plan in WISHES.of(self._state) if may_grow_by_wish(plan, self._state)}
+        plans |= self.items_being_filed.intersection(member.plan for member in members.values())
         for issue in self.asked_work:
             plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)
             if plan and plan not in plans and self._will_add_commit(issue):
