@@ -4,6 +4,7 @@ It first says which repositories are meant, and lets the person confirm or chang
 repository, the text becomes one issue for an agent, so the checks of an approval come before that question.
 """
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
@@ -14,6 +15,7 @@ from bot.cli.client.checkout import find_github_host
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.targets import find_checkout_repository
 from bot.cli.output.formatting import print_safe_text, strip_github_markup, wants_json
+from bot.cli.output.summary import is_read_by_person
 from bot.cli.plans.approval import run_preflight
 from bot.cli.plans.drafting import CommandReply
 from bot.cli.plans.proposal_address import describe_proposal_address
@@ -35,6 +37,7 @@ from bot.runner_api.preflight import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 from bot.work.batches import MAX_NAMED_OPEN_ISSUES
 
+_DIFF_WITH_HEADING = re.compile(r"^[^\n]*\n\n(`{3,})diff\n.*?\n\1\n\n", re.MULTILINE | re.DOTALL)
 _YES = ("y", "yes", "o", "oui")
 _NO = ("", "n", "no", "non")
 _LEFT_OUT_REASONS = {
@@ -83,7 +86,10 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
         )
     item = call_as_operator(environment, WRITE_TYPED, confirmed)
     print_safe_text(f"{item} is the master issue.", err=True)
-    return request_split(environment, item, wish, options, source="your text")
+    reply = request_split(environment, item, wish, options, source="your text")
+    if preview.look and not options.yes and is_read_by_person() and "text" in reply:
+        reply["text"] = _DIFF_WITH_HEADING.sub("", reply["text"])  # The person has just read them.
+    return reply
 
 
 def _start_without_plan(environment: Mapping[str, str], confirmed: TypedPlanConfirmed) -> CommandReply:

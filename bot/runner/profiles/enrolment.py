@@ -11,8 +11,8 @@ from bot.system.terminal import substitute_program_name
 
 DEFAULT_DAILY_MINUTES = 240
 NO_SANDBOX_WARNING = (
-    "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, run the agent in a container or in bubblewrap:\n"
+    "Warning: a workspace is no sandbox. The {kind} {name} and the tests run as you: they can read all your files and "
+    "credentials. To prevent that, run the {kind} in a container or in bubblewrap:\n"
     "see docs/reference/profiles.md#wrap-the-agent"
 )
 
@@ -39,4 +39,4 @@ async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: 
 def warn_of_missing_wrapper(profile: AgentLaunchProfile, folder: Folder, tell: Callable[[str], None]) -> None:
     """Tell the user once what an agent without a wrapper can read. Raises OSError."""
     if not profile.has_wrapper and folder.record_wrapper_warning(profile.name):
-        tell(NO_SANDBOX_WARNING.format(name=profile.name))
+        tell(NO_SANDBOX_WARNING.format(kind="script" if profile.script else "agent", name=profile.name))

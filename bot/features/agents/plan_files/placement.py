@@ -132,6 +132,14 @@ def narrow_to_copies(placement: Placement, targets: Sequence[RepoId], source: Co
     return replace(placement, repos=repos, without_issues=(), passed_over=())
 
 
+def move_home_to_change(placement: Placement, changed: Sequence[RepoId], state: State) -> Placement:
+    """Return ``placement`` with its home in a repository that a script changes, if that hides none of the others."""
+    home = _choose_home(changed or placement.repos, state)
+    if not all(may_show_code(state, repo, home) for repo in placement.repos):
+        return placement
+    return replace(placement, repos=tuple(dict.fromkeys((home, *placement.repos))))
+
+
 def _put_source_first(repos: Sequence[RepoId], source: CopySource | None, state: State) -> Sequence[RepoId]:
     return [source.repo, *repos] if source and can_file_issues(source.repo, state) else repos
 

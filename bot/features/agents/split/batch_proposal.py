@@ -27,8 +27,8 @@ def render_batch_proposal(brief: Brief, draft: Draft, survey: Survey | None, aud
         WrittenSource(_get_full_name(source.repo, audience), source.path, source.commit) if source else None
     )
     chosen = survey.repos if survey else list_chosen_repositories(brief, audience) or [draft.item.repo]
-    paragraphs: list[str] = [TEXTS[language].by_copy() if source else SPLIT_TEXTS[language].without_planning()]
-    paragraphs += describe_survey(survey, audience) if survey else ()
+    paragraphs: list[str] = [TEXTS[language].by_copy()] if source else []
+    paragraphs += describe_survey(survey, audience) if survey else [SPLIT_TEXTS[language].without_planning()]
     paragraphs += _describe_order(draft, written_source, chosen, audience)
     opening = Markdown("\n\n".join(paragraphs))
     form = BatchForm(draft.script)

@@ -3,7 +3,7 @@
 from bot.api.calls import Calls
 from bot.basics.vocabulary import RepoId
 from bot.features.agents.plan_files.arguments import LookReport, TypedPlan
-from bot.features.agents.plan_files.placement import Placement, narrow_to_copies
+from bot.features.agents.plan_files.placement import Placement, move_home_to_change, narrow_to_copies
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.split.batches.copy_names import parse_source
 from bot.features.agents.split.batches.survey import Survey, describe_survey
@@ -51,6 +51,8 @@ async def survey_placement(
         raise FileRefused("", FileRefusalReason.NO_WORK, _explain_empty_survey(survey, state))
     if source:
         placement = narrow_to_copies(placement, survey.repos, source, state)
+    else:
+        placement = move_home_to_change(placement, [sighting.repo for sighting in survey.safe_changes], state)
     readers = Audience(state, lambda _: None, "")
     faults = (
         f"{', '.join(_get_name(sighting.repo, state) for sighting in group)}: {group[0].fault}"
