@@ -17,6 +17,7 @@ TWO_PHASES = "# Diary\n## Phase 1\n- [ ] core: Store harvests\n## Phase 2\n- [ ]
 async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
     laptop.install("make", "exit 0")
     laptop.act(acts.WriteFile, "core", "Makefile", "test:\n")
+    laptop.act(acts.WriteFile, "app", "chart.c", "int bars;\n")
     accepted = laptop.folder / "home/.config/ecos/tests.yml"
 
     async with (
