@@ -38,6 +38,7 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
+from bot.work.status import is_open_in_served_repo
 
 _CAUSES_SHOWN_ELSEWHERE = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.MERGING, TurnCause.NO_CHANGE)
 _STATUSES_WITH_REASONS = (WorkStatus.BLOCKED.value, WorkStatus.ON_HOLD.value)
@@ -114,7 +115,7 @@ class PlanSummary:
         turns = [row for row in self._turns if row["cause"] not in _CAUSES_SHOWN_ELSEWHERE]
         if condition is PlanCondition.MERGED:
             yield from describe_turns([row for row in turns if row["cause"] is not TurnCause.NOT_CLOSED])
-            if self._audience.is_open(self._item):
+            if is_open_in_served_repo(self._item, self._audience.state):
                 yield f"Next: {merge} offers to close the plan."
             return
         own_turns = [row for row in turns if row["who"] is Mover.PERSON]

@@ -168,6 +168,8 @@ def _show_work_left_out(review: Review) -> None:
         print_safe_text("\nDropped:")
     for item in review.dropped:
         print_safe_text(f"  {_format_item(item)}")
+    if review.left_out_repositories:
+        print_safe_text(f"\nRepositories: {'; '.join(review.left_out_repositories)}.")
     if review.missing or review.lines_without_issue:
         print_safe_text("\nStill missing:")
     for issue in review.missing:

@@ -26,7 +26,13 @@ from bot.orchestrator.act.action_run import (
 )
 from bot.orchestrator.act.opened_issue import build_opening_entry
 from bot.orchestrator.act.refusal_retry import build_refusal, build_skipped_outcome, is_still_refused
-from bot.orchestrator.act.task_builder import LEFT_TO_RIVAL, build_task, compute_earliest_write_time, render_task
+from bot.orchestrator.act.task_builder import (
+    IN_ARCHIVE,
+    LEFT_TO_RIVAL,
+    build_task,
+    compute_earliest_write_time,
+    render_task,
+)
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.correction import is_obsolete_reply
@@ -289,7 +295,7 @@ class ActionWorker:
             retry_at = Instant(context.now + context.limits.renamed)
             outcome = WritePostponed("404: its repository may have moved", retry_at, outcome.uncertain)
             refused = None
-        if isinstance(outcome, GivenUp) and outcome.reason != LEFT_TO_RIVAL:
+        if isinstance(outcome, GivenUp) and outcome.reason not in (LEFT_TO_RIVAL, IN_ARCHIVE):
             self._warn_once(action, pending, outcome.reason, context.warn)
         elif isinstance(outcome, WritePostponed) and not outcome.usual:
             self._warn_once(action, pending, outcome.reason, context.contact.warn_of_failure)

@@ -36,6 +36,7 @@ RIGHTS_TIMEOUT_AFTER_RESTART = 10 * MINUTE
 """How long writes wait for that import again after ecos has started or the machine has slept."""
 
 LEFT_TO_RIVAL = "it is left to another installation of ecos"
+IN_ARCHIVE = "its repository is archived"
 
 
 def build_task(action: ActionId, pending: PendingAction, own_user: UserId, context: WorkerContext) -> WriteTask | str:
@@ -47,7 +48,7 @@ def build_task(action: ActionId, pending: PendingAction, own_user: UserId, conte
     if repository.installation is None:
         return "ecos is not installed in its repository"
     if all(_is_archived(repo, state) for repo in pending.action.required_repositories):
-        return "its repository is archived"
+        return IN_ARCHIVE
     if is_left_to_rival(pending, state):
         return LEFT_TO_RIVAL
     return WriteTask(

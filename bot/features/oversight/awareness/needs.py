@@ -13,6 +13,7 @@ from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
+from bot.features.agents.split.batches.left_out import describe_left_out_repositories
 from bot.features.agents.split.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.oversight.awareness.open_work import OpenWork
@@ -319,6 +320,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
             name=str(audience.render_short_name(entry.item)),
             pulls=_name_items(entry.pulls, audience, language),
             unfinished=entry.unfinished_count,
+            left_out=Markdown("; ").join(describe_left_out_repositories(entry.item, audience, language)),
             doubtful=count_doubtful_issues(entry.pulls, audience),
             address=Markdown(entry.page_url),
             in_thread=in_thread,

@@ -11,6 +11,7 @@ from bot.features.agents.runs.texts import describe_awaited_push
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import describe_turn
+from bot.features.agents.split.batches.left_out import describe_left_out_repositories
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.review.conversation import describe_conversation
 from bot.features.oversight.review.data import (
@@ -156,6 +157,7 @@ def describe_review(
             for issue in find_contained_work(plan, work)
             if _is_given_up(issue, audience.state)
         ],
+        left_out_repositories=[*map(strip_markdown, describe_left_out_repositories(plan, audience, language))],
         lines_without_issue=[
             words
             for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()

@@ -303,4 +303,6 @@ class Review:
     """Unlike ``unchanged``, these need no confirmation."""
     missing: list[MissingIssue]
     dropped: list[NamedItem]
+    left_out_repositories: list[str]
+    """Phrases that name the repositories without which a batch goes on, and say why."""
     lines_without_issue: list[str]

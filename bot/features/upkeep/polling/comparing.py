@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 
-from bot.basics.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
+from bot.basics.vocabulary import FOREVER, CommentId, Instant, IssueId, ItemKind, Relation
 from bot.features.upkeep.polling.lists import NOT_MODIFIED
 from bot.github import changes, listing, reader
 from bot.github.objects import FetchedItem
@@ -63,6 +63,8 @@ async def detect_deletions(repo_import: RepositoryImport) -> None:
     )
     await log_removed_items_and_comments(repo_import, FOREVER, {item.number: item for item in items})
     await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, Instant(0))
+    if not repo_import.repository.snapshot.has_pull_requests:  # GitHub then hides their comments.
+        items = [item for item in items if item.kind is ItemKind.ISSUE]
     stored_comments = {
         item.number: list_comments_to_check(repo_import, IssueId(repo_import.repo, item.number)) for item in items
     }

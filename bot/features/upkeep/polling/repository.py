@@ -18,7 +18,7 @@ from bot.features.upkeep.polling.webhooks import PolledWebhook, PollWindow
 from bot.github import changes, ci
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent
 from bot.github.objects import to_instant
-from bot.github.reader import NotOffered
+from bot.github.reader import NotOffered, build_repository_call, read_repository
 from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.sync.import_differences import log_deleted_comments
@@ -182,11 +182,14 @@ class RepositoryPoll:
         """Read a list if it is among ``due_lists``. If GitHub refuses it, note that, and do not ask for it
         for a day.
         """
-        if list_reader not in due_lists:
+        is_about_pulls = list_reader is self._line_comment_list
+        if list_reader not in due_lists or (is_about_pulls and not repo_import.repository.snapshot.has_pull_requests):
             return ListChanges()
         try:
             return await self._read_list(repo_import, list_reader)
         except NotOffered as refusal:
+            if is_about_pulls and await _has_just_lost_pull_requests(repo_import):
+                return ListChanges()
             list_reader.refused_until = Instant(repo_import.context.now + DAY)
             activity = f"polling of {list_reader.kind.name} for {repo_import.repository.snapshot.name.owner}"
             repo_import.context.notices.record_availability(activity, str(refusal))
@@ -309,3 +312,10 @@ def _build_cause(repo_import: RepositoryImport, name: str) -> str:
 
 def _is_change_logged(repo_import: RepositoryImport, name: str | None) -> bool:
     return name is not None and bool(repo_import.context.history.find_entries_by_key(_build_cause(repo_import, name)))
+
+
+async def _has_just_lost_pull_requests(repo_import: RepositoryImport) -> bool:
+    """Ask GitHub whether pull requests are turned off, which the list of repositories shows only later."""
+    call = build_repository_call(repo_import.installation, repo_import.repository.snapshot.name)
+    snapshot = read_repository(await repo_import.send_request(call))
+    return snapshot is not None and not snapshot.has_pull_requests

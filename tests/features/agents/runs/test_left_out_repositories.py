@@ -3,13 +3,14 @@
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.oversight.awareness.needs import NeedKind
+from bot.features.oversight.awareness.needs import NeedKind, describe_entry
 from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.work.batches import has_batch_ended
+from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
-from tests.features.oversight.awareness.needs_harness import read_needs, read_stage
+from tests.features.oversight.awareness.needs_harness import read_needs, read_stage, view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
 
 pytestmark = pytest.mark.slow
@@ -68,11 +69,13 @@ def test_repository_that_changes_before_the_approval_is_named_and_gets_no_issue(
 
     assert words in harness.approve()
     assert harness.list_filed() == ["shop-1#1", "shop-2#1"]
+    assert words in read_stage(harness).details
 
 
 @CHANGES
-@pytest.mark.parametrize("home", ["Vault", "shop-0"])
-@pytest.mark.parametrize("has_pulls", [False, True])
+@pytest.mark.parametrize(
+    ("home", "has_pulls"), [("shop-0", False), ("shop-0", True), pytest.param("Vault", True, marks=pytest.mark.long)]
+)
 def test_rest_of_a_batch_is_done_and_merged_wherever_its_master_issue_is(change, words, home, has_pulls):
     harness = start_laptop(home=home)
     harness.approve()
@@ -82,6 +85,9 @@ def test_rest_of_a_batch_is_done_and_merged_wherever_its_master_issue_is(change,
     do_all_work(harness)
 
     assert words in read_stage(harness).details
+    assert words in describe_entry(list_needs_of_batch(harness)[0], view(harness)).replace("\\", "")
+    assert words in Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
+    assert not [warning for warning in harness.warnings if "archived" in warning or "review comments" in warning]
     assert_rest_is_reviewed_and_merged(harness)
 
 

@@ -1,9 +1,8 @@
 """Words the position of a plan for pages and the terminal: its stage, its headline, and the next step."""
 
-from collections.abc import Iterator
-
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.split.batches.left_out import describe_left_out_repositories
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.position import (
     OBSTRUCTED_CONDITIONS,
@@ -16,8 +15,6 @@ from bot.features.oversight.awareness.stage.position import (
 from bot.orchestrator.say.audience import Audience
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import MessageTemplates
-from bot.work.endings import is_left_out
-from bot.work.texts import describe_left_out
 
 TEXTS = MessageTemplates(__file__)
 
@@ -66,18 +63,12 @@ def describe_position(
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts)),
         details=(
             *str(texts.details(stage=stage.value, counts=counts)).splitlines(),
-            *_name_left_out(plan, audience, language),
+            *map(strip_markdown, describe_left_out_repositories(plan, audience, language)),
         ),
         counts=counts,
         next_text=str(texts.next_button(condition=condition.value)) if next_path else "",
         next_path=next_path,
     )
-
-
-def _name_left_out(plan: IssueId, audience: Audience, language: Language) -> Iterator[str]:
-    work = audience.work
-    repos = (issue.repo for issue in work.find_parts(plan) if is_left_out(issue, audience.state))
-    return map(strip_markdown, describe_left_out(repos, work, language))
 
 
 def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:

@@ -16,6 +16,7 @@ from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
+from bot.work.endings import find_reason_to_leave_out
 from bot.work.runnable import is_plan, list_issues_to_run
 
 
@@ -65,4 +66,5 @@ def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[R
         for issue in parse_proposal(proposal).issues:
             script = issue.profile if AGENT_NAME_PATTERN.fullmatch(issue.profile) else ""
             if not issue.is_manual:
-                yield from ((repo, script) for repo in resolve_repository_field(issue.repository, audience))
+                repos = resolve_repository_field(issue.repository, audience)
+                yield from ((repo, script) for repo in repos if not find_reason_to_leave_out(repo, state))
