@@ -79,9 +79,9 @@ class RunnerMachine:
             keys[key] = tuple(ProjectCommand(row) if isinstance(row, tuple) else row for row in keys[key])
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
-    def build_job_loop(self, *kinds, only=()):
+    def build_job_loop(self, *kinds, only=(), stays=False):
         profiles = _OneProfile(self.parts, offer_profile(self.parts.profile, kinds or ALL_KINDS))
-        request = TakeJob(runner=secrets.token_hex(4), only=tuple(only), stays=False)
+        request = TakeJob(runner=secrets.token_hex(4), only=tuple(only), stays=stays)
         return JobLoop(self.parts.bot, profiles, request, self.notices.append)
 
     async def do_jobs(self, *kinds, only=()):

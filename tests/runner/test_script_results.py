@@ -50,9 +50,11 @@ class Chore:
     async def merge(self, script, test=()):
         """Ask for the merge, and do its jobs with ``script`` until it has ended."""
         self.machine.configure(command=("sh", "-c", script), test=test)
-        loop = self.machine.build_job_loop()
+        loop = self.machine.build_job_loop(stays=True)
         await loop.run_until_idle()
         await self.say(PULL, "/ecos merge --without-ci")
+        if "Nothing is merged yet" in self.lab.comments(PULL)[-1]:  # It warns of a missing test command.
+            await self.say(PULL, "/ecos merge --without-ci")
         for _ in range(4):
             self.lab.skip(30_000)
             await self.lab.stage.rest()
