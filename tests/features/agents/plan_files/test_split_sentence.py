@@ -312,7 +312,9 @@ async def test_mistyped_script_is_refused_and_another_one_is_told_how_to_take_ov
         assert "`ecos drafts`" in (await bench.run("approve"))[1]
 
         _, said = await bench.split(sentence, "--script", "bump", "--yes")
-        for command in re.findall(r"`ecos (.*?)`", said):
-            code, answer = await bench.run(*shlex.split(command))
-            assert code == 0, answer
+        assert "Its batch has not ended" in said
+        [drop] = re.findall(r"`ecos (drop .*?)`", said)
+        code, answer = await bench.run(*shlex.split(drop), "--yes")
+        assert code == 0, answer
+        _, answer = await bench.split(sentence, "--script", "bump", "--yes")
         assert re.search("The script `?bump", answer), answer

@@ -94,6 +94,7 @@ def test_comment_needs_one_confirmation_and_write_rights_in_each_repository():
 def test_drop_by_comment_neither_names_nor_closes_a_part_that_its_readers_cannot_see():
     harness = JointHarness()
     hidden = harness.add("Vault")
+    harness.settle()
     harness.comment_and_settle("anna", harness.plan, "/ecos drop --yes")
 
     assert list_open(harness, harness.plan, harness.issue, hidden) == [hidden]

@@ -113,3 +113,20 @@ def test_archived_repository_is_forgotten_once_its_plan_is_closed():
     harness.wait(20 * MINUTE)
 
     assert shop not in harness.state.repositories
+
+
+@CHANGES
+def test_merge_that_was_requested_before_the_change_takes_the_rest(change, words):
+    harness = start_laptop(home="shop-0")
+    harness.approve()
+    do_all_work(harness)
+    listed = harness.ask(ListMerge(harness.plan))
+    shown = tuple(ShownPull(row.item, row.head, row.base, row.tester) for row in listed.pulls)
+    harness.ask(RequestMerge(harness.plan, shown, without_ci=True))
+
+    act_and_wait(harness, change)
+
+    assert [harness.standing(f"shop-{number}#1") for number in (1, 2)] == ["done", "done"]
+    assert (read_stage(harness).condition, read_stage(harness).details[-1]) == ("merged", words)
+    assert not list_needs_of_batch(harness)
+    assert not harness.ask(ListMerge(harness.plan)).is_running
