@@ -259,7 +259,8 @@ class AttemptExecutor:
         if not conflicts:
             await self._branch_lock.release()
         surroundings = await self._tester.place_surroundings(workspace)
-        if failure := await self._tester.set_up_workspace(workspace, surroundings):
+        starts_program = not self._parts.profile.makes_copies  # The tests have a set-up of their own.
+        if starts_program and (failure := await self._tester.set_up_workspace(workspace, surroundings)):
             if failure.ending in NOT_STARTED_ENDINGS:
                 return failure
             self._save_result(failure)

@@ -45,6 +45,16 @@ async def test_folder_is_copied_from_the_approved_commit_although_a_link_in_it_i
     assert await shared.run_copies() == []
 
 
+async def test_set_up_runs_for_the_tests_of_a_copy_but_not_before_it(shared):
+    await shared.push("api", {HOOK: NEW})
+    await shared.approve_copy(HOOK)
+    log = shared.folder / "set-ups.txt"
+    shared.machine.configure(setup=(("sh", "-c", f"test -f {HOOK}; echo $? >> '{log.as_posix()}'"),), test=(("true",),))
+
+    assert await shared.run_copies() == ["pull-request"]
+    assert log.read_text().split() == ["0"]
+
+
 async def test_copy_that_has_become_equal_needs_no_change(shared):
     await shared.push("api", {HOOK: NEW})
     await shared.approve_copy(HOOK)
