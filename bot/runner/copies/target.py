@@ -7,7 +7,7 @@ executable bit loses none.
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from bot.runner.copies.errors import CopyRefused
+from bot.runner.copies.errors import CopyRefused, NewCopyRefused
 from bot.runner.copies.paths import REGULAR_MODES, find_obstacle
 from bot.runner.copies.rules import CopyOutcome, RegularFile, SourceFiles, TargetFiles, judge_copy
 from bot.runner.git.diff import read_blob_contents
@@ -55,7 +55,9 @@ async def compare_copy(git: Git, source: SourceFiles) -> CopyOutcome:
     if not obstacle and (ignored := await _list_ignored(git, outcome.written.keys() - index.keys())):
         obstacle = f"git ignores {ignored[0]} here"
     if obstacle:
-        raise CopyRefused(f"{sanitize_message(obstacle)}: change that, or leave this repository out")
+        has_path = any(f"{path}/".startswith(f"{source.source.path}/") for path in index)
+        refusal = CopyRefused if has_path else NewCopyRefused
+        raise refusal(f"{sanitize_message(obstacle)}: change that, or leave this repository out")
     return outcome
 
 

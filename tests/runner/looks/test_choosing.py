@@ -4,6 +4,7 @@ import asyncio
 
 import pytest
 
+from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.main import main
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed
@@ -91,6 +92,23 @@ async def test_terminals_command_looks_once_and_the_next_one_looks_again(machine
     assert preview.repositories == ("shop/vault", "shop/web")
     assert ("web" in proposal, "site" in proposal) == (True, False)
     assert again.repositories == ("shop/api", "shop/vault", "shop/web")
+
+
+async def test_copy_for_those_with_its_path_passes_over_a_repository_that_lacks_and_ignores_it(machine):
+    lab = machine.lab
+    commit_files(lab, "api", {".kilocode/rules.md": "Be kind.\n"})
+    commit_files(lab, "web", {".gitignore": ".kilocode\n"})
+    for name in ("site", "vault"):
+        lab.act(acts.ArchiveRepository(USER, RepoName("shop", name)))
+    await lab.stage.rest()
+    typed = TypedPlan("Share the rules", is_plan=False, copy="api:.kilocode")
+    async with serve_looks(machine):
+        with pytest.raises(UserMistake, match="no other repository has that path"):
+            await machine.parts.bot.call(PREVIEW_TYPED, typed)
+        commit_files(lab, "web", {".kilocode": "A file.\n"})
+        look = (await machine.parts.bot.call(PREVIEW_TYPED, typed)).preview.look
+
+    assert (look.has_changes, "shop/web: .kilocode is a file here" in look.faults[0]) == (False, True)
 
 
 async def test_search_after_the_terminals_option_narrows_it_and_one_that_finds_nothing_writes_nothing(machine, capfd):

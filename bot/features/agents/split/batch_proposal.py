@@ -42,7 +42,8 @@ def render_batch_proposal(brief: Brief, draft: Draft, survey: Survey | None, aud
     else:
         text = f"## {SPLIT_TEXTS[language].title()}\n\n{TEXTS[language].only_order()}\n\n{opening}"
         proposal = RenderedProposal(text, DraftAuthorKind.TEMPLATE, None)
-    named = {*chosen, *(survey.unseen + survey.forbidden if survey else ()), *([source.repo] if source else ())}
+    left_out = (*survey.unseen, *survey.forbidden, *(row.repo for row in survey.failures)) if survey else ()
+    named = {*chosen, *left_out, *([source.repo] if source else ())}
     return replace(proposal, cites=tuple(sorted({*proposal.cites, *(IssueId(repo, 0) for repo in named)})))
 
 

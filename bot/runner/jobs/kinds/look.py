@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.basics.errors import Outage
 from bot.record.looks import CopyState, Sighting
 from bot.runner.agents.launch import CannotStart
-from bot.runner.copies.errors import CopyRefused, SourceMissing, SourceTooLarge
+from bot.runner.copies.errors import CopyRefused, NewCopyRefused, SourceMissing, SourceTooLarge
 from bot.runner.copies.rules import SourceFiles
 from bot.runner.copies.source import load_source
 from bot.runner.copies.target import apply_copy
@@ -98,7 +98,11 @@ class _Looker:
         except (Outage, CannotStart, CopyRefused, OSError) as error:
             fault = self._parts.gather_secrets().mask(str(error) or repr(error))
             self._parts.report(RunnerEvent(event="notice", detail=f"The look at {target.name} has failed: {fault}"))
-            return Sighting(target.repo, fault=fault[:_MAX_FAULT_CHARS].encode(errors="replace").decode())
+            return Sighting(
+                target.repo,
+                fault=fault[:_MAX_FAULT_CHARS].encode(errors="replace").decode(),
+                copy_state=CopyState.MISSING if isinstance(error, NewCopyRefused) else None,
+            )
 
     async def _answer_question(self, clone: ScratchClone, files: IssueFiles) -> Sighting:
         question = self._order.question

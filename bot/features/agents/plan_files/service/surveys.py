@@ -47,9 +47,9 @@ async def survey_placement(
     except LookFailed as failure:
         raise FileRefused("", FileRefusalReason.NOT_FOUND, str(failure)) from failure
     state = calls.state
-    if not survey.repos:
+    if not (survey.repos or survey.failures):
         raise FileRefused("", FileRefusalReason.NO_WORK, _explain_empty_survey(survey, state))
-    if source:
+    if source and survey.repos:
         placement = narrow_to_copies(placement, survey.repos, source, state)
     else:
         placement = move_home_to_change(placement, [sighting.repo for sighting in survey.safe_changes], state)

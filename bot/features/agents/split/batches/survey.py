@@ -30,10 +30,13 @@ class Survey:
     """The repositories that are left out, since code would reach readers who may not see it."""
     forbidden: tuple[RepoId, ...] = ()
     """Those that were not looked at, since the person who asked may not write there."""
+    is_for_existing_copies: bool = False
+    """Whether it is a copy for only those repositories that have its path."""
 
     @property
     def repos(self) -> list[RepoId]:
-        return [sighting.repo for sighting in self.look.sightings]
+        """The repositories that the change is for. One whose look has failed is not known to have a copy."""
+        return [row.repo for row in self.look.sightings if not (row.fault and self.is_for_existing_copies)]
 
     @property
     def safe_changes(self) -> list[Sighting]:

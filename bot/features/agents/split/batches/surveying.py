@@ -33,4 +33,4 @@ async def make_survey(
     # A repository that may not get the source is named only if the copy would have been for it.
     sightings = tuple(row for row in meant if may_survey(row.repo, source, plan_repo, ports.state))
     unseen = [repo for repo in targets if repo not in readable] + [row.repo for row in meant if row not in sightings]
-    return Survey(Look(sightings, look.source), tuple(unseen))
+    return Survey(Look(sightings, look.source), tuple(unseen), is_for_existing_copies=bool(source) and not adds_copies)
