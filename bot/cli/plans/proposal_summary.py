@@ -8,6 +8,7 @@ from bot.cli.output.formatting import format_count, quote_lines, strip_github_ma
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_table import list_issues_by_key, show_issue_table
 from bot.features.agents.split import comment
+from bot.features.agents.split.batches.order_block import parse_order_block
 from bot.features.agents.split.names import split_repository_field
 from bot.features.agents.split.texts import TEXTS
 
@@ -29,7 +30,7 @@ def show_proposal_summary(text: str, *, plan: str, draft: str, closing: str) -> 
     step = "read the proposal" if count else "tick the issues that you want"
     print_wrapped([f"Next: {step}, then run {quote_command('approve', draft)}", ""])
     show_issue_table(proposal)
-    print_wrapped(["", *_describe_issues(proposal, text), *_describe_notes(text), ""])
+    print_wrapped(["", *_describe_issues(proposal, text), *_describe_notes(text), *_describe_order(text), ""])
     if not wants_all():
         print_wrapped([f"{quote_command('plan', plan, '--all')} shows the text of each issue."])
     if any(str(TEXTS[language].how_to_wish()) in text for language in Language):
@@ -77,6 +78,12 @@ def _describe_notes(text: str) -> Iterator[str]:
             yield f"  {'(not ticked) ' if entry['tick'] == ' ' else ''}{entry['words']}"
         elif words:
             yield words
+
+
+def _describe_order(text: str) -> Iterator[str]:
+    """Yield what an approval would have repeated. Somebody may have edited that block on GitHub."""
+    if order := parse_order_block(text):
+        yield f"Repeated each {order.period}: {order.copy or order.script}, in {order.repository}"
 
 
 def _list_lines_for_github() -> Iterator[str]:

@@ -181,10 +181,18 @@ def _describe_writing(draft: Draft, viewer: Viewer, parts: BotParts) -> Writing:
     )
 
 
+def _extract_introduction(text: str) -> str:
+    """Return what precedes the first checkbox or issue of a proposal. A line of a diff can look like a checkbox."""
+    for found in re.finditer(r"\n(`{3,})diff\n.*?\n\1(?=\n)|\n- \[|\n### ", text, re.DOTALL):
+        if not found[1]:
+            return text[: found.start()]
+    return text
+
+
 def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
     """Add to ``page`` the introduction of a split, what an approval would file, and what gets no issue."""
     proposal = comment.parse_proposal(text)
-    introduction = remove_waits(re.split(r"\n- \[|\n### ", text, maxsplit=1)[0])
+    introduction = remove_waits(_extract_introduction(text))
     for language in Language:  # The page has a field for wishes.
         introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
     needs = inherit_needs({issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs)

@@ -127,6 +127,15 @@ def test_proposal_keeps_its_warnings_and_loses_its_markup_and_bodies(capsys):
         assert hidden not in printed
 
 
+@pytest.mark.usefixtures("terminal")
+def test_proposal_shows_the_order_that_an_approval_would_give(capsys):
+    order = "```\nevery: day\nscript: wipe\nrepository: acme/api, acme/vault\n```\n\n"
+
+    show_proposal_summary(order + PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
+
+    assert "Repeated each day: wipe, in acme/api, acme/vault" in capsys.readouterr().out
+
+
 @pytest.mark.parametrize(
     ("line", "parts"),
     [

@@ -8,6 +8,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.looks import COPY_PROFILE, CopyState, Sighting
 from bot.state.feature_tables.orders import ORDERS
+from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.split.batches.harness import COMMIT, COPY, LOOK, LookHarness, sight_change, sight_copy
 
 COPIES = {
@@ -130,3 +131,25 @@ def test_edit_cannot_add_an_order_that_nobody_asked_for():
     harness.edit_proposal("- [x] N1", "```\nevery: day\nscript: chore\nrepository: shop-0\n```\n\n- [x] N1")
     harness.tell("/ecos approve")
     assert ([*harness.list_requests()], [*ORDERS.of(harness.state)]) == (["shop-0#1"], [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("choice", "count"), [("", 1), ("--repository shop-0, shop-4", 2)])
+def test_repository_whose_look_fails_is_in_an_order_only_if_a_person_has_chosen_it(choice, count):
+    harness = LookHarness({"shop-0": COPIES["shop-0"], "shop-4": Sighting(0, fault="the clone has failed")})
+    assert "the look failed there (1): shop-4" in harness.tell(f"{COPY} {choice} --every week")
+    harness.tell("/ecos approve")
+
+    (order,) = ORDERS.of(harness.state).values()
+    assert len(order.repos) == count
+
+
+@pytest.mark.slow
+def test_dashboard_shows_the_order_after_a_diff_that_looks_like_a_checklist():
+    harness = LookHarness({"shop-0": sight_copy(CopyState.CHANGED, "- [core]\n-mine")})
+    harness.tell(f"{COPY} --every week")
+    (draft,) = OPEN_DRAFTS.of(harness.state)
+
+    page = sign_in_with_key(harness).html(f"/drafts/{draft}")
+
+    assert "<strong>Your approval also repeats this each week." in page
