@@ -1,4 +1,4 @@
-"""Lists the repositories that ecos must not forget when they are archived, since an open plan needs them. Pure."""
+"""Lists the repositories that ecos must not forget when they are archived, since plans or orders need them. Pure."""
 
 from collections.abc import Iterator
 
@@ -7,6 +7,7 @@ from bot.features.agents.split.facts import SPLITS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.orders import ORDERS
 from bot.state.model import State
 from bot.work.endings import is_open
 
@@ -23,3 +24,10 @@ def list_repositories_of_open_plans(state: State) -> Iterator[RepoId]:
             yield from (part.repo for part in split.parts)
     # A plan's row has only its last split.
     yield from (issue.repo for issue, batch in BATCH_ISSUES.of(state).items() if is_open(batch.plan, state))
+
+
+def list_repositories_of_orders(state: State) -> Iterator[RepoId]:
+    """Yield the repositories of each order. It would be forgotten with that of its plan, which may be closed."""
+    for plan, order in ORDERS.of(state).items():
+        yield plan.repo
+        yield from order.repos

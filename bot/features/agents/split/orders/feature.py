@@ -1,8 +1,10 @@
 """Declares what orders add to the core."""
 
+from bot.features.agents.split.kept_repositories import list_repositories_of_orders
 from bot.features.agents.split.orders import commands, facts, opening, rules, texts
 from bot.features.agents.split.orders.workers import RoundFiler, RoundStarter
-from bot.orchestrator.feature import Feature
+from bot.orchestrator.feature import Extension, Feature
+from bot.orchestrator.inputs.admission import REPOSITORY_KEEPERS
 from bot.state.feature_tables.orders import ORDERS
 
 ORDERING = Feature(
@@ -17,4 +19,5 @@ ORDERING = Feature(
     rules=(rules.decide_tried_round, rules.decide_opened_round),
     decision_inputs=(rules.NEEDS,),
     workers=(RoundStarter, RoundFiler),
+    extensions=(Extension(REPOSITORY_KEEPERS, list_repositories_of_orders),),
 )

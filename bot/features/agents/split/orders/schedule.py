@@ -8,6 +8,8 @@ from bot.state.feature_tables.orders import RoundOutcome
 PERIOD_MS = {RepeatPeriod.DAY: DAY, RepeatPeriod.WEEK: 7 * DAY}
 FIRST_RETRY_MS = HOUR // 30
 LONGEST_RETRY_MS = 2 * HOUR
+DOUBLINGS_AFTER_WHOLE_LOOK = 5
+"""This gives pauses of two minutes, an hour and 34 hours. The next is longer than any period."""
 
 
 def compute_due_time(given_at: Instant, period: RepeatPeriod, now: Instant) -> Instant:
@@ -22,6 +24,6 @@ def compute_due_time(given_at: Instant, period: RepeatPeriod, now: Instant) -> I
 
 def compute_retry_time(outcome: RoundOutcome, failures: int, now: Instant) -> Instant:
     """Return when to try a round again that has failed ``failures`` times in a row."""
-    # A script that always fails in one repository must not run in all others every few hours.
-    longest = None if outcome is RoundOutcome.QUIET else LONGEST_RETRY_MS
-    return Instant(now + compute_backoff(FIRST_RETRY_MS, failures - 1, longest))
+    if outcome is RoundOutcome.QUIET:  # Each try runs the script everywhere, and it may always fail in one repository.
+        return Instant(now + compute_backoff(FIRST_RETRY_MS, DOUBLINGS_AFTER_WHOLE_LOOK * (failures - 1)))
+    return Instant(now + compute_backoff(FIRST_RETRY_MS, failures - 1, LONGEST_RETRY_MS))

@@ -6,6 +6,7 @@ from bot.basics.vocabulary import HOUR, Permission, Visibility
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.looks import COPY_PROFILE
+from bot.state.feature_tables.orders import OmissionReason
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.claims.harness import MINUTE
@@ -141,6 +142,21 @@ def test_fault_in_one_repository_is_in_the_brief_and_holds_up_no_other():
 
     assert len(harness.list_open_issues()) == 1
     assert "It failed in shop-2. The cause: `exit code 3`." in harness.read_brief()
+
+
+def test_script_that_always_fails_is_tried_three_more_times_and_then_once_a_week():
+    harness = start_in_step(SCRIPT)
+    harness.faults = {"shop-2": "exit code 3"}
+    first_due = harness.order.due
+    while harness.order.due < first_due + WEEK:
+        harness.now = max(harness.now, harness.order.due)
+        harness.work(10 * MINUTE)
+    assert (len(harness.looks), harness.order.due) == (4, first_due + WEEK)
+
+    harness.now = harness.order.due
+    harness.work(HOUR)
+
+    assert (len(harness.looks), harness.order.due) == (5, first_due + 2 * WEEK)
 
 
 def test_master_issue_that_github_refuses_is_tried_again():
@@ -285,6 +301,31 @@ def test_round_of_an_archived_private_plan_opens_elsewhere_without_naming_it():
     [master] = harness.list_rounds()
     assert (master, harness.list_open_issues()) == ("shop-0#2", ["shop-1#1"])
     assert "Vault" not in harness.get_body(master) + harness.get_body("shop-1#1")
+
+
+def test_laptop_keeps_an_order_whose_closed_plan_is_archived():
+    harness = start_in_step(SCRIPT, polls=True)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.plan)
+    harness.work(20 * MINUTE)
+    for name in ("WAZAA", "shop-2"):
+        harness.act(acts.ArchiveRepository("anna", name_repo(name)))
+    harness.work(HOUR)
+    harness.changes = {"shop-1": "second"}
+    harness.pass_weeks()
+
+    assert len(harness.list_rounds()) == 1
+    assert len(harness.order.report.list_omitted(OmissionReason.UNUSABLE)) == 1
+
+
+def test_deleted_plan_ends_its_order_as_its_proposal_has_said():
+    harness = start_in_step()
+    assert "but not if you delete it" in "".join(harness.list_reply_texts(harness.plan))
+    harness.act(acts.DeleteIssue("anna", name_repo("WAZAA"), harness.get_item_id(harness.plan).number))
+    harness.settle()
+    harness.changes = {"shop-1": "second"}
+    harness.pass_weeks()
+
+    assert (harness.order, harness.list_rounds()) == (None, [])
 
 
 @pytest.mark.guard

@@ -30,8 +30,10 @@ def test_round_keeps_the_hour_of_the_approval(period, now, due):
         (RoundOutcome.LOOK_FAILED, 1, 2 * MINUTE),
         (RoundOutcome.LOOK_FAILED, 3, 8 * MINUTE),
         (RoundOutcome.LOOK_FAILED, 10, 2 * HOUR),
-        (RoundOutcome.QUIET, 10, 1024 * MINUTE),
+        (RoundOutcome.QUIET, 1, 2 * MINUTE),
+        (RoundOutcome.QUIET, 2, 64 * MINUTE),
+        (RoundOutcome.QUIET, 3, 2048 * MINUTE),
     ],
 )
-def test_pause_before_another_try_doubles_and_is_limited_if_the_whole_round_failed(outcome, failures, pause):
+def test_pause_before_another_try_grows_and_is_limited_if_the_whole_round_failed(outcome, failures, pause):
     assert compute_retry_time(outcome, failures, GIVEN_AT) == GIVEN_AT + pause
