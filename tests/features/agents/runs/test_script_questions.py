@@ -52,6 +52,7 @@ def test_failed_repair_asks_once_and_an_answer_runs_the_script_again(cause):
 
     assert [*QUESTIONS.of(harness.state)[issue]] == [find_open_question(issue, harness.state)]
     assert sum("/ecos drop" in comment.body for comment in harness.list_own_comments(ISSUE)) == 1
+    assert f"The script `{PROFILE}` asks:" in "".join(harness.list_reply_texts(ISSUE))
     harness.tell("It is mended.", ISSUE)
     assert harness.job().turn
 
@@ -132,9 +133,23 @@ def test_question_has_no_output_that_may_tell_of_a_hidden_repository(output, sou
     assert ("a line" in question) == is_shown
 
 
+def delete_question(harness, _pull):
+    question = find_open_question(harness.get_item_id(ISSUE), harness.state)
+    harness.act(acts.DeleteComment("anna", question.comment))
+
+
+ENDS_OF_QUESTION = {
+    "answer": lambda harness, _: harness.tell("Go on.", ISSUE),
+    "conflict resolved": lambda harness, pull: harness.act(acts.Push("anna", REPOSITORY, pull.number)),
+    "release": lambda harness, _: harness.tell("/ecos release", ISSUE),
+    "repair of the plan": lambda harness, _: harness.tell("/ecos repair The script is mended."),
+    "question deleted": delete_question,
+}
+
+
 @pytest.mark.guard
-@pytest.mark.parametrize("is_answered", [True, False])
-def test_only_an_answer_lets_a_script_replace_a_persons_commits(is_answered):
+@pytest.mark.parametrize("end", ENDS_OF_QUESTION)
+def test_only_an_answer_lets_a_script_replace_a_persons_commits(end):
     harness = BatchHarness(1)
     harness.approve()
     pull = harness.get_item_id(harness.join(harness.job()))
@@ -143,13 +158,11 @@ def test_only_an_answer_lets_a_script_replace_a_persons_commits(is_answered):
     harness.run(harness.log_calls.submit_and_await_decision(ConflictSeen(pull, head)))
     harness.wait(3 * MINUTE)
     harness.end(harness.job(), AgentAttemptEnding.FOREIGN_COMMITS, foreign_head=head)
+    harness.wait(MINUTE)
 
-    if is_answered:
-        harness.tell("Go on.", ISSUE)
-    else:  # The person resolves the conflict.
-        harness.act(acts.Push("anna", REPOSITORY, pull.number))
+    ENDS_OF_QUESTION[end](harness, pull)
     harness.wait(MINUTE)
 
     issue = harness.get_item_id(ISSUE)
     assert find_open_question(issue, harness.state) is None
-    assert list_replaceable_heads(issue, harness.state) == ((head,) if is_answered else ())
+    assert list_replaceable_heads(issue, harness.state) == ((head,) if end == "answer" else ())

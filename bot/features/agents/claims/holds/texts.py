@@ -8,6 +8,7 @@ from bot.orchestrator.say.mention import find_login_to_mention
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.repairs import is_persons_pull
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.escape import escape_for_github
 from bot.text.templates import Markdown, MessageTemplates
@@ -22,9 +23,9 @@ def _render_quote(text: TextId | None, audience: Audience) -> Markdown:
     return Markdown("\n".join(lines))
 
 
-def _render_holder_name(holder: ClaimHolder, audience: Audience) -> Markdown:
+def _render_holder_name(holder: ClaimHolder, audience: Audience, *, is_script: bool = False) -> Markdown:
     agent = "" if holder.is_same_agent_or_person(TERMINAL_HOLDER) else holder.agent
-    return TEXTS[audience.language].who(agent=agent, login=holder.login)
+    return TEXTS[audience.language].who(agent=agent, login=holder.login, is_script=is_script)
 
 
 def _list_notified_logins(message: facts.QuestionPosted, item: IssueId | None, state: State) -> list[str]:
@@ -37,8 +38,9 @@ def _list_notified_logins(message: facts.QuestionPosted, item: IssueId | None, s
 def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
     state = audience.state
     item = next((item for item, asked in QUESTIONS.of(state).items() if asked[-1].text == message.text), None)
+    is_script = item is not None and find_script(item, state) == message.by.agent
     return TEXTS[audience.language].question(
-        who=_render_holder_name(message.by, audience),
+        who=_render_holder_name(message.by, audience, is_script=is_script),
         quote=_render_quote(message.text, audience),
         mentions=Markdown(" ".join(f"@{login}" for login in _list_notified_logins(message, item, state))),
         not_planned=message.not_planned,
