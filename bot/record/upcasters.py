@@ -68,6 +68,8 @@ VERSIONS: Mapping[str, int] = {
     "merge-accepted": 3,
     "merge-listed": 3,
     "merge-refused": 3,
+    "plan-outlook-changed": 2,
+    "plan-outlook-read": 2,
     "decided": 2,
     "done": 2,
 }
@@ -111,6 +113,8 @@ STEPS: Mapping[tuple[str, int], UpcastStep] = {
     ("merge-listed", 2): _keep_unchanged,
     ("merge-refused", 1): _keep_unchanged,
     ("merge-refused", 2): _keep_unchanged,
+    ("plan-outlook-changed", 1): _keep_unchanged,
+    ("plan-outlook-read", 1): _keep_unchanged,
     ("decided", 1): _upcast_decided_v1,
     ("done", 1): _upcast_done_v1,
 }

@@ -144,6 +144,8 @@ def test_old_entry_without_feature_fields_decodes_the_same_by_fast_path_and_upca
         ("crew-reported", 1),
         ("drafted", 1),
         ("work-refused", 1),
+        ("plan-outlook-changed", 1),
+        ("plan-outlook-read", 1),
     ],
 )
 def test_record_kind_with_new_enum_values_has_a_higher_version_than_the_last_release(kind: str, released: int) -> None:
