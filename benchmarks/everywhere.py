@@ -309,7 +309,7 @@ def _measure_limits(requests: list[Requested]) -> Measures:
         points[_name_endpoint(request)] += [request.at] * (WRITE_POINTS if _is_write(request) else READ_POINTS)
     created = [request.at for request in requests if _creates_content(request)]
     return {
-        "refused": sum(request.status in (403, 429) for request in requests),
+        "refused": sum(map(_is_refused, requests)),
         "most_counted_per_hour": _count_busiest([request.at for request in filter(_is_counted, requests)], HOUR),
         "most_points_per_minute": _count_busiest(sorted(chain(*points.values())), MINUTE),
         "most_points_per_minute_and_endpoint": max(_count_busiest(times, MINUTE) for times in points.values()),
@@ -328,6 +328,11 @@ def _is_counted(request: Requested) -> bool:
 
 def _is_write(request: Requested) -> bool:
     return request.effect is not None if request.path == "/graphql" else request.method != "GET"
+
+
+def _is_refused(request: Requested) -> bool:
+    """Return whether GitHub refused ``request``. New content that "was submitted too quickly" gets 422."""
+    return request.status in (403, 429) or (request.status == 422 and _creates_content(request))
 
 
 def _creates_content(request: Requested) -> bool:
