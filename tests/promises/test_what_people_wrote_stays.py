@@ -37,6 +37,7 @@ CLOSING = (
     "an issue that a merge closes",
     "a merged plan",
     "an issue that needs no change",
+    "a pull request whose script changes nothing",
     "an issue that was closed without its work",
 )
 EDITING = "edited lines"

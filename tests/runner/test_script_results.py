@@ -66,6 +66,11 @@ class Chore:
         self.lab.act(acts.WriteFile(REVIEWER, API, path, text))
         await self.lab.stage.rest()
 
+    async def approve_workflows(self):
+        self.lab.skip(11 * 60_000)  # An approval covers only the diffs that the thread has shown by then.
+        await self.lab.stage.rest()
+        await self.say(PLAN, "/ecos approve --workflows")
+
     async def fetch_head(self):
         """Check the pull request out as the person, and return its commit."""
         self.branch = (await self.person.api("/pulls/3")).json()["head"]["ref"]
@@ -196,12 +201,12 @@ async def test_approval_of_a_workflow_covers_only_the_result_for_that_file(chore
     assert await chore.run(script) == ["awaits-approval"]
 
     await chore.write_on_base(WORKFLOW, "# two\n# v3\n")
-    await chore.say(PLAN, "/ecos approve --workflows")
+    await chore.approve_workflows()
     assert await chore.run(script) == ["awaits-approval"]
     assert chore.lab.pulls() == {}
 
     await chore.write_on_base("other.txt", "other\n")
-    await chore.say(PLAN, "/ecos approve --workflows")
+    await chore.approve_workflows()
     assert await chore.run(script) == ["pull-request"]
     assert await chore.read(WORKFLOW) == "#two#v4"
 
@@ -238,7 +243,7 @@ async def test_repair_runs_a_mended_script_again_that_has_failed_or_awaits_an_ap
     assert await chore.run(replace_in(WORKFLOW, "v3", "v40")) == ["awaits-approval"]
     await chore.say(thread, "/ecos repair Now it is.")
     assert await chore.run(replace_in(WORKFLOW, "v3", "v4")) == ["awaits-approval"]
-    await chore.say(PLAN, "/ecos approve --workflows")
+    await chore.approve_workflows()
     assert await chore.run("exit 1") == ["pull-request"]
 
     assert await chore.read(WORKFLOW) == "#v4"

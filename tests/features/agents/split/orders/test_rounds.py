@@ -184,7 +184,13 @@ def reject_by_drop(harness):
     harness.tell("/ecos drop --yes", *harness.list_open_issues())
 
 
-@pytest.mark.parametrize("reject", [reject_by_closing_pull, reject_as_not_planned, reject_by_drop])
+def reject_by_drop_of_plan(harness):
+    harness.tell("/ecos drop --yes", *harness.list_rounds()[-1:])
+
+
+@pytest.mark.parametrize(
+    "reject", [reject_by_closing_pull, reject_as_not_planned, reject_by_drop, reject_by_drop_of_plan]
+)
 @pytest.mark.parametrize("is_first_round", [True, False])
 def test_rejected_change_is_not_proposed_again_until_it_differs(reject, is_first_round):
     harness = OrderHarness(changes={"shop-1": "unwanted"}) if is_first_round else start_in_step()
