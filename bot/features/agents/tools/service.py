@@ -73,8 +73,11 @@ MAX_CLAIMS_PER_AGENT = 20
 
 Claims that are in review do not count.
 """
-MAX_FILING_POLLS = 25
-"""How often the tool ``discovered`` checks whether its new issue has a number yet."""
+MAX_FILING_POLLS = 40
+"""How often the tool ``discovered`` checks whether its new issue has a number yet.
+
+That outlasts the gap of three seconds after another issue, and ends before a request's usual deadline.
+"""
 FILING_POLL_INTERVAL_SECONDS = 0.1
 """The time between two checks of the tool ``discovered`` for the number of its new issue."""
 SAME_NAME_HINT = (
