@@ -43,6 +43,8 @@ class Finding:
     """The tests, commands or folders that it is about."""
     name_count: int = 0
     """How many there are, if a proof may keep only some of them."""
+    is_about_copy: bool = False
+    """Whether the work that lacks a test is a copy, which equals its source."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     objections: tuple[ReviewFinding, ...] = ()
     agent_words: str = ""

@@ -37,6 +37,10 @@ class JudgedCommit:
         return self.proof.files if self.proof else None
 
     @property
+    def overwritten_paths(self) -> tuple[str, ...] | None:
+        return self.proof.overwritten_paths if self.proof else None
+
+    @property
     def review(self) -> ModelReview | None:
         return self.proof.review if self.proof else None
 

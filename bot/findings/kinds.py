@@ -52,6 +52,7 @@ class FindingKind(StrEnum):
     REVIEWER_OBJECTS = "reviewer-objects", Weight.DOUBT
     BROKE_OFF = "broke-off", Weight.DOUBT
     UNPUBLISHED_WORK = "unpublished-work", Weight.DOUBT
+    LOCAL_CHANGES_LOST = "local-changes-lost", Weight.DOUBT
     UNCOVERED_FOLDERS = "uncovered-folders", Weight.BLIND_SPOT
     NO_RECORD = "no-record", Weight.GAP
     UNTESTED_COMMITS = "untested-commits", Weight.GAP
@@ -85,6 +86,7 @@ class FindingKind(StrEnum):
     UNREAD_COMMAND = "unread-command", Weight.UNFINISHED
     SEEMS_DROPPED = "seems-dropped", Weight.UNFINISHED
     NEW_SOURCE = "new-source", Weight.UNFINISHED
+    COPY_OUTDATED = "copy-outdated", Weight.UNFINISHED
     OUTSIDE_USERS = "outside-users", Weight.UNFINISHED
 
     # About what people and agents have said

@@ -41,6 +41,9 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
     elif not findings:
         with_old_failures = commits[-1] if commits[-1].comparison.old_failures else None
         findings.append(Finding(FindingKind.TESTS_HOLD, commit=with_old_failures, name_count=commits[-1].passed_count))
+    copies = [row.overwritten_paths for row in commits if row.overwritten_paths is not None]
+    if copies and copies[-1]:  # Each copy is made from the base, and replaces the earlier ones.
+        findings.append(Finding(FindingKind.LOCAL_CHANGES_LOST, names=copies[-1]))
     findings += _list_comparison_findings(commits)
     findings += _list_completion_findings(commits)
     findings += _list_review_findings(commits)
@@ -87,7 +90,8 @@ def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
     of_commits = {
         (row.commit, kind): Finding(kind, commit=row) for row in commits if (kind := _judge_earlier_tests(row, commits))
     }
-    findings = [*_list_gap_findings(commits), *of_commits.values(), *map(Finding, kinds)]
+    of_work = (Finding(kind, is_about_copy=last.overwritten_paths is not None) for kind in kinds)
+    findings = [*_list_gap_findings(commits), *of_commits.values(), *of_work]
     if last.proof and last.proof.ignores_failures:
         findings.append(Finding(FindingKind.FAILURES_IGNORED, commit=last))
     return findings

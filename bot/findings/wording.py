@@ -136,7 +136,7 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
     if finding.names:
         yield Remark(str(say.names_label(kind=finding.kind.value)), finding.names, name_count=finding.name_count)
     if finding.kind in _KINDS_WITHOUT_WORKING_COMMAND:
-        yield Remark(str(say.offer_search()))
+        yield Remark(str(say.equals_source() if finding.is_about_copy else say.offer_search()))
     if finding.kind is FindingKind.BROKEN_FILES and finding.commit and finding.commit.files:
         yield from _word_broken_files(finding.commit.files, language)
     if finding.test_outlook:

@@ -275,6 +275,8 @@ class CommitProof:
     """The branch's head before the push, if it had one. An older runner does not say."""
     new_failures: NewFailures | None = None
     """Only the test of a merge has any, since a runner pushes no commit with a new failure."""
+    overwritten_paths: tuple[str, ...] | None = None
+    """The files whose local changes a copy replaces. ``None`` if the commit is no copy."""
 
     @property
     def ignores_failures(self) -> bool:

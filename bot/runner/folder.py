@@ -52,6 +52,8 @@ class SavedAttempt:
     """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
     broke_off: bool = False
     """Whether there is unpublished work, and the last agent did not finish."""
+    overwritten_paths: tuple[str, ...] | None = None
+    """The files whose local changes the last copy has replaced."""
     text_digest: str = ""
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False

@@ -10,9 +10,12 @@ from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.model.commits import tip
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftAuthorKind
+from bot.record.looks import COPY_PROFILE, CopySource, CopyTask
 from bot.record.proof import (
     BaseComparison,
     BrokenFile,
@@ -30,6 +33,7 @@ from bot.record.proof import (
     UnpublishedReason,
 )
 from bot.runner_api.agent_tools import Ask
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.features.agents.runs.head_tests.harness import FAILING, report, take_job
 from tests.features.agents.runs.joint_harness import API, WEB
@@ -208,6 +212,19 @@ def change_library_with_user(night):
     night.push(SOUND)
 
 
+def change_source_of_copy(night):
+    source = RepoName("gerivdb", WEB)
+    night.act(acts.WriteFile("anna", source, "check.sh", "exit 0"))
+    night.settle()
+    repo = night.state.resolve_repository_name(source).snapshot.id
+    task = CopyTask(CopySource(repo, "check.sh", tip(night.world.store, repo)))
+    night.act(acts.WriteFile("anna", source, "check.sh", "exit 1"))
+    night.push(SOUND)
+    request = RunRequest(DASHBOARD_OPERATOR, COPY_PROFILE, is_script=True, copy=task)
+    RUN_REQUESTS.put(night.state, night.get_item_id(night.issue), request, 1)
+    night.comment_and_settle("anna", night.pull, "/ecos status")
+
+
 def ask(night, words):
     job = night.job()
     assert night.call(PROFILE, Ask(job.item, words, job.token))["ok"]
@@ -308,6 +325,7 @@ CASES = {
     FindingKind.IDLE_COMMANDS: push(compare_with_base(idle_commands=("ruff check",), failed_commands=("ruff check",))),
     FindingKind.BROKE_OFF: push(replace(SOUND, broke_off=True)),
     FindingKind.UNPUBLISHED_WORK: push(leave_unpublished(UnpublishedReason.STASHED)),
+    FindingKind.LOCAL_CHANGES_LOST: push(replace(SOUND, overwritten_paths=("hooks/pre_commit",))),
     FindingKind.UNCOVERED_FOLDERS: push(replace(SOUND, uncovered_folders=("web_shop",))),
     FindingKind.NO_RECORD: repair_unrecorded_work,
     FindingKind.UNTESTED_COMMITS: push_by_hand,
@@ -336,6 +354,7 @@ CASES = {
     FindingKind.UNREAD_COMMAND: lose_webhook_of_command,
     FindingKind.SEEMS_DROPPED: drop_issue_in_title,
     FindingKind.NEW_SOURCE: try_pins_with_new_source,
+    FindingKind.COPY_OUTDATED: change_source_of_copy,
     FindingKind.OUTSIDE_USERS: change_library_with_user,
     FindingKind.QUESTION: ask_during_repair,
     FindingKind.NO_CHANGE: find_part_done,

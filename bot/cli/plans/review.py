@@ -30,7 +30,7 @@ from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
 from bot.features.pulls.merging.arguments import CheckSummary, FailedCheckRow, JudgeChecks, JudgedChecks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import foresee_scope
-from bot.features.pulls.merging.observed_findings import list_comment_findings
+from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
 from bot.features.pulls.merging.operations import CHECKS_OPERATION
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_data import MergePrediction
@@ -76,7 +76,8 @@ def describe_judged_review(
     summaries = dict(zip(pulls, judged.summaries, strict=True))
     prediction = from_plain(MergePrediction, judged.prediction) if judged.prediction else None
     comments = None if judged.comments is None else from_plain(CommentReport, judged.comments)
-    observed = list_comment_findings(comments) if comments else ()
+    observed = list_comment_findings(comments) if comments else []
+    observed += (from_plain(ObservedFinding, finding) for finding in judged.findings)
     scope = foresee_scope(item, prediction or predict_from_state(item, audience), audience, observed, comments)
     review = describe_review(item, audience, audience.language, live, prediction, scope=scope)
     for row in review.pull_requests:

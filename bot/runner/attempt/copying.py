@@ -56,6 +56,7 @@ async def make_copy(
             version=outcome.version,
         )
         return await ask(question, "the copy has local changes")
+    parts.folder.get_issue_files(job.item).update_attempt(overwritten_paths=outcome.changed_paths)
     # A copied file is no litter, even if it has the name of an agent's own settings.
     await workspace.save_intent(replace(workspace.get_intent(job.turn), named_files=tuple(outcome.written)))
     return None

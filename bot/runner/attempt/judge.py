@@ -197,9 +197,11 @@ class WorkJudge:
             if await workspace.rebase_onto_newest_tip():
                 return None
         is_clean_merge = commit and not changes.edited and workspace.issue_to_revert is None
+        saved = self._files.read_saved_attempt()
         proof = replace(
             passed.proof,
-            broke_off=self._files.read_saved_attempt().broke_off,
+            broke_off=saved.broke_off,
+            overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
             unpublished=unpublished,
             review=review,
             files=files and self._round.add_answer(files),

@@ -167,6 +167,7 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         parent=proof.parent or known.parent,
         uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
         unpublished=known.unpublished or proof.unpublished,
+        overwritten_paths=known.overwritten_paths or proof.overwritten_paths,
     )
 
 

@@ -42,6 +42,7 @@ async def test_folder_is_copied_from_the_approved_commit_although_a_link_in_it_i
     description = shared.lab.pulls()[ISSUE][0].body
     assert f"ecos copied `.kilocode` from `shop/api`, at commit `{commit[:12]}`." in description
     assert "DESIGN.md" in description
+    assert "local changes" not in description
     assert await shared.run_copies() == []
 
 
@@ -53,6 +54,24 @@ async def test_set_up_runs_for_the_tests_of_a_copy_but_not_before_it(shared):
 
     assert await shared.run_copies() == ["pull-request"]
     assert log.read_text().split() == ["0"]
+
+
+async def read_output(shared, *words):
+    async with shared.lab.command(*words) as running:
+        return " ".join((await running)[1].split())
+
+
+async def test_review_says_that_an_untested_copy_equals_its_source_and_warns_once_that_has_changed(shared):
+    await shared.push("api", {HOOK: OLD})
+    await shared.approve_copy(HOOK)
+    assert await shared.run_copies() == ["pull-request"]
+    await shared.push("api", {"hooks/other": NEW})
+
+    review = await read_output(shared, "plan", PLAN)
+    assert "equals the approved version of its source" in review
+    assert ("--ask-agent" in review, "source has changed" in review) == (False, False)
+    await shared.push("api", {HOOK: NEW})
+    assert "source has changed" in await read_output(shared, "plan", PLAN)
 
 
 async def test_copy_that_has_become_equal_needs_no_change(shared):
@@ -78,6 +97,9 @@ async def test_local_changes_since_the_approval_are_overwritten_only_after_that_
     await shared.say(ISSUE, "overwrite")
     assert await shared.run_copies() == ["pull-request"]
     assert ((await shared.clone_pull()) / HOOK).read_bytes() == NEW.encode()
+    review = await read_output(shared, "plan", PLAN)
+    assert "The copy overwrites local changes." in review
+    assert f"It concerns: `{HOOK}`" in review
 
 
 async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):

@@ -301,3 +301,5 @@ class JudgedChecks:
     """A ``MergePrediction`` as JSON. Its type needs the state, which each command would then have to import."""
     comments: JsonObject | None = None
     """A ``CommentReport`` as JSON."""
+    findings: tuple[JsonObject, ...] = ()
+    """Each ``ObservedFinding`` that does not follow from ``comments``, as JSON."""

@@ -17,6 +17,7 @@ from bot.features.pulls.merging.observed_findings import (
     list_missing_issues,
     list_pulls_with_unread_commands,
 )
+from bot.features.pulls.merging.outdated_copies import fetch_copy_findings
 from bot.features.pulls.merging.outside.reach import fetch_change_reach, list_pulls_to_compare
 from bot.features.pulls.merging.pin_choice import plan_pins
 from bot.features.pulls.merging.prediction_data import LeftOut, OmissionReason
@@ -196,6 +197,7 @@ async def add_observed_findings(
         *list_comment_findings(comments),
         *await list_pulls_with_unread_commands(pulls, state, send, written_at),
         *await fetch_drop_findings(pulls, state, send),
+        *await fetch_copy_findings(pulls, audience, send),
         *listing.observed,
     )
     return replace(listing, comments=comments, observed=await add_removal_findings(observed, pulls, state, send))

@@ -27,6 +27,7 @@ OBSERVED_KINDS = (
     FindingKind.UNREAD_COMMENTS,
     FindingKind.UNREAD_COMMAND,
     FindingKind.SEEMS_DROPPED,
+    FindingKind.COPY_OUTDATED,
     FindingKind.WORK_REMOVED,
     FindingKind.MISSING,
     FindingKind.MANUAL_STEP,

@@ -159,8 +159,11 @@ class RemoteRepository:
         call = git_objects.build_blob_call(self.installation, self.name, blob)
         return git_objects.read_blob(await self.send(dataclasses.replace(call, etag=None)))
 
-    async def fetch_folder(self, path: str, ref: str) -> dict[str, str]:
-        """Fetch the id of the content of each entry in a folder at ``ref``, by path. A missing folder is empty."""
+    async def fetch_folder(self, path: str, ref: str | None) -> dict[str, str]:
+        """Fetch the id of the content of each entry in a folder at ``ref``, by path. A missing folder is empty.
+
+        Without ``ref``, the default branch is read.
+        """
         call = contents.build_contents_call(self.installation, self.name, path, ref)
         entries = reader.parse_if_present(await self.send(call), list[_FolderEntry], "a folder")
         return {entry.path: entry.sha for entry in entries or ()}

@@ -17,6 +17,7 @@ from bot.features.oversight.review.plan_comment.opening import render_opening, s
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
+from bot.features.pulls.merging.outdated_copies import fetch_copy_findings
 from bot.features.pulls.merging.selection import find_open_pulls
 from bot.findings.kinds import FindingKind
 from bot.github.limits import MINUTE
@@ -158,7 +159,10 @@ class OutlookWatcher(FeatureWorker):
             return cached.findings
         reads = ReadRound(partial(context.send, background=True), run_in_turn)
         try:
-            findings = tuple(list_comment_findings(await fetch_comment_report(plan, audience, reads)))
+            findings = (
+                *list_comment_findings(await fetch_comment_report(plan, audience, reads)),
+                *await fetch_copy_findings(find_open_pulls(plan, audience), audience, reads),
+            )
             lifetime = COMMENT_LIFETIME
         except Outage:
             # A review keeps what it shows, since a merge reads the comments again anyway.

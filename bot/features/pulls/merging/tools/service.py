@@ -40,6 +40,7 @@ from bot.features.pulls.merging.findings.warnings import WordedWarning, word_war
 from bot.features.pulls.merging.list_size import fits_into_one_entry
 from bot.features.pulls.merging.listing import MergeListing, add_observed_findings, fetch_merge_listing, may_merge
 from bot.features.pulls.merging.outages import read_without_failing_repos
+from bot.features.pulls.merging.outdated_copies import fetch_copy_findings
 from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
 from bot.features.pulls.merging.pin_choice import digest_findings, may_keep_pins
 from bot.features.pulls.merging.pin_texts import announce_pins
@@ -152,7 +153,8 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
             prediction = await fetch_thorough_prediction(item, audience, reads)
         with suppress(Outage):
             comments = await fetch_comment_report(item, audience, reads)
-    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction), to_plain(comments))
+    findings = tuple(map(to_plain, await fetch_copy_findings(pulls, audience, reads)))
+    return JudgedChecks(tuple(map(summaries.get, pulls)), to_plain(prediction), to_plain(comments), findings)
 
 
 async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
