@@ -171,7 +171,7 @@ async def test_persons_commit_is_replaced_only_after_an_answer_which_covers_no_l
     await chore.say(PULL, "/ecos repair")
     assert await chore.run(script) == ["foreign-commits"]
 
-    await chore.say(ISSUE, "Go on.")
+    await chore.say(ISSUE, "overwrite")
     assert await chore.run("exit 1") == ["crashed"]
     await chore.say(ISSUE, "It is mended.")
     assert await chore.run(script) == ["pull-request"]

@@ -87,16 +87,6 @@ def find_unconfirmed_no_change(item: IssueId, state: State) -> AgentQuestion | N
     return question if question and question.unchanged_in else None
 
 
-def list_replaceable_heads(item: IssueId, state: State) -> tuple[str, ...]:
-    """List the commits up to which a person's answer has allowed the script of ``item`` to replace all work.
-
-    Only a written answer allows that. A release, or a repair of the whole plan, merely ends the hold.
-    """
-    questions = QUESTIONS.of(state).get(item, ())
-    answered = (question for question in questions if question.answer and question.answer.text)
-    return tuple(question.foreign_head for question in answered if question.foreign_head)
-
-
 def find_newly_answered_issues(asker: ClaimHolder, state: State, now: Instant) -> tuple[set[IssueId], set[IssueId]]:
     """Return the issues whose question has an answer that nobody has acted on, as two sets.
 

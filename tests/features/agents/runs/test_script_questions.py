@@ -12,7 +12,7 @@ from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
-from bot.state.feature_tables.holds import QUESTIONS, find_open_question, list_replaceable_heads
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
@@ -139,7 +139,8 @@ def delete_question(harness, _pull):
 
 
 ENDS_OF_QUESTION = {
-    "answer": lambda harness, _: harness.tell("Go on.", ISSUE),
+    "consent": lambda harness, _: harness.tell("Overwrite.", ISSUE),
+    "refusal": lambda harness, _: harness.tell("No, I will do it myself.", ISSUE),
     "conflict resolved": lambda harness, pull: harness.act(acts.Push("anna", REPOSITORY, pull.number)),
     "release": lambda harness, _: harness.tell("/ecos release", ISSUE),
     "repair of the plan": lambda harness, _: harness.tell("/ecos repair The script is mended."),
@@ -149,7 +150,7 @@ ENDS_OF_QUESTION = {
 
 @pytest.mark.guard
 @pytest.mark.parametrize("end", ENDS_OF_QUESTION)
-def test_only_an_answer_lets_a_script_replace_a_persons_commits(end):
+def test_only_the_answer_overwrite_lets_a_script_replace_a_persons_commits(end):
     harness = BatchHarness(1)
     harness.approve()
     pull = harness.get_item_id(harness.join(harness.job()))
@@ -165,4 +166,6 @@ def test_only_an_answer_lets_a_script_replace_a_persons_commits(end):
 
     issue = harness.get_item_id(ISSUE)
     assert find_open_question(issue, harness.state) is None
-    assert list_replaceable_heads(issue, harness.state) == ((head,) if end == "answer" else ())
+    if end == "conflict resolved":
+        harness.tell("/ecos repair", ISSUE)
+    assert harness.job().replaceable_heads == ((head,) if end == "consent" else ())

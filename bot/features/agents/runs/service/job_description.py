@@ -22,7 +22,7 @@ from bot.state.feature_tables.attempts import (
     Run,
 )
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
-from bot.state.feature_tables.holds import list_replaceable_heads
+from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merge_tests import list_finished_tests
@@ -33,6 +33,7 @@ from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
+from bot.text.consent import agrees_to_overwrite
 from bot.work.joint import list_unmerged_prerequisites
 
 MAX_DEPENDENCIES_PER_JOB = 20
@@ -108,7 +109,7 @@ def add_attempt_to_job(
         takes_workflows=True,
         takes_script_causes=True,
         runner_commits=tuple(sorted(list_runner_commits(pull, state))) if pull else (),
-        replaceable_heads=list_replaceable_heads(booking.item, state),
+        replaceable_heads=_list_replaceable_heads(caller, booking.item),
         approved_workflows=approved.diff.digest if approved else "",
         books_reviews=True,
         is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
@@ -182,3 +183,14 @@ def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
     pull = find_joined_pull(issue, state)
     drops = list_pending_drops(pull, state) if pull else {}
     return next((dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT), None)
+
+
+def _list_replaceable_heads(caller: Caller, item: IssueId) -> tuple[str, ...]:
+    """List the commits up to which a person has agreed that the script of ``item`` overwrites all work."""
+    return tuple(
+        question.foreign_head
+        for question in QUESTIONS.of(caller.state).get(item, ())
+        if question.foreign_head
+        and question.answer
+        and agrees_to_overwrite(caller.get_stored_text(question.answer.text) or "")
+    )
