@@ -1,8 +1,9 @@
 """Defines the searches by which a person chooses repositories: for a file, a language or a text. Pure."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from enum import StrEnum
 from fnmatch import fnmatchcase
+from pathlib import PurePosixPath
 
 
 class SearchKind(StrEnum):
@@ -60,6 +61,17 @@ EXTENSIONS_BY_LANGUAGE = {
     "yaml": (".yml", ".yaml"),
     "zig": (".zig",),
 }
+INTERPRETERS_BY_LANGUAGE = {
+    "bash": ("bash", "sh"),
+    "javascript": ("node",),
+    "lua": ("lua",),
+    "perl": ("perl",),
+    "php": ("php",),
+    "python": ("python",),
+    "ruby": ("ruby",),
+    "shell": ("bash", "dash", "ksh", "sh", "zsh"),
+}
+"""The programs that the first line of a script may name."""
 _LANGUAGES_BY_SHORT_NAME = {"cpp": "c++", "csharp": "c#", "golang": "go", "js": "javascript", "ts": "typescript"}
 
 
@@ -76,6 +88,17 @@ def find_language(name: str) -> str | None:
 def has_language(paths: Iterable[str], name: str) -> bool:
     extensions = EXTENSIONS_BY_LANGUAGE.get(find_language(name) or "", ())
     return any(path.lower().endswith(extensions) for path in paths)
+
+
+def list_interpreters(name: str) -> tuple[str, ...]:
+    return INTERPRETERS_BY_LANGUAGE.get(find_language(name) or "", ())
+
+
+def has_script(first_lines: Mapping[str, str], name: str) -> bool:
+    """Return whether a file without an extension is in the language ``name``. ``first_lines`` has a ``#!`` by path."""
+    lines = (line for path, line in first_lines.items() if not PurePosixPath(path).suffix)
+    programs = {word.rpartition("/")[2].rstrip("0123456789.") for line in lines for word in line[2:].split()}
+    return not programs.isdisjoint(list_interpreters(name))
 
 
 def has_file(paths: Iterable[str], pattern: str) -> bool:

@@ -51,6 +51,16 @@ async def test_searches_cost_no_counted_request_and_leave_no_clone(machine):
     assert [*machine.parts.folder.root.rglob("HEAD")] == []
 
 
+async def test_language_of_a_file_without_extension_is_that_of_its_first_line(machine):
+    commit_files(machine.lab, "api", {"bin/n": "#!/usr/bin/env bash\r\nexit\r\n"})
+    commit_files(machine.lab, "web", {"HOWTO": "Begin with\n#!/bin/sh\n", "a.txt": "#!/bin/sh\n"})
+    make_empty(machine.lab, "docs")
+
+    answer = await look(machine, LookQuestion(searches=("language:shell", "language:perl")), "api", "web", "docs")
+
+    assert [(row.found, row.fault) for row in answer.sightings] == [(("language:shell",), ""), ((), ""), ((), "")]
+
+
 async def test_script_shows_what_would_be_published_and_equal_changes_have_one_digest(machine):
     commit_files(machine.lab, "docs", {"policy": "be kind\n"})
     script = (
