@@ -2,8 +2,9 @@
 
 import pytest
 
-from bot.basics.vocabulary import Permission, RepoName
+from bot.basics.vocabulary import Language, Permission, RepoName
 from bot.features.agents.split.batches.copy_names import WrittenSource, parse_source
+from bot.features.agents.split.batches.survey import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.looks import COPY_PROFILE, CopyState, Sighting
@@ -36,6 +37,13 @@ COPIES = {
 )
 def test_source_is_a_path_inside_a_repository(words, source):
     assert parse_source(words) == source
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("outcome", ["changed", "failed", "unseen", "forbidden"])
+def test_markup_of_an_outcome_is_not_escaped(outcome, language):
+    row = TEXTS[language].group(outcome=outcome, names="web", count=1)
+    assert (row.startswith("- **"), "\\" in row) == (True, False)
 
 
 @pytest.mark.slow
