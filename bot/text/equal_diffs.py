@@ -14,15 +14,27 @@ MIN_REPEATS = 4
 _LINE_NUMBERS = re.compile(r"^@@ -\d+(?:,\d+)? \+\d+(?:,\d+)? @@", re.MULTILINE)
 # A binary or empty file has no line with `---`. It keeps its ids, since nothing else stands for its content.
 _IDS_OF_TEXT_FILE = re.compile(r"^index [0-9a-f]+\.\.[0-9a-f]+(?=(?: \d+)?\n--- )", re.MULTILINE)
+_START_OF_FILE = re.compile(r"^(?=diff --git )", re.MULTILINE)
+_OLD_LINE = re.compile(r"^[ -].*\r$", re.MULTILINE)
+_LINE_WITHOUT_CR = re.compile(r"^[ +-].*(?<!\r)\n(?!\\)", re.MULTILINE)
 
 
 def digest_diff(diff: str) -> str:
     """Return the digest of the uncut output of ``git diff --full-index``.
 
     It covers paths, modes, binary content, and the changed lines with those around them, but no line numbers.
+    Line ends count unless the change keeps those of its file.
     """
     comparable = _LINE_NUMBERS.sub("@@", _IDS_OF_TEXT_FILE.sub("index", diff))
+    comparable = "".join(map(_drop_kept_line_ends, _START_OF_FILE.split(comparable)))
     return sha256(comparable.encode(errors="surrogatepass")).hexdigest()
+
+
+def _drop_kept_line_ends(file_diff: str) -> str:
+    """Return the diff of one file with LF, if it has earlier lines, and all its lines end with CRLF."""
+    hunks = file_diff.partition("\n@@")[2].partition("\n")[2]
+    keeps_crlf = _OLD_LINE.search(hunks) and not _LINE_WITHOUT_CR.search(hunks)
+    return file_diff.replace("\r\n", "\n") if keeps_crlf else file_diff
 
 
 def group_equal(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
