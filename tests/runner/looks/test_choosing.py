@@ -1,6 +1,7 @@
 """``--repository`` chooses by what a runner finds in the files, from a comment and from the terminal."""
 
 import asyncio
+from dataclasses import replace
 
 import pytest
 
@@ -105,6 +106,8 @@ async def test_copy_for_those_with_its_path_passes_over_a_repository_that_lacks_
     async with serve_looks(machine):
         with pytest.raises(UserMistake, match="no other repository has that path"):
             await machine.parts.bot.call(PREVIEW_TYPED, typed)
+        with pytest.raises(UserMistake, match="only the source itself is chosen"):
+            await machine.parts.bot.call(PREVIEW_TYPED, replace(typed, repositories=("api",)))
         commit_files(lab, "web", {".kilocode": "A file.\n"})
         look = (await machine.parts.bot.call(PREVIEW_TYPED, typed)).preview.look
 

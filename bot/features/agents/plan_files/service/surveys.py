@@ -48,7 +48,7 @@ async def survey_placement(
         raise FileRefused("", FileRefusalReason.NOT_FOUND, str(failure)) from failure
     state = calls.state
     if not (survey.repos or survey.failures):
-        raise FileRefused("", FileRefusalReason.NO_WORK, _explain_empty_survey(survey, state))
+        raise FileRefused("", FileRefusalReason.NO_WORK, _explain_empty_survey(survey, typed, state))
     if source and survey.repos:
         placement = narrow_to_copies(placement, survey.repos, source, state)
     else:
@@ -61,11 +61,14 @@ async def survey_placement(
     return placement, LookReport("\n\n".join(describe_survey(survey, readers)), tuple(faults), survey.has_changes)
 
 
-def _explain_empty_survey(survey: Survey, state: State) -> str:
+def _explain_empty_survey(survey: Survey, typed: TypedPlan, state: State) -> str:
     if survey.unseen:
         names = ", ".join(_get_name(repo, state) for repo in survey.unseen)
         advice = "Between private repositories, `share_code` in the policy allows that"
         return f"with {names}, code would reach readers who may not see it. {advice}"
+    if typed.repositories:
+        advice = "Name those that get the copy with --repository, or leave it out for all that have the path"
+        return f"only the source itself is chosen. {advice}"
     return "no other repository has that path. To add it somewhere, name the repositories with --repository"
 
 
