@@ -21,8 +21,8 @@ USERS = "api core web"
 CHECKOUT = "shop-till"
 FOUND = {
     "api": ("language:python", "file:package.json"),
-    "core": ("language:python", "language:c++", "text:tools/Sync.py", "text:old name"),
-    "docs": ("text:tools/Sync.py",),
+    "core": ("language:python", "language:c++", "text:tools/Sync.py", "text:Sync", "text:old name"),
+    "docs": ("text:tools/Sync.py", "text:Sync"),
     "shop-cart": ("file:package.json", "language:go"),
 }
 
@@ -125,6 +125,8 @@ SENTENCES = {
     ),
     "core docs": (
         "update the path wherever `tools/Sync.py` is mentioned",
+        "update the path wherever Sync is mentioned",
+        "corrige le chemin partout où Sync est mentionné",
         "Everywhere tools/Sync.py appears, update the path",
         "corrige le chemin partout où tools/Sync.py est mentionné",
     ),
@@ -150,6 +152,7 @@ SENTENCES = {
         "format all files in the repo",
         "fix the path wherever `tools/Sync.py` is mentioned in the manual",
         "fix the path wherever it is mentioned",
+        "log a warning wherever trouble appears",
         "list all my Python repositories",
         "Dark mode everywhere\n- a\n- b\n- c\n- show a badge for each repository",
     ),

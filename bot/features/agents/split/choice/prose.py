@@ -57,8 +57,10 @@ _WITH_LANGUAGE = compile_lazily(
     rf"(?P<link>\b(?:{_TO}|{_AND}) )?\b(?:{_ALL} {_THE}|{_MY} )(?:{_LANGUAGES} (?:{_REPOSITORIES}|{_PROJECTS})"
     rf"|(?:(?:{_REPOSITORIES}|{_PROJECTS}) written in|(?:d[ée]p[ôo]ts?|projets?)(?: [ée]crits?)?(?: en)?) {_LANGUAGES})"
 )
-_WANTED_TEXT = rf"(?P<text>{QUOTED_VALUE}|[\w./\\-]{{0,140}}[./\\_-][\w./\\-]{{0,140}}\w)"
-"""Matches a text in quotes, or one that is no plain word, such as a path."""
+_PRONOUN = r"(?:it|this|that|one|s?he|(?:some|any)(?:thing|one|body)|il|elle|cela|ceci|ça)"
+_MENTIONED_WORD = rf"(?!{_PRONOUN} )\w{{1,140}}(?= is mentioned| est (?:mentionn|cit)é)"
+_WANTED_TEXT = rf"(?P<text>{QUOTED_VALUE}|{_MENTIONED_WORD}|[\w./\\-]{{0,140}}[./\\_-][\w./\\-]{{0,140}}\w)"
+"""Matches a text in quotes, a word that "is mentioned", or one that is no plain word, such as a path."""
 _WITH_TEXT = (
     compile_lazily(
         rf"\b{_WHEREVER} {_WANTED_TEXT} (?:is mentioned|appears|est (?:mentionn|cit)ée?|appara[îi]t)\b"
