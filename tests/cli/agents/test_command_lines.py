@@ -98,3 +98,13 @@ def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
     save_typed_commands(profile, "Acme/API", environment, setup=["uv sync"], test=["pytest"])
 
     assert load_profile("kilo", None, environment).test_commands_for("acme/api") == place_in_root(("pytest",))
+
+
+def test_search_for_commands_does_not_offer_scripts_as_its_agent(tmp_path):
+    environment = dict.fromkeys(("HOME", "APPDATA", "LOCALAPPDATA", "XDG_CONFIG_HOME"), str(tmp_path))
+    (tmp_path / "ecos").mkdir()
+    scripts = "".join(f"{name}: {{script: true, command: [touch, new]}}\n" for name in ("https", "index"))
+    (tmp_path / "ecos/profiles.yml").write_text(scripts, "utf-8")
+
+    with pytest.raises(UserMistake, match=r"which agent to ask.*--test"):
+        change_commands(environment, ChangeRequest(["acme/api"], None, [], [], ask_agent=True, accept=False))

@@ -55,7 +55,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
     if len(request.repositories) > 1:
         raise click.UsageError("name only one repository with --ask-agent, --setup or --test")
     (repository,) = follow_renames_of_ledger(environment, request.repositories)
-    profile = _choose_profile(environment, request.agent)
+    profile = _choose_profile(environment, request)
     if request.ask_agent:
         return _ask_agent(environment, repository, profile)
     profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
@@ -73,7 +73,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
 def _ask_agent(environment: Mapping[str, str], repository: str, profile: AgentLaunchProfile | None) -> int:
     """Have the agent find commands, and save and try them if a person accepts. Return the exit code."""
     if profile is None:
-        raise UserMistake("Say which agent to ask, such as --agent claude.")
+        raise UserMistake("Say which agent to ask, such as --agent claude, or give your own command with --test.")
     if profile.script:
         raise UserMistake(
             f"{profile.name} is a script, and cannot find commands. "
@@ -112,10 +112,12 @@ def _read_option(values: Sequence[str]) -> list[str] | None:
     return [value for value in values if value != "none"] if values else None
 
 
-def _choose_profile(environment: Mapping[str, str], agent: str | None) -> AgentLaunchProfile | None:
+def _choose_profile(environment: Mapping[str, str], request: ChangeRequest) -> AgentLaunchProfile | None:
     """Load the profile that was named, or that of the set-up, or the only one in use. Return None without any."""
     folder = locate_runner_folder(environment, None)
-    names = [agent] if agent else list_likely_profile_names(folder, environment)
+    names = [request.agent] if request.agent else list_likely_profile_names(folder, environment)
+    if request.ask_agent and len(names) > 1:
+        names = [name for name in names if not load_local_profile(name, folder, environment).script]
     if len(names) > 1:
         raise UserMistake(f"Say with --agent which profile you mean: {', '.join(names)}.")
     return load_local_profile(names[0], folder, environment) if names else None
