@@ -1,6 +1,7 @@
 """``ecos merge``: lists the pull requests to merge, asks for confirmation, and prints the merge's progress."""
 
 import time
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import asdict, replace
@@ -50,7 +51,7 @@ from bot.runner_api import runs
 from bot.runner_api.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
-from bot.text.equal_diffs import group_repeated
+from bot.text.equal_diffs import MIN_REPEATS, group_repeated
 
 COMPARING_NOTICE = (
     "ecos now compares this list with GitHub, which can take minutes. Keep this command running: "
@@ -243,12 +244,14 @@ def _list_shown_pulls(merge_list: MergeList) -> tuple[ShownPull, ...]:
 def describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) -> Iterator[str]:
     steps = {row.item: [*_describe_steps(row, despite_checks=despite_checks)] for row in merge_list.pulls}
     is_long = len(steps) > MAX_DETAILED_PULLS
+    counts = Counter(line for lines in steps.values() for line in set(lines))
+    shared = {line for line, count in counts.items() if is_long or count >= MIN_REPEATS}
     for position, row in enumerate(merge_list.pulls, 1):
         yield f"{position}. {row.item} at {row.head[:7]} into {row.base}: {collapse_whitespace(row.title)}"
-        if not is_long:
-            yield from (f"   {line}" for line in steps[row.item])
-    if is_long:
-        yield from describe_shared_lines(steps)
+        yield from (f"   {line}" for line in steps[row.item] if line not in shared)
+    yield from describe_shared_lines(
+        {item: [line for line in lines if line in shared] for item, lines in steps.items()}
+    )
     yield from _describe_notes(merge_list.left_out, "Left out: ")
     yield from _describe_notes(merge_list.warnings, "Warning: ")
 

@@ -4,7 +4,9 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId
+from bot.cli.plans.merge import describe_merge_list
 from bot.cli.plans.merge_summary import describe_shared_lines
+from bot.features.pulls.merging.arguments import MergeList, MergeListRow
 from bot.features.pulls.merging.replies import MergeAccepted
 from bot.record.codec import to_bytes
 from bot.record.entry import MAX_ENTRY_BYTES
@@ -15,6 +17,12 @@ from tests.features.pulls.merging.desk import MergeHarness
 def test_shared_lines_are_printed_once_after_the_rare_ones():
     lines = {"a": ["untested", "pins"], "b": ["untested", "pins"], "c": ["fails", "pins"]}
     assert " ".join(map(str.strip, describe_shared_lines(lines))) == "c: fails Each except c: untested Each: pins"
+
+
+def test_sentence_about_four_pull_requests_is_printed_once():
+    rows = tuple(MergeListRow(f"web#{number}", "Share the hook", "", test="No test runs.") for number in range(4))
+    merge_list = MergeList("web#9", is_on=True, is_laptop=True, pulls=rows, left_out=(), request=(), is_running=False)
+    assert "".join(describe_merge_list(merge_list)).count("No test runs.") == 1
 
 
 def test_decision_on_a_comment_has_room_for_three_lists_of_200_pull_requests():
