@@ -25,5 +25,5 @@ def test_clone_of_another_account_is_copied_once_it_is_a_safe_directory(user, tm
 
     git("config", "--global", "safe.directory", user.folder.resolve().as_posix())
     practice = user.start(*PRACTICE)
-    practice.process.wait()  # It ends after the copy, for lack of an agent.
-    assert "GitHub is simulated" in practice.output
+    practice.until(lambda: "ecos runs until" in practice.output)
+    assert "--copy REPOSITORY:PATH" in practice.output

@@ -57,9 +57,9 @@ _COST_WARNING = (
     "Your agent splits, works and reviews here, and any model that it uses costs real money. The limits and saved "
     "choices of your real installation do not apply."
 )
-_NO_AGENT_ERROR = (
-    "A practice needs an agent: start `ecos sandbox --up` again with --agent NAME. "
-    "For one without a model, see docs/try.md#write-an-agent-script"
+_NO_AGENT_NOTE = (
+    "No agent works here, but scripts and `ecos split --copy REPOSITORY:PATH` do. For an agent, start again with "
+    "--agent NAME. For one without a model, see docs/try.md#write-an-agent-script"
 )
 
 
@@ -94,13 +94,14 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
             print_safe_text(f"{agent} is a script, so no agent works here. Use `ecos split {options}`.")
             agent = NO_AGENT
         elif agent == NO_AGENT:
-            raise Misconfigured(_NO_AGENT_ERROR)
+            print_safe_text(_NO_AGENT_NOTE)
         elif agent or find_installed_agents(terminal.environment):
             print_safe_text(_COST_WARNING)
         else:
-            raise Misconfigured(f"{_NO_AGENT_ERROR}\n{KILO_ADVICE}.")
+            print_safe_text(f"{_NO_AGENT_NOTE}\n{KILO_ADVICE}.")
+            agent = NO_AGENT
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
-        _run_ecos(terminal, demo, agent, "" if clones else example["sentence"])
+        _run_ecos(terminal, demo, agent, "" if clones or agent == NO_AGENT else example["sentence"])
 
 
 def _is_script(name: str, terminal: Terminal) -> bool:
@@ -118,7 +119,7 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
     choices = prepare_start(terminal, options, agent, None, is_tutorial=agent == PROFILE)
     if choices.agent is None and agent != NO_AGENT:
-        raise Misconfigured(_NO_AGENT_ERROR)
+        print_safe_text(_NO_AGENT_NOTE)
     # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
     helper = choices.agent or NO_AGENT
     terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}

@@ -140,6 +140,13 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
             assert "updated its required versions" in visitor.text
 
 
+def start_without_agent(terminal, clones: str, output: Path) -> str:
+    """Return what a practice prints until it runs."""
+    line = f"{shlex.join(get_fork_client_command())} sandbox --up {clones} --agent none --port 0"
+    with terminal.run_in_background(line, output) as practice:
+        return wait_for_output("ecos runs until", output, practice)
+
+
 @pytest.mark.long
 def test_start_names_all_pins_from_a_registry_in_one_line_that_is_no_warning(terminal, tmp_path):
     for name, dependencies in {"lib": [], "parser": ["lib>=1"], "tool": ["lib>=1", "parser>=1"]}.items():
@@ -148,9 +155,7 @@ def test_start_names_all_pins_from_a_registry_in_one_line_that_is_no_warning(ter
         (terminal.folder / name / "pyproject.toml").write_text(manifest)
         terminal.run(f"cd {name}; git add .; {COMMIT} -m One").check_returncode()
 
-    # Without an agent, the practice ends after it has copied the clones.
-    ecos = shlex.join(get_fork_client_command())
-    printed = terminal.run(f"{ecos} sandbox --up lib parser tool --agent none --port 0").stdout
+    printed = start_without_agent(terminal, "lib parser tool", tmp_path / "output")
 
     (line,) = (line for line in printed.splitlines() if "registry" in line)
     assert sorted(re.findall(r"\w+ on \w+", line)) == ["parser on lib", "tool on lib", "tool on parser"]
@@ -177,16 +182,14 @@ for path, text in {changes!r}.get(os.environ.get("ECOS_ITEM", "").partition("#")
     ("pin", "warning"),
     [("==1.0", "Take it from its git address"), (f" @ git+https://github.com/acme/lib@{'a' * 40}", "--unshallow")],
 )
-def test_start_warns_of_a_pin_that_cannot_move_and_ends_without_an_agent(pin, warning, terminal):
-    ended = terminal.run(f"""
+def test_start_warns_of_a_pin_that_cannot_move(pin, warning, terminal, tmp_path):
+    terminal.run(f"""
         git init -q lib; git init -q tool; git -C lib remote add origin git@github.com:acme/lib.git
         printf '[project]\nname = "lib"' > lib/pyproject.toml; echo 'lib{pin}' > tool/requirements.txt
         for name in lib tool; do (cd $name; git add .; {COMMIT} -m One); done
-        {shlex.join(get_fork_client_command())} sandbox --up lib tool --agent none --port 0
     """)
 
-    assert warning in ended.stdout
-    assert "again with --agent NAME" in ended.stderr
+    assert warning in start_without_agent(terminal, "lib tool", tmp_path / "output")
 
 
 @pytest.mark.parametrize(
