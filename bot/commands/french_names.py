@@ -19,10 +19,12 @@ FRENCH_NAMES: Mapping[str, tuple[str, ...]] = {
     "run": ("lancer", "lance", "lancez"),
     "close": ("fermer", "fermez"),  # "ferme #3" also reads as "this closes #3"
     "merge": ("fusionner", "fusionne", "fusionnez"),
+    "drop": ("abandonner", "abandonne", "abandonnez"),
     "split": ("découper", "découpe", "découpez"),
     "approve": ("approuver", "approuve", "approuvez", "valider", "valide", "validez"),
     "reject": ("rejeter", "rejette", "rejetez", "refuser", "refuse", "refusez"),
     "drafts": ("brouillons",),
+    "orders": ("ordres",),
     "undo": ("annuler", "annule", "annulez"),
 }
 """The French names of each command that has some, in lower case. The list of commands shows the first one.

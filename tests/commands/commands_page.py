@@ -78,7 +78,7 @@ These names work in comments, whichever language ecos replies in, and need the s
 not matter, and you can leave out the accent. Options stay in English.
 
 `annuler` takes back what ecos did last. To stop an agent, write `/ecos arrête`. To cancel a merge, write
-`/ecos merge --cancel`.
+`/ecos merge --cancel`. `ferme` is no command, since `ferme #3` also means "this closes #3".
 
 | command | in French |
 |---|---|

@@ -165,3 +165,7 @@ def test_list_of_terminal_only_commands_matches_the_terminal() -> None:
             names |= {f"{name} {subcommand}" for subcommand in group.list_commands(context)}
 
     assert names - map_spellings_to_names().keys() == TERMINAL_ONLY_COMMANDS
+
+
+def test_commands_for_a_batch_have_french_names():
+    assert FRENCH_NAMES.keys() >= {"split", "approve", "merge", "drop", "orders"}
