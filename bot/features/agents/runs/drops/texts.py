@@ -5,6 +5,7 @@ from functools import partial
 
 from bot.basics.vocabulary import IssueId, ItemState, Language
 from bot.features.agents.runs.drops.facts import DropEffects, PlanEffects
+from bot.features.agents.split.orders.texts import format_end_command, list_visible_orders
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -72,6 +73,9 @@ def _describe_plan_effects(
         yield say.leaves_pulls(names=names)
     if names := _name_items(effects.waiting_for_it, audience):
         yield say.waiting_for_it(issue=plan, names=names, unlinks=())
+    for first_round, order in list_visible_orders(audience):
+        if effects.item in (first_round, order.last_round) and not order.has_ended:
+            yield say.order_goes_on(period=order.period.value, command=format_end_command(first_round, audience))
 
 
 def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown:

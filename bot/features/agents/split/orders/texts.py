@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.agents.split.orders.choice import is_last_round_open
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import format_minute, truncate_list
 from bot.record.kind import kind
@@ -11,6 +12,7 @@ from bot.record.message import Message
 from bot.state.feature_tables.orders import ORDERS, OmissionReason, Order, RoundOutcome
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.endings import is_dropped
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_REPOSITORIES = 25
@@ -65,10 +67,11 @@ def describe_last_round(plan: IssueId, order: Order, audience: Audience, languag
         outcome=report.outcome.value if report else RoundOutcome.OPENED.value,
         time=format_minute(report.at if report else order.given_at),
         last_round=last_round,
+        is_dropped=is_visible and is_dropped(order.last_round, audience.state),
         login=order.by.login,
         failed=_name_repositories(failed, audience, language),
         fault=Markdown(quote_as_code(fault, MAX_FAULT_CHARS)) if fault else "",
-        command=_format_end_command(plan, audience),
+        command=format_end_command(plan, audience),
     )
 
 
@@ -82,7 +85,7 @@ def describe_trouble(plan: IssueId, audience: Audience, language: Language) -> M
     )
 
 
-def _format_end_command(plan: IssueId, audience: Audience) -> str:
+def format_end_command(plan: IssueId, audience: Audience) -> str:
     name = audience.render_short_name(plan)
     return f"/ecos orders --end {name}" if audience.where else f"ecos orders --end '{name}'"
 
@@ -106,7 +109,7 @@ def _list_order_sentences(plan: IssueId, order: Order, audience: Audience) -> It
         source=source,
         period=order.period.value,
         names=_name_repositories(order.repos, audience, language),
-        login=order.by.login,
+        login="" if order.by.by == OPERATOR else order.by.login,
     )
     yield describe_last_round(plan, order, audience, language)
     omissions = list_visible_omissions(order, audience)

@@ -373,3 +373,15 @@ def test_same_order_in_another_plan_replaces_the_first():
 
     assert "each day" in listing
     assert first not in listing
+
+
+def test_drop_of_a_round_says_that_its_order_goes_on_and_the_list_shows_the_drop():
+    harness = OrderHarness(changes={"shop-1": "unwanted"})
+    assert "dropped" not in harness.tell("/ecos orders")
+
+    assert "/ecos orders --end" in harness.tell("/ecos drop")
+    harness.tell("/ecos drop --yes")
+
+    listed = harness.tell("/ecos orders")
+    assert "was dropped" in listed
+    assert "approved by `anna`" in listed
