@@ -109,7 +109,7 @@ def describe_doubts(review: Review) -> Iterator[str]:
     yield from _describe_warnings(review)
     yield from format_conversation(review.conversation)
     for wish in review.wishes:
-        yield f"\nA wish of {wish.by}: {' '.join(wish.text.split())}\n  {wish.outcome}"
+        yield f"\nA wish of {_name_person(wish.by)}: {' '.join(wish.text.split())}\n  {wish.outcome}"
         if wish.planner_reply:
             yield f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}"
     if review.plan_review:
@@ -279,10 +279,14 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
         yield from _describe_test_conditions(head_tested)
 
 
+def _name_person(login: str) -> str:
+    return "the person who runs ecos" if login == DASHBOARD_OPERATOR.login else f"@{login}"
+
+
 def _describe_merge(merge: MergeProgress, name: str) -> str:
     if merge.stage == MergeStage.MERGED:
         return "It is merged. ecos has not read the result yet."
-    by = "the person who runs ecos" if merge.by == DASHBOARD_OPERATOR.login else f"@{merge.by}"
+    by = _name_person(merge.by)
     if merge.stage == MergeStage.WAITING:
         return f"{by[0].upper()}{by[1:]} asked to merge it: {name} {merge.words}"
     return f"The merge that {by} asked for has stopped: {name} {merge.words}"

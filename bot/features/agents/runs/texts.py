@@ -8,9 +8,11 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.runs import ScriptFailure
 from bot.state.feature_tables.attempts import InterventionReason
+from bot.text.escape import quote_as_code
 from bot.text.templates import MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
+MAX_QUOTED_OUTPUT_CHARS = 120
 
 
 def render_question(need: InterventionReason, name: str, language: Language) -> str:
@@ -45,6 +47,18 @@ def render_script_question(
         paragraphs.append(f"{say.script_output()}\n{failure.output}")
     paragraphs.append(str(say.script_question(is_repair=is_repair, name=name, label=label or "")))
     return "\n\n".join(paragraph.strip() for paragraph in paragraphs)
+
+
+def quote_question(question: str) -> str:
+    """Quote the start of ``question`` in one line. If it has a script's output, quote its end, where the error is."""
+    for language in Language:
+        outcome, heading, rest = question.partition(f"\n\n{TEXTS[language].script_output()}\n")
+        if heading:
+            output = " ".join(rest.rpartition("\n\n")[0].split())
+            if len(output) > MAX_QUOTED_OUTPUT_CHARS:
+                output = f"…{output[1 - MAX_QUOTED_OUTPUT_CHARS :]}"
+            return f"{quote_as_code(outcome)} {quote_as_code(output, MAX_QUOTED_OUTPUT_CHARS)}"
+    return quote_as_code(question)
 
 
 def describe_awaited_push(language: Language) -> str:

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.basics.vocabulary import Instant, IssueId, Language
+from bot.features.agents.runs.texts import quote_question
 from bot.features.oversight.awareness import ci_outages, concerns
 from bot.features.oversight.awareness.old_pins.rule import build_old_pin_values, find_old_pin_signals
 from bot.features.oversight.awareness.open_work import OpenWork, UsualClosingDays
@@ -23,7 +24,6 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
-from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.unlinking import list_unlink_commands
 
@@ -266,7 +266,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         question = find_open_question(signal.item, audience.state)
         question_text = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
-        values["words"] = Markdown(quote_as_code(question_text) if question_text else "")
+        values["words"] = Markdown(quote_question(question_text) if question_text else "")
         if signal.rule is AwarenessRuleId.QUESTION:
             values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
             values["needs_no_change"] = bool(question and question.unchanged_in)

@@ -6,10 +6,13 @@ from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
+from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.agents.runs.comment.feature import render_run_comment
+from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.replies import render_reply
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
@@ -17,7 +20,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.agents.runs.run_harness import PROFILE
-from tests.features.oversight.awareness.needs_harness import view
+from tests.features.oversight.awareness.needs_harness import read_needs, view
 
 pytestmark = pytest.mark.slow
 ISSUE = "shop-0#1"
@@ -169,3 +172,29 @@ def test_only_the_answer_overwrite_lets_a_script_replace_a_persons_commits(end):
     if end == "conflict resolved":
         harness.tell("/ecos repair", ISSUE)
     assert harness.job().replaceable_heads == ((head,) if end == "consent" else ())
+
+
+def test_brief_quotes_the_end_of_a_failed_scripts_output():
+    harness = BatchHarness(1)
+    harness.approve()
+    job = harness.job()
+    harness.act(acts.ChangeVisibility("anna", REPOSITORY, Visibility.PRIVATE))
+    harness.settle()
+    output = "Traceback (most recent call last):\n" + '  File "fix.py", line 3\n\n' * 9 + "KeyError: 'name'\n"
+
+    harness.end(job, AgentAttemptEnding.CRASHED, script_failure=runs.ScriptFailure(exit_code=1, output=output))
+
+    brief = " ".join(describe_entry(entry, view(harness)) for entry in read_needs(harness))
+    assert "exit code 1" in brief
+    assert "KeyError: 'name'" in brief
+
+
+@pytest.mark.parametrize("is_script", [True, False])
+def test_repair_of_a_plan_says_that_its_script_runs_again(is_script):
+    harness = BatchHarness(1, is_script=is_script)
+    harness.approve()
+    harness.end(harness.job(), AgentAttemptEnding.CRASHED)
+
+    reply = render_reply((WishAccepted(harness.get_item_id(harness.plan)),), view(harness))
+
+    assert ("script runs again" in reply) == is_script

@@ -10,6 +10,7 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.split.by_agent.planning import AgentPlanning
 from bot.features.agents.split.wishes import watcher
+from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.later_words import is_overruled
@@ -260,6 +261,9 @@ def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
 
     comment = world.list_reply_texts(world.plan)[-1]
     assert ("The wish went to" in comment, "Orsay" in comment) == (True, False)
+    audience = LedgerView(world.history, world.state).build_audience()
+    [row] = describe_wishes(world.get_item_id(world.plan), audience, audience.language)
+    assert row.by == "operator", "the login on the machine is not shown"
 
 
 @pytest.mark.slow

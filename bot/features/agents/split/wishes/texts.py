@@ -8,15 +8,18 @@ from bot.basics.vocabulary import IssueId, Language, Visibility
 from bot.features.agents.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
 from bot.features.agents.split.wishes.inbounds import WishAdvanced, WishSubmitted
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import read_span
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import Wish, WishNoted, list_wishes
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.wishes import list_open_issues
 
 TEXTS = MessageTemplates(__file__)
 MAX_QUOTED_CHARS = 200
@@ -49,7 +52,7 @@ def describe_wishes(plan: IssueId, audience: Audience, language: Language) -> li
     """List the wishes for ``plan`` whose words are not erased, oldest first."""
     return [
         WishRow(
-            by=wish.by.login,
+            by=DASHBOARD_OPERATOR.login if wish.by.id == OPERATOR else wish.by.login,
             text=words,
             stage=wish.stage.value,
             outcome=strip_markdown(_render_outcome(wish, audience, language)),
@@ -88,7 +91,8 @@ def _render_report(report: WishReported, audience: Audience) -> str:
 def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
     name = audience.render_short_name(accepted.item)
     command = f"/ecos plan {name}" if audience.where else f'ecos plan "{name}"'
-    return TEXTS[audience.language].accepted(command=command)
+    has_script = any(find_script(issue, audience.state) for issue in list_open_issues(accepted.item, audience.state))
+    return TEXTS[audience.language].accepted(command=command, has_script=has_script)
 
 
 def _render_refusal(refusal: WishRefused, audience: Audience) -> str:
