@@ -20,10 +20,12 @@ from bot.cli.client.service import fetch_bot_report
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
-from bot.cli.output.formatting import print_safe_text
-from bot.cli.output.summary import build_all_option, is_read_by_person
+from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.output.summary import build_all_option, is_read_by_person, quote_command
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.head_test import ask_for_test
+from bot.cli.plans.proposal_summary import read_open_proposals
+from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
@@ -47,10 +49,14 @@ from bot.system.clock import wall_clock
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
-_REPAIR_CONFIRMATION = (
-    "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start."
+_CONFIRMATIONS = {
+    "repair": "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start.",
+    "reject": "The proposal is rejected. Its issue stays open for another one, and `ecos drop ITEM` closes it.",
+}
+"""The bot has no words for these, since a reaction confirms the command in a thread."""
+_HOW_TO_CLOSE = (
+    "In a terminal, `ecos merge ITEM` offers to close a plan whose work is merged, and `ecos drop ITEM` gives one up"
 )
-"""The bot has no words for this, since a reaction confirms the command in a thread."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
@@ -81,7 +87,7 @@ def _build_comment_only_stub(spec: CommandSpec[Any]) -> click.Command:
     hint = f"`{spec.name}` is for comments: write {spec.examples[0]} in the issue or pull request that it is about"
 
     def refuse_on_terminal(words: Sequence[str]) -> None:
-        raise UserMistake(hint)
+        raise UserMistake(f"{hint}. {_HOW_TO_CLOSE}" if spec.name == "close" else hint)
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
     return click.Command(
@@ -101,8 +107,8 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         reply = execute(environment, line)
         if reply is None:
             return 0
-        if spec.name == "repair" and reply["ok"] and not reply["message"]:
-            reply["message"] = _REPAIR_CONFIRMATION
+        if reply["ok"] and not reply["message"]:
+            reply["message"] = _CONFIRMATIONS.get(spec.name, "")
         code = show_and_get_exit_code(reply, partial(_show_answer, environment))
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(UNQUOTED_ITEM_HINT, err=True)
@@ -199,6 +205,9 @@ def _answer_from_ledger(
 
                 PlanSummary(message, review, ledger, report).show(environment)
                 return None
+            if not wants_json():
+                for draft, text in read_open_proposals(message.item, audience):
+                    show_draft(f"{text}\n\n{quote_command('approve', draft)} accepts this proposal.")
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value

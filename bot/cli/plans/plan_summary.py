@@ -8,7 +8,7 @@ from bot.cli.output.formatting import collapse_whitespace, format_count, strip_g
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_address import describe_proposal_address
-from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
+from bot.cli.plans.proposal_summary import can_summarize_proposal, read_open_proposals, show_proposal_summary
 from bot.cli.plans.review import (
     describe_checks,
     describe_doubts,
@@ -27,13 +27,11 @@ from bot.features.oversight.review.groups import keep_doubts
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.oversight.review.plan_command import TEXTS, PlanShown, render_partly_merged_cycle
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
-from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
 from bot.findings.kinds import FindingKind, Verdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
-from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.merges import MergeStage
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
@@ -87,12 +85,9 @@ class PlanSummary:
 
     def _show_proposals(self, environment: Mapping[str, str]) -> bool:
         """Print the splits that await an approval, and return whether there is one."""
-        state = self._audience.state
         has_proposal = False
-        for draft in list_open_drafts(self._item, state, DraftPurpose.SPLIT):
-            body = OPEN_DRAFTS.of(state)[draft].body
-            text = body and self._audience.words(body)
-            if text and can_summarize_proposal(text):
+        for draft, text in read_open_proposals(self._item, self._audience):
+            if can_summarize_proposal(text):
                 address = describe_proposal_address(environment, draft)
                 show_proposal_summary(text, plan=self._name, draft=draft, closing=address)
                 has_proposal = True
@@ -104,7 +99,9 @@ class PlanSummary:
         if total := len(self._review.pull_requests):
             doubts = strip_github_markup(PlanEvidence(self._item, self._audience).summarize_doubts())
             free = len(self._explained.order.free)
-            yield collapse_whitespace(f"{free} of {format_count(total, 'pull request')} can merge. {doubts}")
+            count = len(self._explained.merged)
+            merged = f", and {count} {'was' if count == 1 else 'were'} just merged" if count else ""
+            yield collapse_whitespace(f"{free} of {format_count(total, 'pull request')} can merge{merged}. {doubts}")
         elif not self._stage:
             yield "It has no open pull request."
 

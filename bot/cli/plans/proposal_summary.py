@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import DraftId, IssueId, Language
 from bot.cli.output.formatting import format_count, quote_lines, strip_github_markup
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_table import list_issues_by_key, show_issue_table
@@ -11,8 +11,19 @@ from bot.features.agents.split import comment
 from bot.features.agents.split.batches.order_block import parse_order_block
 from bot.features.agents.split.names import split_repository_field
 from bot.features.agents.split.texts import TEXTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.orchestrator.say.audience import Audience
+from bot.record.draft import DraftPurpose
 
 _LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
+
+
+def read_open_proposals(plan: IssueId, audience: Audience) -> Iterator[tuple[DraftId, str]]:
+    """Yield the name and the text of each split of ``plan`` that awaits an approval."""
+    for draft in list_open_drafts(plan, audience.state, DraftPurpose.SPLIT):
+        body = OPEN_DRAFTS.of(audience.state)[draft].body
+        if text := body and audience.words(body):
+            yield draft, text
 
 
 def can_summarize_proposal(text: str) -> bool:

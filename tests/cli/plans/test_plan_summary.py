@@ -1,6 +1,7 @@
 """On a terminal, ``ecos plan`` and ``ecos split`` begin with the answer, and keep the rest behind ``--all``."""
 
 import json
+import re
 from contextlib import nullcontext
 from dataclasses import replace
 
@@ -9,13 +10,16 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
+from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Ask
+from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.features.pulls.merging.many_harness import build_wide_store
 from tests.replica.harness import parse_issue_name
 
@@ -113,6 +117,36 @@ def test_plan_leads_to_one_of_the_equal_diffs_and_to_each_other_one(run_plan):
     equal, _, others = run_plan(play_night(works, store=build_wide_store(["shop", "odd"]))).partition("Other diffs")
 
     assert (equal.count("/files"), others.count("/files"), "/odd/" in others) == (1, 1, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_asked_github", [True, False])
+def test_plan_calls_a_pull_request_merged_before_it_has_read_the_result(has_asked_github, run_plan, monkeypatch):
+    desk = MergeHarness(polls=True)
+    desk.end_checks(FIRST)
+    desk.comment("anna", FIRST, "/ecos merge")
+    pull = desk.get_item_id(FIRST)
+    while not ((merge := find_merge_request(pull, desk.state)) and merge[1].stage is MergeStage.MERGED):
+        desk.step()
+    if has_asked_github:  # GitHub no longer lists it.
+        for module in ("cli.plans.plan_summary", "features.oversight.review.plan_command"):
+            monkeypatch.setattr(f"bot.{module}.predict_from_state", lambda *_: MergePrediction((), (), ()))
+
+    printed = run_plan(desk, "--all")
+
+    assert "Just merged: DevTools#900" in printed
+    assert not re.search(r"(?m)^ *(-|•|\d+\.?) DevTools#900", printed)
+    assert " of 3 pull requests can merge, and 1 was just merged." in printed
+
+
+@pytest.mark.slow
+def test_plan_prints_the_open_proposal_also_into_a_pipe(run_plan, monkeypatch):
+    harness = BatchHarness(1, text="Name an address for reports.")
+    for module in ("summary", "markdown"):
+        monkeypatch.setattr(f"bot.cli.output.{module}.is_stdout_terminal", lambda: False)
+
+    assert f"script: {PROFILE}" in run_plan(harness, "--all")
+    assert json.loads(run_plan(harness, "--json"))["ok"]
 
 
 @pytest.mark.usefixtures("terminal")

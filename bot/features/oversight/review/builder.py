@@ -103,7 +103,7 @@ def describe_review(
     prediction = prediction or predict_from_state(plan, audience)
     scope = scope or foresee_scope(plan, prediction, audience)
     explained = explain_order(plan, prediction, audience, language)
-    steps = (*explained.order.free, *explained.order.stopped)
+    steps = (*explained.merged, *explained.order.free, *explained.order.stopped)
     pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
     for step, row in zip(steps, pulls, strict=True):
         row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)

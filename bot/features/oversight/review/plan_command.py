@@ -174,8 +174,9 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     explained = explain_order(message.item, prediction, audience, audience.language)
     order = explained.order
     name = audience.render_item_link(message.item)
+    merged = _announce_merged(explained.merged, audience)
     if not (order.free or order.stopped):
-        return str(say.plan_empty(name=name))
+        return str(merged or say.plan_empty(name=name))
     requested = _list_requested_pulls(order.free, audience)
     waits = {
         pinned.pull: describe_stage(pinned, audience, audience.language)
@@ -192,6 +193,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
+        merged,
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),
         _announce_tests(order.free, audience) if audience.state.policy.merge else "",
@@ -239,6 +241,12 @@ def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
         for item in dict.fromkeys(find_requested_item(pinned.pull, audience) for pinned in requested)
     )
     return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
+
+
+def _announce_merged(steps: Sequence[MergeStep], audience: Audience) -> str:
+    names = Markdown(", ").join(audience.render_item_link(step.item) for step in steps[:MAX_NAMES_PER_SENTENCE])
+    more = len(steps[MAX_NAMES_PER_SENTENCE:])
+    return TEXTS[audience.language].plan_merged(names=names, more=more) if steps else ""
 
 
 def _announce_tests(steps: Sequence[MergeStep], audience: Audience) -> str:
