@@ -137,7 +137,7 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
     assert "without planning" not in Visitor(harness, "anna", ritas).html("/")
     assert "Only the person who runs ecos" in Visitor(harness, "anna", ritas).post(ROUTE, **form).text
     assert "need write rights" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
-    assert "Nobody plans" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
+    assert "Each repository gets an issue" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
     for unseen in ({"text": "drop all in WAZAA"}, {"do": ""}, preview(anna, text=form["text"])):
         assert "Start the agent" in anna.post(ROUTE, **form | unseen).text
     assert "Propose issues" in anna.post(ROUTE, **form | {"do": "plan"}).text

@@ -3,14 +3,14 @@
 import json
 import re
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from math import isnan
 from pathlib import Path
 from typing import Any, get_args
 
 import click
 
-from bot.basics.errors import UserMistake
+from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.agents.run_check import check_command
 from bot.cli.agents.runner_folder import locate_runner_folder
@@ -31,6 +31,7 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
+from bot.runner.agents.profiles import load_profiles
 from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
@@ -67,9 +68,9 @@ def status_command(environment: Mapping[str, str]) -> None:
     if wants_json():
         show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
         return
-    print_safe_text(
-        "\n".join(line for profile in listing.profiles for line in _render_profile(profile)) or NO_RUNS_MESSAGE
-    )
+    scripts = _find_scripts(environment)
+    lines = (line for row in listing.profiles for line in _render_profile(row, scripts))
+    print_safe_text("\n".join(lines) or NO_RUNS_MESSAGE)
     if listing.runs:
         print_safe_text("")
         with_reviews = any(row.review_seconds for row in listing.runs)
@@ -78,7 +79,15 @@ def status_command(environment: Mapping[str, str]) -> None:
         show_table(header, [_format_run_row(row, with_reviews=with_reviews) for row in listing.runs])
 
 
-def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
+def _find_scripts(environment: Mapping[str, str]) -> set[str]:
+    """Return the names of this machine's scripts. If the profiles have a mistake, `ecos up` starts none."""
+    try:
+        return {name for name, profile in load_profiles(None, environment).items() if profile.script}
+    except Misconfigured:
+        return set()
+
+
+def _render_profile(row: runs.ProfileRow, scripts: Container[str] = ()) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
     state = "paused" if row.paused else f"{row.running} running"
     if row.reviewing:
@@ -104,16 +113,18 @@ def _render_profile(row: runs.ProfileRow) -> Iterator[str]:
             f"unless you raise it with `ecos run set {row.name} --{option} N`."
         )
     if row.is_asking is not None:
-        yield f"  runner: {_describe_runner_state(row)}"
+        yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts)}"
 
 
-def _describe_runner_state(row: runs.ProfileRow) -> str:
+def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
     if not row.is_asking:
         command = f"`ecos run` with the token of {row.name}" if row.has_token else f"`ecos run --agent {row.name}`"
+        if is_script:
+            return f"at rest. `ecos up` starts this script when it has work. Without `ecos up`, run {command}."
         return f"not connected. If you have not started one, run {command}."
     if row.obstacle or row.reached_daily_limit:
         return "connected, but held up for the reason above"
@@ -168,7 +179,7 @@ def _update_profile(environment: Mapping[str, str], **change: Any) -> None:
     """Have the bot change a profile's limits or its pause, and print the updated profile."""
     request = build_operation_arguments(runs.Set, change)
     row = remote.call_operation(environment, SET, request)
-    show_result(to_plain(row), _render_profile(row))
+    show_result(to_plain(row), _render_profile(row, _find_scripts(environment)))
 
 
 class FloatRangeWithoutNan(click.FloatRange):

@@ -120,7 +120,7 @@ def run_split(
     is_one_word = len(words[0].split()) == 1
     is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
     if not options.is_plan and (agent or not is_item):
-        _require_only_sentence(words, agent)
+        _require_only_sentence(words, agent, "--script" if script else "--copy" if source else "--no-plan")
         return show_and_get_exit_code(split_sentence(environment, words, options), partial(show_reply, environment))
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
@@ -161,18 +161,16 @@ def _parse_copy_option(value: str, script: str) -> WrittenSource | None:
     return source
 
 
-def _require_only_sentence(words: Sequence[str], agent: str) -> None:
+def _require_only_sentence(words: Sequence[str], agent: str, option: str) -> None:
     _refuse_unknown_options(words[1:])
     if agent:
         raise UserMistake(
-            "Nothing was written: --agent chooses who plans, and with --no-plan nobody does. "
-            "Leave out --agent: the agent of `ecos up` or `ecos run` does the work"
+            f"Nothing was written: --agent chooses who plans, and with {option} nobody does. "
+            "Leave out --agent: `ecos up` or `ecos run` has the work done"
         )
     if words[1:] or not is_sentence_argument(words[0]):
-        raise UserMistake(
-            "Nothing was written: --no-plan needs one sentence, all in quotes. "
-            "To give an agent an issue that exists, use `ecos run ITEM`"
-        )
+        advice = ". To give an agent an issue that exists, use `ecos run ITEM`" if option == "--no-plan" else ""
+        raise UserMistake(f"Nothing was written: {option} needs one sentence of several words, all in quotes{advice}")
 
 
 def _ask_what_to_split(problem: str) -> int:

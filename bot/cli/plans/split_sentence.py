@@ -159,6 +159,8 @@ def _agree_on_repositories(
         else:
             for sentence in _describe_preview(preview):
                 print_safe_text(sentence, err=True)
+            if options.every:
+                print_safe_text(f"ecos then repeats this each {options.every}, until `ecos orders --end`.", err=True)
             if not (preview.is_plan or wants_json()):
                 request = PreflightRequest(test_bases=has_terminal() and not yes, repository=preview.repositories[0])
                 run_preflight(environment, request, "Nothing was written.")
@@ -206,9 +208,9 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
             f"those of {home}. Split that work separately."
         )
     if preview.look:
-        yield "Nobody plans: once you approve, each repository in which something changes gets an issue."
+        yield "Once you approve, each repository in which something changes gets an issue."
     elif preview.is_batch:
-        yield "Nobody plans: once you approve, each repository gets an issue with your text."
+        yield "Once you approve, each repository gets an issue with your text."
     elif preview.is_one_issue and others:
         yield (
             f"There is no planner, so this becomes one issue, which changes only {home}. "

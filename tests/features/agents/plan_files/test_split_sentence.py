@@ -278,7 +278,7 @@ async def test_no_plan_shows_the_preflight_and_files_one_issue_for_one_repositor
     async with open_shop(tmp_path, capfd) as bench:
         bench.environment["HOME"] = str(tmp_path)
         for arguments, words in (
-            ((SENTENCE,), "Nobody plans"),
+            ((SENTENCE,), "Once you approve, each repository gets an issue"),
             ((fix, "--script", "./fix.sh", "--yes"), "not a path"),
             ((fix, "quickly", "--yes"), "ecos run ITEM"),
             ((fix, "--agent", "none", "--yes"), "chooses who plans"),
@@ -304,6 +304,7 @@ async def test_mistyped_script_is_refused_and_another_one_is_told_how_to_take_ov
 
         _, said = await bench.split(sentence, "--script", "polcy", "--yes")
         assert ("take one of bump, policy, or" in said, bench.list_own_issues()) == (True, [])
+        assert "repeats this each week" in (await bench.split(sentence, "--script", "policy", "--every", "week"))[1]
         assert "leaves none out: tests" in (await bench.split(sentence, "--script", "policy", "--yes"))[1]
         saved = profiles.rename(tmp_path / "saved.yml")
         assert "Nothing was written: there is no script" in (await bench.run("approve"))[1]
