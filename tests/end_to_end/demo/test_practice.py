@@ -180,7 +180,7 @@ for path, text in {changes!r}.get(os.environ.get("ECOS_ITEM", "").partition("#")
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("pin", "warning"),
-    [("==1.0", "Take it from its git address"), (f" @ git+https://github.com/acme/lib@{'a' * 40}", "--unshallow")],
+    [("==1.0", "come from a package registry"), (f" @ git+https://github.com/acme/lib@{'a' * 40}", "--unshallow")],
 )
 def test_start_warns_of_a_pin_that_cannot_move(pin, warning, terminal, tmp_path):
     terminal.run(f"""

@@ -278,7 +278,7 @@ def test_list_in_a_public_thread_hides_a_repository_that_has_become_private():
 
     listing = harness.tell("/ecos orders", by="rita")
 
-    assert "copies `WAZAA:hooks/pre-commit` each week to shop-0, shop-1, for `anna`" in listing
+    assert "copies `WAZAA:hooks/pre-commit` each week to shop-0, shop-1, as approved by `anna`" in listing
     assert "shop-2" not in listing
     assert "locally" not in listing
 
