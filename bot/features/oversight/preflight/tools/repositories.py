@@ -37,7 +37,10 @@ def list_work_repositories(caller: Caller, plan: IssueId | None) -> list[RepoId]
         issues = list_agent_issues(caller.state)
     else:
         issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
-    repos = {issue.repo for issue in issues}.union(repo for repo, _ in list_proposed_work(caller, plan))
+    proposed = {repo for repo, _ in list_proposed_work(caller, plan)}
+    if plan and proposed:  # What a script has got was checked before its own approval.
+        issues = [issue for issue in issues if not find_script(issue, caller.state)]
+    repos = proposed.union(issue.repo for issue in issues)
     return sorted(repos & caller.sees)
 
 
