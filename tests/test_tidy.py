@@ -317,6 +317,21 @@ def test_scheduled_workflow_runs_every_part_of_the_long_tests() -> None:
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
 
 
+def test_workflows_name_the_version_of_ubuntu() -> None:
+    """Newer images lack programs that the jobs take for granted, such as conda."""
+    workflows = (yaml.safe_load(path.read_text("utf-8")) for path in (ROOT / ".github/workflows").glob("*.yml"))
+    images = {job["runs-on"] for workflow in workflows for job in workflow["jobs"].values()}
+
+    assert {image for image in images if image.startswith("ubuntu")} == {"ubuntu-24.04"}
+
+
+def test_schedule_starts_no_job_in_a_private_repository() -> None:
+    workflow = yaml.safe_load((ROOT / ".github/workflows/long.yml").read_text("utf-8"))
+
+    conditions = {job.get("if") for job in workflow["jobs"].values()}
+    assert conditions == {"github.event_name != 'schedule' || github.event.repository.visibility == 'public'"}
+
+
 def test_ci_does_not_skip_the_tests_that_need_redis_or_etcd() -> None:
     for name in (".ci/run", ".github/workflows/ci.yml", ".github/workflows/long.yml"):
         assert "REDIS_SERVER" in (ROOT / name).read_text("utf-8")

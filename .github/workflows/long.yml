@@ -14,7 +14,9 @@ concurrency:
 
 jobs:
   test-long:
-    runs-on: ubuntu-latest
+    # A private repository pays in minutes. Once a free account's are used up, CI stops in all its private repositories.
+    if: github.event_name != 'schedule' || github.event.repository.visibility == 'public'
+    runs-on: ubuntu-24.04 # The image of 26.04 has no conda.
     timeout-minutes: 60
     strategy:
       fail-fast: false
