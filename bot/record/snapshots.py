@@ -35,8 +35,6 @@ class Actor:
 class RepositorySnapshot:
     """A repository as GitHub showed it at one time."""
 
-    OMITS_DEFAULTS = True  # most entries of the log have a repository
-
     id: RepoId
     name: RepoName
     owner: UserId

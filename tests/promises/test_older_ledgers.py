@@ -62,9 +62,9 @@ def parse_state(saved: bytes) -> Any:
     for _, plan in tables.get("entries", {}).get("data", ()):
         for name in plan.keys() & {"entries", "criteria"}:
             plan[name] = [defaults | entry for entry in plan[name]]
-    # So it does with those of a repository.
+    # A repository now says whether it has pull requests.
     for _, repository in state["repositories"]:
-        repository["snapshot"] = {"archived": False, "enterprise": None} | repository["snapshot"]
+        repository["snapshot"] = {"has_pull_requests": True} | repository["snapshot"]
     # An account now has its running planner and review of a plan under `jobs`.
     for _, account in tables.get("accounts", {}).get("data", ()):
         for name in ("reading", "plan_review"):
