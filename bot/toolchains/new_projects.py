@@ -1,6 +1,7 @@
-"""Tells whether a command is for a project that some work adds, so that it cannot run on that work's base."""
+"""Tells whether a command needs something that some work adds, so that it cannot run on that work's base."""
 
 import posixpath
+from collections.abc import Collection
 
 from bot.toolchains.earlier_suite.trace import trace_commands
 from bot.toolchains.project_command import ProjectCommand
@@ -21,14 +22,30 @@ def is_for_new_project(command: ProjectCommand, base: ProjectFiles, work: Projec
         row.name == program and row.is_used(work) and not row.is_used(base) for row in TOOLCHAINS
     ):
         return True
+    return any(path in work.paths and path not in base.paths for path in _list_started_files(command, work))
+
+
+def may_need_work(command: ProjectCommand, base: ProjectFiles, work: ProjectFiles, changed: Collection[str]) -> bool:
+    """Return whether ``command``, which works on ``work``, may do so only because of the ``changed`` paths.
+
+    A changed manifest or script may have a new task, extra or group.
+    """
+    return (
+        any(map(is_manifest, changed))
+        or not _list_started_files(command, work).isdisjoint(changed)
+        or is_for_new_project(command, base, work)
+    )
+
+
+def _list_started_files(command: ProjectCommand, files: ProjectFiles) -> set[str]:
     call = Call(command.words, command.folder)
     started_files = {call.locate(word) for word in command.words}
     started_files.update(
         step.pattern
-        for step in trace_commands([command], CommitFiles(work.paths))
+        for step in trace_commands([command], CommitFiles(files.paths))
         if isinstance(step, UsedFiles) and step.role in (FileRole.COMMAND, FileRole.UNTOLD)
     )
-    return any(path in work.paths and path not in base.paths for path in started_files)
+    return started_files
 
 
 def _has_folder(files: ProjectFiles, folder: str) -> bool:

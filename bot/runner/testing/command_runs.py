@@ -7,11 +7,16 @@ from dataclasses import replace
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.diff import read_diff
+from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git
+from bot.runner.git.project_files import read_project_files
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.testing.results import CommandRun
 from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.lint_commands import checks_imports_elsewhere, is_lint_command
+from bot.toolchains.new_projects import may_need_work
 from bot.toolchains.numbered_tests import identify_numbered_tests
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import CommitFiles
@@ -41,7 +46,27 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     return run
 
 
-def record_proven_command(job: LaunchJob, command: ProjectCommand) -> None:
+async def record_proven_commands(
+    job: LaunchJob, git: Git, target: CheckoutTarget, proposals: Sequence[ProjectCommand]
+) -> None:
+    """Remember that ``proposals`` have worked on ``target``, unless they may need unmerged work. Raises Outage.
+
+    Such a command may fail on the default branch, and all other issues would then wait.
+    """
+    if not proposals:
+        return
+    base = target.base
+    default_branch = base.remote.default_branch
+    merged = base.commit if base.branch == default_branch else ORIGIN_REF_PREFIX + default_branch
+    if merged != target.commit:
+        changed = await read_diff(git, merged, target.commit)
+        before, after = await read_project_files(git, merged), await read_project_files(git, target.commit)
+        proposals = [command for command in proposals if not may_need_work(command, before, after, changed)]
+    for command in proposals:
+        _record_proven_command(job, command)
+
+
+def _record_proven_command(job: LaunchJob, command: ProjectCommand) -> None:
     """Remember that the proposal ``command`` has worked, or say in the log why that is impossible."""
     try:
         job.profile.unproven.discard(job.repository, (command,))

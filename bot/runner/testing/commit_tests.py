@@ -15,7 +15,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_o
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.testing.command_runs import inspect_runs, record_proven_command, run_command
+from bot.runner.testing.command_runs import inspect_runs, record_proven_commands, run_command
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import hold_run_lock
@@ -112,12 +112,14 @@ class CommitTester:
     async def _run(
         self, target: CheckoutTarget, surroundings: Surroundings, commands: Sequence[ProjectCommand], *, is_alone: bool
     ) -> SuiteRun:
+        git = self._get_clone(target).git
         try:
             async with (
                 hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
                 self.check_out(target, surroundings) as (_, job),
             ):
                 set_up = await run_set_up(job, surroundings, self.skipped_set_up)
+                await record_proven_commands(job, git, target, set_up.working_proposals)
                 if set_up.failure:
                     return SuiteRun(set_up_failure=set_up.failure)
                 runs = [*map(CommandRun.from_unproven_set_up, set_up.unproven_failures)]
@@ -125,10 +127,9 @@ class CommitTester:
                     runs += [await run_command(job, command) for command in commands]
         except BuildFailed as error:
             return SuiteRun(set_up_failure=error.failure)
-        for run in runs:
-            if run.is_unproven and run.checks_something:
-                record_proven_command(job, run.command)
-        inspected = await inspect_runs(job, self._get_clone(target).git, target.commit, runs)
+        working_proposals = [run.command for run in runs if run.is_unproven and run.checks_something]
+        await record_proven_commands(job, git, target, working_proposals)
+        inspected = await inspect_runs(job, git, target.commit, runs)
         return SuiteRun(inspected, lacks_links=set_up.lacks_links)
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:

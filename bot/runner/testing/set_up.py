@@ -7,7 +7,6 @@ from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.testing.command_runs import record_proven_command
 from bot.toolchains.project_command import ProjectCommand
 
 
@@ -21,6 +20,8 @@ class SetUpRun:
     """The failures of proposals that have never worked. They stop no work."""
     lacks_links: bool = False
     """Whether one of those has kept the stand-ins from being linked, so that no test would mean anything."""
+    working_proposals: tuple[ProjectCommand, ...] = ()
+    """The unproven commands that have worked this time."""
 
     @property
     def first_failure(self) -> SetUpFailure | None:
@@ -30,20 +31,21 @@ class SetUpRun:
 async def run_set_up(job: LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()) -> SetUpRun:
     """Run the set-up commands until a proven one fails. One whose folder is missing has nothing to set up."""
     unproven_failures: list[SetUpFailure] = []
+    working: list[ProjectCommand] = []
     for command in job.setup_commands:
         if command in skipped or not (job.workspace / command.folder).is_dir():
             continue
         accepted = _find_accepted_command(command, job)
         if not job.profile.is_unproven(job.repository, accepted):
             if failure := await run_set_up_command(job, surroundings, command):
-                return SetUpRun(failure, tuple(unproven_failures))
+                return SetUpRun(failure, tuple(unproven_failures), working_proposals=tuple(working))
         elif failure := await _try_unproven_command(job, surroundings, command):
             unproven_failures.append(replace(failure, command=accepted))
             if job.link.commands and not command.folder:
-                return SetUpRun(unproven_failures=tuple(unproven_failures), lacks_links=True)
+                return SetUpRun(None, tuple(unproven_failures), lacks_links=True, working_proposals=tuple(working))
         else:
-            record_proven_command(job, accepted)
-    return SetUpRun(unproven_failures=tuple(unproven_failures))
+            working.append(accepted)
+    return SetUpRun(None, tuple(unproven_failures), working_proposals=tuple(working))
 
 
 def _find_accepted_command(command: ProjectCommand, job: LaunchJob) -> ProjectCommand:

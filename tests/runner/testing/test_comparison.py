@@ -8,7 +8,7 @@ from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
-from bot.toolchains.new_projects import is_for_new_project
+from bot.toolchains.new_projects import is_for_new_project, may_need_work
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 from bot.toolchains.toolchain import ProjectFiles
@@ -168,6 +168,25 @@ def test_command_is_for_a_new_project_only_if_the_work_adds_what_it_starts_from(
     base = build_files(before.split())
     work = build_files([*before.split(), added])
     assert is_for_new_project(ProjectCommand(tuple(command.split()), folder), base, work) == is_new
+
+
+@pytest.mark.parametrize(
+    ("command", "folder", "changed", "may_need"),
+    [
+        (".venv/bin/python -m pip install -e .", "", "pyproject.toml", True),
+        ("npm run build", "", "package.json", True),
+        ("npm --prefix web ci", "", "web/package.json", True),
+        ("make install", "", "Makefile", True),
+        ("sh ci/install.sh", "", "ci/install.sh", True),
+        ("node --test", "web", "web/a.test.js", True),
+        ("npm ci", "", "index.js", False),
+        ("npm ci", "", "Makefile", False),
+    ],
+)
+def test_command_may_need_the_work_that_changes_what_it_starts_from(command, folder, changed, may_need):
+    base = ProjectFiles(paths={"package.json", "Makefile"})
+    work = ProjectFiles(paths={*base.paths, changed})
+    assert may_need_work(ProjectCommand(tuple(command.split()), folder), base, work, [changed]) == may_need
 
 
 def test_steps_after_an_old_failure_are_not_checked():
