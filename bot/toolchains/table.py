@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
+from pathlib import PurePath
 
 from bot.toolchains.cargo.row import Cargo
 from bot.toolchains.go.row import Go
@@ -17,7 +18,7 @@ from bot.toolchains.python.poetry import Poetry
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.submodules import Submodules
 from bot.toolchains.suites.other_languages import OTHER_SUITES
-from bot.toolchains.toolchain import BasicToolchain, Library, Link, Pin, ProjectFiles, Toolchain
+from bot.toolchains.toolchain import EMPTY_CACHE_FOLDER, BasicToolchain, Library, Link, Pin, ProjectFiles, Toolchain
 
 TOOLCHAINS: tuple[Toolchain, ...] = (Submodules(), Uv(), Cargo(), Go(), Pip(), Pnpm(), Npm())
 """The toolchains that know pins, in the order in which they are asked for one."""
@@ -65,6 +66,21 @@ def list_install_variables(setup: Sequence[ProjectCommand]) -> tuple[tuple[str, 
     """List the variables of the commands that install the project in the root. They may name its registry."""
     in_root = (command for command in setup if not command.folder and is_install_command(command.words))
     return tuple(dict(variable for command in in_root for variable in command.variables).items())
+
+
+def build_cacheless_variables(
+    tree: PurePath, setup: Sequence[ProjectCommand], variable_names: Iterable[str]
+) -> dict[str, str]:
+    """Return the variables with which ``setup`` downloads each package again in the working tree ``tree``.
+
+    There are none if an option or one of the profile's ``variable_names`` keeps it offline, since it then needs caches.
+    """
+    names = (*variable_names, *(name for command in setup for name, _ in command.variables))
+    has_offline_variable = any(name.upper().endswith("_OFFLINE") for name in names)
+    if any("--offline" in command.words for command in setup) or has_offline_variable:
+        return {}
+    folder = tree / EMPTY_CACHE_FOLDER
+    return {name: value for row in TOOLCHAINS for name, value in row.build_cacheless_variables(folder).items()}
 
 
 def names_new_registry(before: ProjectFiles, after: ProjectFiles) -> bool:

@@ -16,6 +16,8 @@ LINKS_FOLDER = ".git/ecos-links"
 BUILDS_FOLDER = f"{LINKS_FOLDER}/builds"
 MOVE_FOLDER = f"{LINKS_FOLDER}/move"
 """The folder for the files of a move. The tests of a rehearsal get what the move has left there, at the same path."""
+EMPTY_CACHE_FOLDER = f"{LINKS_FOLDER}/cache"
+"""The cache of an installer that is to download everything again. It goes away with its working tree."""
 REFUSAL_EXIT_CODE = 78
 """The code with which a command of a move says that only a person can move the pins."""
 
@@ -282,6 +284,10 @@ class Toolchain(BasicToolchain):
     def list_registries(self, files: ProjectFiles) -> set[str]:
         """Return the registries in its lock file, if a move may write the user's own registry there."""
         return set()
+
+    def build_cacheless_variables(self, empty_folder: PurePath) -> Mapping[str, str]:
+        """Return the variables with which it downloads each package again, and leaves the user's cache alone."""
+        return {}
 
     def build_git_variables(self, private_addresses: Sequence[str]) -> Mapping[str, str]:
         """Return the variables with which it lets the program ``git`` fetch these ``host/owner/name``."""

@@ -54,6 +54,7 @@ class CombinationBuilder:
         return self.needs_release or self.needs_move_by_hand
 
     async def build(self, lock_patch: str) -> Combination:
+        self._libraries.clear()  # An earlier try may have failed halfway.
         await self._check_sources()
         stood_in = [row.sibling.remote.id for row in self.surroundings.stand_ins]
         return await self._move_pins(self.head, stood_in, lock_patch)

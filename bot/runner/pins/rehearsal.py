@@ -4,6 +4,7 @@ Each rehearsal repeats the moves of its libraries, so it needs nothing that an e
 """
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from bot.record.pins import PinRehearsal
@@ -15,6 +16,7 @@ from bot.runner.pins.findings import describe_rehearsal
 from bot.runner.pins.lock_patches import build_lock_patch
 from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.baselines import Baseline
+from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.wording import describe_new_failures
 from bot.runner_api.pins import LockPatches
@@ -35,10 +37,11 @@ _OUTAGE_PATTERN = re.compile(
 class RehearsalFailed(Exception):
     """The moved pins cannot be installed, or fail the tests. ``names`` are the failed commands or tests."""
 
-    def __init__(self, names: list[str], evidence: str) -> None:
+    def __init__(self, names: list[str], evidence: str, *, may_be_outage: bool = False) -> None:
         super().__init__(evidence)
         self.names = names
         self.evidence = evidence
+        self.may_be_outage = may_be_outage
 
 
 class RehearsalInterrupted(Exception):
@@ -46,7 +49,10 @@ class RehearsalInterrupted(Exception):
 
 
 def is_outage(output: str) -> bool:
-    """Return whether an installer with this ``output`` has failed for its network, its sign-in or the disk."""
+    """Return whether an installer's ``output`` is known to blame its network, its sign-in or the disk.
+
+    An outage in other words is found by trying.
+    """
     return _OUTAGE_PATTERN.search(output) is not None
 
 
@@ -98,6 +104,20 @@ class PinRehearsalRun:
         return CombinationBuilder(judge.tester, judge.target, judge.surroundings, keeps_unreleased)
 
     async def _try_combination(self, builder: CombinationBuilder, lock_patch: str) -> Combination:
+        """Build and test it. A failed command counts only if it fails both before and after the old pins work."""
+        try:
+            return await self._build_and_test(builder, lock_patch)
+        except RehearsalFailed as failure:
+            if not failure.may_be_outage:
+                raise
+            if await self._fails_with_old_pins():
+                raise RehearsalInterrupted(
+                    f"`{failure.names[0]}` fails, and the old pins fail too if their packages must be downloaded"
+                ) from None
+        add_to_log(self.judge.tester.log, "=== the new pins once more, in case an outage has ended meanwhile")
+        return await self._build_and_test(builder, lock_patch)
+
+    async def _build_and_test(self, builder: CombinationBuilder, lock_patch: str) -> Combination:
         try:
             combination = await builder.build(lock_patch)
             move = combination.move
@@ -109,9 +129,9 @@ class PinRehearsalRun:
                 raise RehearsalInterrupted(f"`{failure.command}` has run out of time") from None
             if builder.current_repository != builder.head.base.repository and not builder.keeps_unreleased:
                 raise RehearsalInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
-            raise await self._blame_command(failure.command, failure.output) from None
+            raise self._blame_command(failure.command, failure.output) from None
         except BuildFailed as error:
-            raise await self._blame_command(error.failure.label, error.failure.output) from None
+            raise self._blame_command(error.failure.label, error.failure.output) from None
         return combination
 
     async def _test(self, commit: str, surroundings: Surroundings) -> None:
@@ -124,15 +144,19 @@ class PinRehearsalRun:
             other_baselines=(*judge.other_baselines, self._prepare_work_with_stand_ins),
         ).judge()
         if failure := judgement.run.set_up_failure:
-            raise await self._blame_command(failure.label, failure.output)
+            raise self._blame_command(failure.label, failure.output)
         if new_failures := judgement.comparison.new_failures:
-            raise RehearsalFailed(judgement.name_new_failures(), describe_new_failures(new_failures))
+            raise RehearsalFailed(
+                judgement.name_new_failures(),
+                describe_new_failures(new_failures),
+                may_be_outage=_names_no_test(new_failures),
+            )
 
     async def _prepare_work_with_stand_ins(self) -> Baseline:
         judge = self.judge
         return Baseline(judge.tester, judge.target, judge.surroundings, "the work with its stand-ins")
 
-    async def _blame_command(self, command: str, output: str) -> Exception:
+    def _blame_command(self, command: str, output: str) -> Exception:
         """Return the error for a failed ``command``, which says whether a change of the work could mend that."""
         if refusal := explain_refusal(output):
             return RehearsalInterrupted(f"`{command}` fails, since {refusal}")
@@ -140,19 +164,27 @@ class PinRehearsalRun:
             return RehearsalInterrupted(f"`{command}` cannot get its packages now")
         if not command:
             return RehearsalFailed([], output)
-        if await self._fails_with_old_pins():
-            return RehearsalInterrupted(f"`{command}` fails, and so does the set-up with the old pins now")
-        return RehearsalFailed([command], f"$ {command}\n{output}")
+        return RehearsalFailed([command], f"$ {command}\n{output}", may_be_outage=True)
 
     async def _fails_with_old_pins(self) -> bool:
-        """Return whether the set-up that has passed with stand-ins fails now. That shows an outage in any words."""
-        judge = self.judge
-        add_to_log(judge.tester.log, "=== the set-up once more with the old pins, to see whether the installer works")
-        run = await replace(judge.tester, with_tests=False).run(judge.target, judge.surroundings)
-        return run.set_up_failure is not None
+        """Return whether what has passed with stand-ins fails now. That shows an outage in any words.
+
+        It runs without caches, since these have all that the old pins need, and would hide a registry that is down.
+        """
+        work = await self._prepare_work_with_stand_ins()
+        add_to_log(work.tester.log, "=== the old pins once more, without caches, to see whether the installer works")
+        run = await replace(work.tester, with_caches=False).run(work.target, work.surroundings)
+        if not run.failed_commands:
+            return run.set_up_failure is not None
+        return _names_no_test(compare_runs(await work.run(not_before=0), run).new_failures)
 
     async def _build_patch(self, combination: Combination) -> str:
         parts = self.judge.tester.parts
         git = parts.workspaces.get_clone(self.judge.target.base.remote).git
         patch = await build_lock_patch(git, self.judge.target.commit, combination.move.commit)
         return patch if parts.gather_secrets().mask(patch) == patch else ""
+
+
+def _names_no_test(failures: Sequence[NewFailure]) -> bool:
+    """Return whether there are only failures without a test's name, as when a test command cannot get a package."""
+    return bool(failures) and not any(failure.tests for failure in failures)

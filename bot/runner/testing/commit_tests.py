@@ -4,7 +4,7 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch
@@ -22,6 +22,7 @@ from bot.runner.testing.run_lock import hold_run_lock
 from bot.runner.testing.second_try import combine_tries, select_commands_to_repeat
 from bot.runner.testing.set_up import run_set_up
 from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.table import build_cacheless_variables
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +38,8 @@ class CommitTester:
     with_tests: bool = True
     """False to run only the set-up."""
     skipped_set_up: tuple[ProjectCommand, ...] = ()
+    with_caches: bool = True
+    """False to make the installers download their packages again."""
 
     async def run_unless_passed(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
         """Run set-up and tests on ``target``, unless they have passed on the same files, base and siblings."""
@@ -104,6 +107,8 @@ class CommitTester:
                 siblings=checkout.folder.list_copies(),
             )
             job = surroundings.add_to_job(job)
+            if not self.with_caches:
+                job = _leave_out_caches(job)
             checkout.tree.write_dependency_files(surroundings.served_copies, job.link.files)
             checkout.tree.write_builds(await SiblingBuilder(parts, target.base, surroundings, job).provide_archives())
             checkout.write_move_files(surroundings.move_files)
@@ -161,3 +166,11 @@ class CommitTester:
         if surroundings is None:
             return [last]
         return [ResultFile.locate(clone.folder, (conditions, surroundings.list_test_conditions())), last]
+
+
+def _leave_out_caches(job: launch.LaunchJob) -> launch.LaunchJob:
+    """Return ``job`` with the variables that keep its installers from their caches."""
+    profile = job.profile
+    names = (*profile.variables, *profile.environment)
+    variables = build_cacheless_variables(job.workspace, profile.setup_commands_for(job.repository), names)
+    return replace(job, link=replace(job.link, variables={**job.link.variables, **variables}))

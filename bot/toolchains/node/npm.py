@@ -1,8 +1,9 @@
 """The row of npm."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import partial
+from pathlib import PurePath
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
@@ -131,6 +132,9 @@ class Npm(Toolchain):
 
     def list_registries(self, files: ProjectFiles) -> set[str]:
         return list_registries(list_locked_packages(_read_lock(files)))
+
+    def build_cacheless_variables(self, empty_folder: PurePath) -> Mapping[str, str]:
+        return {"npm_config_cache": str(empty_folder / "npm")}
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return accepts_each_change(before, after, partial(_moves_only_in_file, packages))

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from pathlib import PurePath
 
 from bot.toolchains.changed_files import accepts_each_change
 from bot.toolchains.checks import Proposal
@@ -132,6 +133,9 @@ class Pnpm(Toolchain):
 
     def list_registries(self, files: ProjectFiles) -> set[str]:
         return list_registries(list_locked_packages(_read_lock(files)))
+
+    def build_cacheless_variables(self, empty_folder: PurePath) -> Mapping[str, str]:
+        return dict.fromkeys(("npm_config_store_dir", "pnpm_config_store_dir"), str(empty_folder / "pnpm"))
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         if SETTINGS_FILE in after.texts:

@@ -1,10 +1,10 @@
 """The row for Python projects without a ``uv.lock``, whose packages pip or ``uv pip`` installs."""
 
 import re
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from itertools import pairwise
-from pathlib import Path
+from pathlib import Path, PurePath
 
 from bot.system.places import get_venv_python
 from bot.system.terminal import WINDOWS
@@ -156,6 +156,9 @@ class Pip(Toolchain):
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         return list_required_packages(path, text)
+
+    def build_cacheless_variables(self, empty_folder: PurePath) -> Mapping[str, str]:
+        return {"PIP_NO_CACHE_DIR": "1"}
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         return accepts_each_change(before, after, partial(changes_only_required_packages, packages=packages))

@@ -2,6 +2,7 @@
 
 import posixpath
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from pathlib import PurePath
 
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.changed_files import accepts_each_change
@@ -143,6 +144,9 @@ class Uv(Toolchain):
         if posixpath.basename(path) == "uv.lock":
             return {package.describe() for package in read_locked_packages(text) if not package.is_own}
         return list_required_packages(path, text)
+
+    def build_cacheless_variables(self, empty_folder: PurePath) -> Mapping[str, str]:
+        return {"UV_NO_CACHE": "1"}
 
     def moves_only_pins(self, before: ProjectFiles, after: ProjectFiles, packages: Collection[str]) -> bool:
         def accepts(path: str, old: str, new: str) -> bool:

@@ -1,10 +1,14 @@
 """Which texts still name an old pin, and which failures of an installer are not the work's."""
 
+from pathlib import PurePath
+
 import pytest
 
 from bot.basics.vocabulary import PinKind
 from bot.runner.pins.rehearsal import is_outage
 from bot.runner.pins.stale_files import build_old_pin_pattern
+from bot.toolchains.project_command import ProjectCommand
+from bot.toolchains.table import build_cacheless_variables
 from bot.toolchains.toolchain import Pin
 
 COMMIT = "0123456789abcdef" * 2 + "01234567"
@@ -64,3 +68,16 @@ def test_old_release_is_found_where_it_is_the_only_allowed_version(text, is_stal
 )
 def test_registry_that_is_down_is_no_failure_of_the_work(output, expected):
     assert is_outage(output) is expected
+
+
+@pytest.mark.parametrize(
+    ("command", "names", "keeps_caches"),
+    [
+        (ProjectCommand(("npm", "ci")), ["UV_INDEX"], False),
+        (ProjectCommand(("npm", "ci", "--offline")), [], True),
+        (ProjectCommand(("npm", "ci"), variables=(("npm_config_offline", "true"),)), [], True),
+        (ProjectCommand(("uv", "sync")), ["UV_OFFLINE"], True),
+    ],
+)
+def test_only_a_set_up_that_is_offline_keeps_its_caches(command, names, keeps_caches):
+    assert (build_cacheless_variables(PurePath("tree"), [command], names) == {}) is keeps_caches

@@ -57,8 +57,8 @@ class ScriptedRepository:
     """Answers for git and the test commands.
 
     ``runs`` has the result of each commit, or a list with one for each try. The others pass. A key may also be
-    `A beside B` for a sibling's commit, `A linked` with stand-ins, `A in workspace`, and `A on B` for the tests of A
-    on the code of B, which has then changed them. A commit `built A` has the files of A.
+    `A beside B` for a sibling's commit, `A linked` with stand-ins, `A in workspace`, `A without caches`, and `A on B`
+    for the tests of A on the code of B, which has then changed them. A commit `built A` has the files of A.
     """
 
     def __init__(self, folder, monkeypatch):
@@ -78,10 +78,14 @@ class ScriptedRepository:
             environment={},
             report=lambda _: None,
         )
+
+        async def run_in_checkout(tester, *arguments, **options):
+            return await self.run_in_checkout(tester, *arguments, **options)
+
         for module in (baselines, work_tests, merge_test, pin, revert):
             monkeypatch.setattr(module, "gather_surroundings", self.gather_surroundings)
         monkeypatch.setattr(SiblingFetcher, "fetch", self.fetch_siblings)
-        monkeypatch.setattr(CommitTester, "_run", self.run_in_checkout)
+        monkeypatch.setattr(CommitTester, "_run", run_in_checkout)
         monkeypatch.setattr(CommitTester, "run_in_workspace", self.run_in_workspace)
         monkeypatch.setattr(StartFinder, "find_starts", self.find_starts)
         monkeypatch.setattr(check, "read_earlier_suite", self.read_earlier_suite)
@@ -122,9 +126,10 @@ class ScriptedRepository:
             add_to_job=lambda job: job,
         )
 
-    async def run_in_checkout(self, target, surroundings, commands, *, is_alone):
+    async def run_in_checkout(self, tester, target, surroundings, commands, *, is_alone):
         name = target.commit.removeprefix("built ")
-        variants = [f"{name} beside {row.commit}" for row in surroundings.siblings]
+        variants = [] if tester.with_caches else [f"{name} without caches"]
+        variants += [f"{name} beside {row.commit}" for row in surroundings.siblings]
         variants += [f"{name} linked"] if surroundings.stand_ins else []
         words = self.runs.get(next((key for key in variants if key in self.runs), name), "+a +b")
         if isinstance(words, Exception):

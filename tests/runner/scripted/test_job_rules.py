@@ -153,6 +153,14 @@ async def test_merge_passes_only_without_a_new_failure(session, repository, monk
         ({}, {"failure": PinCommandFailed("lock", "npm error code EALLOWGIT")}, "fault", None),
         ({}, {"failure": PinCommandFailed("lock", "Hôte inconnu"), "then": {"work": "no set-up"}}, "fault", None),
         ({"moved": "no set-up"}, {"then": {"work": "no set-up"}}, "fault", None),
+        # Filled caches hide an outage from the old pins.
+        ({"work without caches": "no set-up"}, {"failure": PinCommandFailed("lock", "Hôte inconnu")}, "fault", None),
+        ({"moved": "no set-up", "work without caches": "no set-up"}, {}, "fault", None),
+        ({"moved": "!", "work without caches": "!"}, {}, "fault", None),
+        ({"moved": "!"}, {}, "failed", None),
+        ({"moved": "+a -b", "work without caches": "no set-up"}, {}, "failed", None),
+        # The outage has ended before the old pins are tried.
+        ({}, {"first_failures": [PinCommandFailed("lock", "Hôte inconnu")]}, "passed", None),
         ({}, {"failure": PinCommandFailed("lock", is_timed_out=True)}, "fault", None),
         ({}, {"needs_release": True}, "passed", True),
         ({"kept": "+a -b"}, {"needs_release": True}, "passed", False),
@@ -163,6 +171,8 @@ async def test_merge_passes_only_without_a_new_failure(session, repository, monk
 async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
     session, repository, monkeypatch, *, runs, scene, outcome, do_old_pins_pass
 ):
+    first_failures = iter(scene.get("first_failures", ()))
+
     async def build(builder, _):
         assert builder.head.commit == "work", "the pins move on the merge with the base"
         repository.runs = runs | scene.get("then", {})
@@ -170,6 +180,8 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
         builder.needs_release = scene.get("needs_release", False)
         if "failure" in scene:
             raise scene["failure"]
+        if failure := next(first_failures, None):
+            raise failure
         surroundings = await repository.gather_surroundings(None, "", None, "", ())
         return Combination((), (), MovedPins("kept" if builder.keeps_unreleased else "moved", surroundings))
 

@@ -100,9 +100,9 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
 ):
     installed = []
 
-    async def run_in_checkout(_, target, *arguments, **options):
+    async def run_in_checkout(tester, target, *arguments, **options):
         installed.append(target.name)
-        return await repository.run_in_checkout(target, *arguments, **options)
+        return await repository.run_in_checkout(tester, target, *arguments, **options)
 
     user = replace(repository.siblings[0], repository="acme/api", remote=REMOTE, commit="head")
     surroundings = await repository.gather_surroundings(None, "", None, "", ())
