@@ -93,13 +93,21 @@ def has_command(text: str, state: State) -> bool:
 
 
 def has_words_of_person(
-    text: str, thread: IssueId, state: State, reader: ThreadReader | None = None, *, counts_remarks: bool
+    text: str,
+    thread: IssueId,
+    state: State,
+    reader: ThreadReader | None = None,
+    *,
+    counts_remarks: bool,
+    counts_thanks: bool = True,
 ) -> bool:
     """Return whether a person says something in ``text`` besides commands.
 
     With ``counts_remarks``, a remark for the item of ``thread`` counts too, since ecos may have refused it.
     """
-    return is_by_person(text) and has_words_for_thread(text, thread, state, reader, counts_remarks=counts_remarks)
+    return is_by_person(text) and has_words_for_thread(
+        text, thread, state, reader, counts_remarks=counts_remarks, counts_thanks=counts_thanks
+    )
 
 
 def get_comment_id(text: Comment | Review) -> CommentId:

@@ -20,6 +20,7 @@ from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
+from bot.text.thanks import is_only_thanks
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +95,13 @@ def strip_remarks_for_others(text: str, thread: IssueId, state: State, reader: T
 
 
 def has_words_for_thread(
-    text: str, thread: IssueId, state: State, reader: ThreadReader | None = None, *, counts_remarks: bool = True
+    text: str,
+    thread: IssueId,
+    state: State,
+    reader: ThreadReader | None = None,
+    *,
+    counts_remarks: bool = True,
+    counts_thanks: bool = True,
 ) -> bool:
     """Return whether a comment says more than commands, and remarks that ``reader`` does not get in ``thread``."""
     lines = _parse_comment(text, thread, state)
@@ -105,7 +112,8 @@ def has_words_for_thread(
         return True
     passages: list[ParsedLine | Remark] = [*lines, *remarks]
     rest = _cut_passages(text, [(passage.start, passage.end) for passage in passages])
-    return bool(strip_hidden_text(rest).strip())
+    words = strip_hidden_text(rest).strip()
+    return bool(words) and (counts_thanks or not is_only_thanks(words))
 
 
 def strip_repair_command(text: str, thread: IssueId, state: State) -> str:

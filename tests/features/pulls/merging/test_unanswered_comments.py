@@ -193,6 +193,24 @@ def test_words_of_a_refused_repair_and_of_an_approval_are_unanswered_until_an_ag
     assert sorted(answer["remarks"]) == ["Fine, but rename x.", "Round it.", WORDS, "Why?"]
 
 
+def test_plain_thanks_is_no_warning_but_a_remark_that_begins_with_thanks_is():
+    harness = TalkHarness()
+    harness.do_issue()
+    pull = parse_issue_name(harness.pulls[API])
+    for thread, text in ((harness.issue, "Thanks!"), (harness.plan, "Merci\n/ecos status"), (harness.pulls[API], "👍")):
+        harness.comment("anna", thread, text)
+    harness.act(acts.Review("tom", pull.repo, pull.number, "LGTM", verdict="approved"))
+    assert harness.list_unanswered() == []
+    assert Visitor(harness, "anna").json(harness.review_path)["conversation"]["unanswered"] == []
+
+    remarks = ["Thanks! Now rename x.", "Thanks!\n/ecos repair #999 Not here."]
+    for text in remarks:
+        harness.comment("anna", harness.issue, text)
+    assert [" ".join(quote.split()) for quote in harness.list_unanswered()] == [
+        " ".join(text.split()) for text in remarks
+    ]
+
+
 @pytest.mark.slow
 def test_story_has_the_sent_comment_at_its_repair_and_an_earlier_reply_above_that():
     harness = TalkHarness()

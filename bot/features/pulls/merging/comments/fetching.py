@@ -98,7 +98,9 @@ def _read_comments(
         if not written_at:
             continue
         body = text.body or ""
-        has_own_words = has_words_of_person(body, thread.item, state, counts_remarks=counts_remarks)
+        has_own_words = has_words_of_person(
+            body, thread.item, state, counts_remarks=counts_remarks, counts_thanks=False
+        )
         addressees = [
             addressee
             for addressee in _list_addressees_without_request(text, thread.item, state, get_text)

@@ -25,7 +25,7 @@ class ThreadComment:
     """When it was written, or last edited."""
     body: str
     has_words: bool = True
-    """Whether a person says more in it than a command."""
+    """Whether a person says more in it than a command or plain thanks."""
     is_agent_report: bool = False
     approves: bool = False
     line_thread: int = 0
