@@ -68,6 +68,7 @@ from bot.state.feature_tables.repairs import (
     is_persons_pull,
     takes_remarks,
 )
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.feature_tables.wishes import Wish
 from bot.state.keys import make_item_key
@@ -128,6 +129,11 @@ class RepairWaits(Message):
 @kind("repair-stops-merge")
 class RepairStopsMerge(Message):
     """The reply that the repair was recorded, and overrules the earlier request to merge its pull request."""
+
+
+@kind("script-runs-again")
+class ScriptRunsAgain(Message):
+    """The reply on the terminal that the repair was recorded, and that a script does it and no agent."""
 
 
 def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
@@ -192,7 +198,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         return _handle_wish_for_plan(command, item, speaker, situation)
     if (pull := _choose_pull(item, state)) is None:
         if can_rerun_script(item, state) and not by_agent:
-            return CommandAnswer(None, (rerun_script(item, speaker.provenance.login, state, situation.now),))
+            rerun = rerun_script(item, speaker.provenance.login, state, situation.now)
+            return CommandAnswer(_announce_script(item, speaker, state), (rerun,))
         return CommandAnswer(RepairRefused(item))
     origin = speaker.origin
     is_persons = is_persons_pull(pull, state)
@@ -236,7 +243,14 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     if by_agent:
         return CommandAnswer(None, (RepairNoted(pull, repair),))
     readers = speaker.repository.id if speaker.repository else None
-    return admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
+    answer = admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
+    issue = named_issue or find_issue_for_repair(pull, state)
+    return replace(answer, message=answer.message or _announce_script(issue, speaker, state))
+
+
+def _announce_script(issue: IssueId | None, speaker: Speaker, state: State) -> ScriptRunsAgain | None:
+    """Return the reply that a script does ``issue``. In a thread, a reaction confirms the command instead."""
+    return ScriptRunsAgain() if issue and speaker.origin is None and find_script(issue, state) else None
 
 
 def _choose_request_key(repair: RepairState, cause: str) -> str:
@@ -406,4 +420,5 @@ MESSAGE_RENDERERS = (
     MessageRenderer(RepairRefused, _render_repair_refused),
     MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),
     MessageRenderer(RepairWaits, _render_repair_waits),
+    MessageRenderer(ScriptRunsAgain, lambda _, audience: TEXTS[audience.language].script_runs_again()),
 )

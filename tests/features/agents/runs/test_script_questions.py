@@ -14,6 +14,7 @@ from bot.features.pulls.merging.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.replies import render_reply
 from bot.record.clients import AgentAttemptEnding
+from bot.record.inbound import TerminalCommandSubmitted
 from bot.runner_api import runs
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from tests.dashboard.visitor import Visitor
@@ -198,3 +199,20 @@ def test_repair_of_a_plan_says_that_its_script_runs_again(is_script):
     reply = render_reply((WishAccepted(harness.get_item_id(harness.plan)),), view(harness))
 
     assert ("script runs again" in reply) == is_script
+
+
+@pytest.mark.parametrize(("is_script", "has_pull"), [(True, True), (True, False), (False, True)])
+def test_repair_of_one_issue_on_the_terminal_says_that_its_script_runs_again(is_script, has_pull):
+    harness = BatchHarness(1, is_script=is_script)
+    harness.approve()
+    if has_pull:
+        harness.join(harness.job())
+    else:
+        harness.end(harness.job(), AgentAttemptEnding.CRASHED)
+    harness.wait(MINUTE)
+
+    command = TerminalCommandSubmitted(operator="anna", words=("repair", f"gerivdb/{ISSUE}", "Add an address."))
+    _, messages = harness.run(harness.log_calls.submit_and_await_decision(command))
+
+    assert ("script runs again" in render_reply(messages, view(harness))) == is_script
+    assert harness.job()
