@@ -13,7 +13,7 @@ from typing import Protocol
 
 from bot.crews.llm.errors import PromptTooLong, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.model_client import ModelClient, StreamingMode, summarize_error
+from bot.crews.model_client import ModelClient, StreamingMode, is_guardrail_failure, summarize_error
 from bot.crews.port import Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import BudgetExhausted, RunBudget
@@ -67,7 +67,9 @@ def _book_cost(channel: PipeEnd, spent: ModelUsage) -> None:
 def _classify_failure(cause: Exception, *, is_model_failure: bool) -> CrewFault:
     if isinstance(cause, BudgetExhausted):
         return CrewFault.UNPAID
-    return classify_model_error(cause) if is_model_failure or isinstance(cause, PromptTooLong) else CrewFault.UNANSWERED
+    if is_model_failure or isinstance(cause, PromptTooLong):
+        return classify_model_error(cause)
+    return CrewFault.INVALID_ANSWER if is_guardrail_failure(cause) else CrewFault.UNANSWERED
 
 
 def _run_job(job: Job, model: ModelSettings, channel: PipeEnd) -> Stopped:

@@ -348,7 +348,7 @@ def _is_streaming_refusal(request: Request, error: Exception) -> bool:
 def _detect_incomplete_answer(model_answer: ModelAnswer, request: Request) -> ModelCallFailed | None:
     """Return an error if the answer was cut off or is empty, and None otherwise."""
     if model_answer.answer_tokens >= request.answer_tokens:
-        return ModelCallFailed(
+        return errors.AnswerCutOff(
             f"the answer was cut off after {request.answer_tokens} tokens: "
             "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
         )
@@ -357,6 +357,11 @@ def _detect_incomplete_answer(model_answer: ModelAnswer, request: Request) -> Mo
 
 def _estimate_tokens(text: str) -> int:
     return len(text.encode()) // BYTES_PER_TOKEN
+
+
+def is_guardrail_failure(error: BaseException) -> bool:
+    """Return whether ``error`` says that a model did not correct an answer of the wrong form."""
+    return bool(_GUARDRAIL_FAILURE.match(" ".join(str(error).split())))
 
 
 def summarize_error(error: BaseException, model: ModelSettings) -> str:

@@ -115,6 +115,7 @@ class CrewFault(StrEnum):
     AGENT_STOPPED = "agent-stopped"
     NO_ANSWER_FILE = "no-answer-file"
     HUGE_ANSWER = "huge-answer"
+    """A crew can have this value and the next too."""
     INVALID_ANSWER = "invalid-answer"
     UNKNOWN_ISSUE = "unknown-issue"
     """This value and those below are for a well-formed answer to a wish, by an agent or a crew."""

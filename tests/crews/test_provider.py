@@ -88,7 +88,7 @@ def test_provider_failure_falls_back_to_matching_by_title_and_reports_the_fault(
     finished = asking.run(make_crew_job())
 
     assert finished.engine is DraftAuthorKind.TEMPLATE
-    assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.UNANSWERED)
+    assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.INVALID_ANSWER)
     assert finished.trouble is not None
     assert told in finished.trouble
     assert "\n" not in finished.trouble

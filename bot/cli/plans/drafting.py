@@ -176,7 +176,8 @@ def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandRepl
     if report.trouble and report.fault is CrewFault.ABSENT:
         return _add_install_command(report.trouble, reply)
     paragraphs = []
-    if report.body and report.fault and (reason := explain_crew_fault(report.fault)) not in reply.get("text", ""):
+    reason = explain_crew_fault(report.fault, report.flaws) if report.body and report.fault else ""
+    if reason not in reply.get("text", ""):
         paragraphs.append(f"This proposal was made without the model, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")

@@ -17,6 +17,10 @@ class PromptTooLong(ModelCallFailed):
     """The error for a prompt that does not fit the model's context. A shorter one may fit."""
 
 
+class AnswerCutOff(ModelCallFailed):
+    """The error for an answer that has used up the tokens that it may have."""
+
+
 class ProviderBusy(ModelCallFailed):
     """The error for a server that asks for a longer wait than the budget allows."""
 
@@ -99,6 +103,7 @@ def classify_model_error(error: BaseException) -> CrewFault:
     names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
     applies_by_fault = {
         CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
+        CrewFault.HUGE_ANSWER: isinstance(error, AnswerCutOff),
         CrewFault.DENIED: status in (401, 403),
         CrewFault.NOT_FOUND: status in (404, 405),
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},

@@ -12,7 +12,7 @@ from bot.dashboard.translation import message
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_report_cause, make_step_cause
 from bot.features.plans.drafts.table import list_open_drafts
-from bot.features.plans.drafts.texts import TEXTS
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.record.inbound import Inbound
@@ -58,8 +58,7 @@ async def build_ended_page(
         if report.fault is CrewFault.EMPTY:
             ended = replace(ended, error=message("ecos found nothing to propose."))
         elif report.body is None:
-            texts = TEXTS[state.policy.language]
-            fault = str(texts.why_failed(fault=report.fault.value)) if report.fault else ""
+            fault = str(explain_crew_fault(report.fault, report.flaws, state.policy.language)) if report.fault else ""
             ended = replace(ended, error=message("No proposal was written."), fault=fault)
         if report.body is None:
             ended = replace(ended, wish=_read_wish(name, parts))

@@ -58,6 +58,8 @@ class Wish:
     """The recipients that read it with their task, and so need no repair."""
     missed: tuple[IssueId, ...] = ()
     """What it concerns and cannot reach: the person has no right there, or the item was closed."""
+    flaws: tuple[str, ...] = ()
+    """Why ecos refused all that a planner proposed, as the macro ``flaw_name`` names it."""
 
     @property
     def is_with_planner(self) -> bool:

@@ -41,7 +41,9 @@ COMMANDS = (
     "docs --lines",
     "split",
 )
-FAILED = re.compile("because the (model gave no usable answer|budget for models is used up|plan does not fit)")
+FAILED = re.compile(
+    "because the (model gave no usable answer|model.{1,6}s answer was|budget for models is used up|plan does not fit)"
+)
 NAMED = "the model `openai/smollm2`"
 """A text says either why the model's answer was not used, or that it was."""
 
@@ -117,4 +119,4 @@ async def test_each_drafting_command_stays_within_budget_with_a_real_small_model
 def test_doctor_reports_the_outcome_of_its_test_question_to_a_real_model(llama: dict[str, str]) -> None:
     (found,) = (finding for finding in check_crews(llama, None, Instant(0)) if finding.about == "crews, model")
 
-    assert re.search("answered a small question|no usable answer.*(no valid|cut off)", found.words)
+    assert re.search("answered a small question|answer was.*(no valid|cut off)", found.words)

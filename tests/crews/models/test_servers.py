@@ -130,7 +130,7 @@ def test_model_echoing_the_example_from_the_prompt_is_rejected(
     provider.behaviour = parrot
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.UNANSWERED)
+    assert (finished.engine, finished.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.INVALID_ANSWER)
     assert str(finished.trouble).startswith(f"{part}: no valid answer: $.pairs: expected")
 
 

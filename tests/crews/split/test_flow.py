@@ -13,7 +13,7 @@ from bot.crews.split.step_order import MAX_PROPOSALS
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import CrewHarness
-from tests.crews.provider import Provider
+from tests.crews.provider import Provider, Reply, make_completion_reply
 from tests.crews.roadmap import PLAN, make_crew_job
 from tests.crews.split.script import (
     build_planner_answer,
@@ -107,6 +107,19 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
 
     assert len(provider.asked) == MAX_PROPOSALS
     assert finished.proposal is not None
+
+
+@pytest.mark.parametrize(("answer_tokens", "fault"), [(10, CrewFault.INVALID_ANSWER), (20_000, CrewFault.HUGE_ANSWER)])
+def test_planner_whose_answer_is_prose_or_cut_off_fails_with_that_reason(
+    asking: CrewHarness, provider: Provider, answer_tokens: int, fault: CrewFault
+) -> None:
+    completion = json.loads(make_completion_reply("I think that all is done.").body)
+    completion["usage"]["completion_tokens"] = answer_tokens
+    provider.behaviour = lambda _: Reply(body=json.dumps(completion).encode())
+
+    finished = asking.run(Bot().job())
+
+    assert (finished.proposal, finished.fault) == (None, fault)
 
 
 def test_planner_calling_tools_endlessly_is_stopped(asking: CrewHarness, provider: Provider) -> None:

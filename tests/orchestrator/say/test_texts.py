@@ -32,6 +32,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "state": ("open",),
     "value": ("open",),
     "fault": ("late",),
+    "flaw_name.flaw": ("cycle",),
     "left_out_reason": (
         "archived",
         "fork",
@@ -164,6 +165,7 @@ STRINGS = {
     "MergeEnded.merge_commit": "the id of a commit",
     "MergeTestRegistrationChanged.runner": "a registered agent, and the short name of its runner",
     "MergeHeadMoved.head": "the id of a commit",
+    "DraftFailed.flaws": "ecos's own few words",
     "DraftFailed.choice_problem": "one of ecos's own few words",
     "DraftFailed.trouble": "written by earlier versions only",
     "DraftTextRecorded.trouble": "what a model's provider said, for the operator alone",

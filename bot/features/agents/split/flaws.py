@@ -1,5 +1,6 @@
 """Defines the flaws that a proposal can have."""
 
+from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
@@ -46,3 +47,9 @@ class ProposalProblem:
     flaw: ProposalFlaw
     item: IssueId | None = None
     """The existing item that the issue repeats, or that would wait for it."""
+
+
+def list_flaws(problems: Iterable[ProposalProblem]) -> tuple[str, ...]:
+    """List each flaw of ``problems`` once. Uncovered lines count only alone, since each dropped issue leaves some."""
+    flaws = dict.fromkeys(problem.flaw for problem in problems)
+    return tuple(flaw.value for flaw in flaws if flaw is not ProposalFlaw.UNCOVERED or len(flaws) == 1)

@@ -289,6 +289,7 @@ class SplitRunner(DraftRunner):
             cites=(item, *split.cites),
             trouble=finished.trouble,
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
+            flaws=split.flaws if split.fault else (),
         )
         is_whole_answer = not (brief.wish or (finished.proposal and finished.proposal.lines_read))
         closes_plan = is_whole_answer and should_close_plan(report, verified, self._build_audience(item))

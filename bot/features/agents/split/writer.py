@@ -17,7 +17,7 @@ from bot.features.agents.split.batches.survey import TEXTS as BATCH_TEXTS
 from bot.features.agents.split.copying import do_passages_add_to
 from bot.features.agents.split.coverage import PlanCoverage
 from bot.features.agents.split.earlier_work.waits import describe_waits
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem, list_flaws
 from bot.features.agents.split.left_out import render_as_code, render_left_out_sections
 from bot.features.agents.split.names import abridge_repositories, resolve_repository_name
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
@@ -32,7 +32,7 @@ from bot.features.agents.split.without_model.shares import FilesByRepo
 from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
 from bot.features.agents.split.wording import find_external_urls, find_urls
 from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
-from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
@@ -62,6 +62,8 @@ class RenderedProposal:
     """The items that the text names. The number 0 stands for a repository."""
     signature: str = ""
     """The paragraphs about the model that answered. They are set even if there is no text."""
+    flaws: tuple[str, ...] = ()
+    """Why ecos refused all that the model proposed."""
 
 
 def render_proposal(
@@ -80,6 +82,7 @@ def render_proposal(
     """
     writer = _ProposalRenderer(brief, audience)
     fault = finished.fault
+    flaws: tuple[str, ...] = ()
     say = TEXTS[audience.language]
     if verified is not None:
         lines_read = finished.proposal.lines_read if finished.proposal else None
@@ -91,15 +94,16 @@ def render_proposal(
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
             return replace(rendered, engine=DraftAuthorKind.CREW)
-        fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNANSWERED
+        fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNFIT_ISSUES
+        flaws = rendered.flaws
     if brief.wish:  # only a model can meet it
-        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault)
-    failure_reason = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
+        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
+    failure_reason = fault and explain_crew_fault(fault, flaws, audience.language)
     has_details = fault not in (None, CrewFault.ABSENT)
     signature = say.by_lines(why=failure_reason or "", has_details=has_details)
     if finished.agent:
         signature = say.agent_fell_back(agent=finished.agent, why=failure_reason)
-    return replace(writer.render_from_units(signature, files), fault=fault)
+    return replace(writer.render_from_units(signature, files), fault=fault, flaws=flaws)
 
 
 def render_without_planning(brief: Brief, form: BatchForm, opening: Markdown, audience: Audience) -> RenderedProposal:
@@ -204,7 +208,7 @@ class _ProposalRenderer:
         issues, problems = self._drop_issues_with_markup(verified)
         only_repeats = not self._brief.theory and {problem.flaw for problem in problems} == {ProposalFlaw.DUPLICATE}
         if not (issues or only_repeats or any(entry.why for entry in verified.left_out)):
-            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None, flaws=list_flaws(problems))
         issues, written = self._complete_issues(issues, verified.left_out)
         if reasons_to_hold := [*self._list_reasons_to_hold_plan()]:
             unticked_keys = [issue.key for issue in written]

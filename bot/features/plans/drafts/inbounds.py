@@ -67,6 +67,8 @@ class CrewReported(CrewOutputInbound):
     """
     choice_position: int = 0
     """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
+    flaws: tuple[str, ...] = ()
+    """Why ecos refused all that a planner proposed, as the macro ``flaw_name`` names it."""
 
 
 @kind("draft-lapsed")

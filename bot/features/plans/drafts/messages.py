@@ -48,6 +48,8 @@ class DraftFailed(Message):
     """
     choice_position: int = 0
     """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
+    flaws: tuple[str, ...] = ()
+    """Why ecos refused all that a planner proposed, as the macro ``flaw_name`` names it."""
 
 
 @kind("draft-settled")

@@ -194,7 +194,8 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),))
     if wish := find_wish_of_draft(item, draft_id, situation.known):
         is_routed = wish.stage is not WishStage.PLANNING
-        wish = replace(wish, stage=WishStage.UNANSWERED if is_routed else WishStage.FAILED, fault=report.fault)
+        stage = WishStage.UNANSWERED if is_routed else WishStage.FAILED
+        wish = replace(wish, stage=stage, fault=report.fault, flaws=report.flaws)
         ended += Decision((WishNoted(item, wish.key, wish),))
         if not is_routed:  # The comment that says who gets it instead has the reason.
             return ended
@@ -205,6 +206,7 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
         issue_count=report.issue_count,
         choice_problem=report.choice_problem,
         choice_position=report.choice_position,
+        flaws=report.flaws,
     )
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)

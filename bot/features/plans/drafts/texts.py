@@ -227,9 +227,11 @@ def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
     return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
 
 
-def explain_crew_fault(fault: CrewFault) -> Markdown:
-    """Explain the cause of ``fault`` and what to do about it, in English for the terminal."""
-    return TEXTS[Language.ENGLISH].why_failed(fault=fault.value)
+def explain_crew_fault(fault: CrewFault, flaws: Sequence[str] = (), language: Language = Language.ENGLISH) -> Markdown:
+    """Explain the cause of ``fault``, with the ``flaws`` of a refused answer. No word of a model is in it."""
+    texts = TEXTS[language]
+    why = texts.why_failed(fault=fault.value)
+    return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
 def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
@@ -244,7 +246,7 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
             is_public=is_public,
             nearest=nearest,
         )
-    reason = texts.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
+    reason = explain_crew_fault(message.fault, message.flaws, audience.language) if message.fault else message.trouble
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
     return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)

@@ -469,7 +469,7 @@ def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() 
         (Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.LATE), "took too long"),
         (
             Finished((), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())),
-            "no usable answer",
+            "no issue that can be filed",
         ),
     ],
 )

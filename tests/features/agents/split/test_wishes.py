@@ -196,7 +196,7 @@ def test_wish_whose_proposal_went_stale_is_unanswered_until_it_is_sent_again():
 def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_is_absent(monkeypatch):
     world = WishHarness()
     failures = (CrewFault.UNPAID, answer(), answer(world.plan), answer(issues=(replace(NEW_ISSUE, body="@tom"),)))
-    reasons = ("the budget", "it named no issue", "it named an item", "none of its issues")
+    reasons = ("the budget", "it named no issue", "it named an item", "the model proposed no issue")
 
     for failure, reason in zip(failures, reasons, strict=True):
         assert f"no usable answer: {reason}" in world.wish(failure)
@@ -204,6 +204,13 @@ def test_wish_goes_to_every_pull_request_if_the_planner_fails_answers_badly_or_i
     assert "planner" not in world.wish()
 
     assert [len(texts) for _, texts in world.do_jobs()] == [5, 5]
+
+
+def test_thread_says_why_the_issues_for_a_wish_were_refused_without_their_words():
+    reply = WishHarness((), done=1).wish(answer(issues=(replace(NEW_ISSUE, body="- Ask @zebra."),)))
+
+    assert "no issue that can be filed (a mention that would notify somebody)" in reply
+    assert "zebra" not in reply
 
 
 def test_plan_of_one_issue_and_no_description_asks_the_planner_too_and_a_wish_needs_words():

@@ -18,7 +18,7 @@ from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.agents.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
-from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind
 from bot.record.link import Link
@@ -141,7 +141,7 @@ def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[s
 def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) -> str:
     """Render the title and first paragraphs of a proposal that has no new issues."""
     say = TEXTS[audience.language]
-    failure_reason = DRAFT_TEXTS[audience.language].why_failed(fault=proposal.fault.value) if proposal.fault else ""
+    failure_reason = explain_crew_fault(proposal.fault, proposal.flaws, audience.language) if proposal.fault else ""
     paragraphs = (f"## {say.title()}", proposal.signature, say.only_dependencies(why=failure_reason))
     return "\n\n".join(filter(None, paragraphs))
 

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId, TextId
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
 from bot.features.agents.repairs.wishes import list_earlier_wishes, read_planner_reply
-from bot.features.agents.split.flaws import ProposalFlaw
+from bot.features.agents.split.flaws import ProposalFlaw, list_flaws
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.names import resolve_item_name
 from bot.features.agents.split.text_check import TextChecker
@@ -97,7 +97,7 @@ def check_answer(
     earlier_issues = brief.wish.earlier.issues if brief.wish.earlier else ()
     has_new_issues = bool(proposal.issues) and proposal.issues != earlier_issues
     if has_new_issues and not verified.issues:
-        raise NoDraft(CrewFault.UNFIT_ISSUES)
+        raise NoDraft(CrewFault.UNFIT_ISSUES, flaws=list_flaws(verified.problems))
     answer = WishAnswer(
         concerned=tuple(sorted(filter(None, concerned))),
         reply=_screen_reply(proposal.reply, brief, lookups, audience),

@@ -7,7 +7,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, Visibility
 from bot.features.agents.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
 from bot.features.agents.split.wishes.inbounds import WishAdvanced, WishSubmitted
-from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -69,7 +69,7 @@ def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markd
 
     outcome = TEXTS[language].outcome(
         stage="planning" if wish.is_with_planner else wish.stage.value,
-        why=wish.fault and DRAFT_TEXTS[language].why_failed(fault=wish.fault.value),
+        why=wish.fault and explain_crew_fault(wish.fault, wish.flaws, language),
         sent=join_names(item for item in wish.recipients if item not in (*wish.pending, *wish.missed)),
         pending=join_names(wish.pending),
         missed=join_names(wish.missed),

@@ -27,7 +27,9 @@ class NoDraft(Exception):
         *,
         choice_problem: str = "",
         choice_position: int = 0,
+        flaws: tuple[str, ...] = (),
     ) -> None:
+        self.flaws = flaws
         self.choice_problem = choice_problem
         self.choice_position = choice_position
         self.issue_count = issue_count
@@ -83,32 +85,16 @@ class DraftWriter(FeatureWorker):
         try:
             await self._write_draft(name)
         except NoDraft as no_draft:
-            await self._end_draft_with_fault(
-                name,
-                no_draft.fault,
-                no_draft.trouble,
-                no_draft.issue_count,
-                choice_problem=no_draft.choice_problem,
-                choice_position=no_draft.choice_position,
-            )
+            await self._end_draft_with_fault(name, no_draft)
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
-            await self._end_draft_with_fault(name, CrewFault.BROKEN)
+            await self._end_draft_with_fault(name, NoDraft(CrewFault.BROKEN))
 
     async def _write_draft(self, name: DraftId) -> None:
         """Make the draft's text and report it to the log, or raise ``NoDraft``."""
         raise NotImplementedError
 
-    async def _end_draft_with_fault(
-        self,
-        name: DraftId,
-        fault: CrewFault,
-        trouble: str | None = None,
-        issue_count: int = 0,
-        *,
-        choice_problem: str = "",
-        choice_position: int = 0,
-    ) -> None:
+    async def _end_draft_with_fault(self, name: DraftId, failure: NoDraft) -> None:
         draft = self._get_unwritten_draft(name)
         if draft is not None:
             failure_report = CrewReported(
@@ -117,11 +103,12 @@ class DraftWriter(FeatureWorker):
                 DraftAuthorKind.TEMPLATE,
                 None,
                 None,
-                trouble=trouble,
-                fault=fault,
-                issue_count=issue_count,
-                choice_problem=choice_problem,
-                choice_position=choice_position,
+                trouble=failure.trouble,
+                fault=failure.fault,
+                issue_count=failure.issue_count,
+                choice_problem=failure.choice_problem,
+                choice_position=failure.choice_position,
+                flaws=failure.flaws,
             )
             await self._log_report(failure_report)
 
