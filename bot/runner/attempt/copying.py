@@ -26,7 +26,8 @@ async def make_copy(
 ) -> AttemptResult | None:
     """Compare the workspace with the job's source, and write the copy. Return a result if the attempt ends here."""
     job = claim.job
-    say = _TEXTS[Language(job.language)]
+    language = Language(job.language)
+    say = _TEXTS[language]
 
     async def ask(question: str, detail: str) -> AttemptResult:
         is_posted = await post_question(parts, job, workspace, question)
@@ -45,7 +46,7 @@ async def make_copy(
             if is_allowed:
                 await write_copy(git, outcome)
     except CopyRefused as refusal:
-        return await ask(say.copy_refused(reason=str(refusal)), "the copy cannot be made")
+        return await ask(say.copy_refused(reason=refusal.obstacle.describe(language)), "the copy cannot be made")
     except Outage as outage:
         return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(outage))
     if not is_allowed:

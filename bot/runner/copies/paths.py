@@ -3,12 +3,13 @@
 import re
 from collections.abc import Collection, Mapping
 
+from bot.runner.copies.errors import Obstacle, RefusalReason
 from bot.runner.git.diff import SUBMODULE_MODE
 from bot.runner.git.disk_limits.mode_rules import EXECUTABLE_MODE, FILE_MODE, LINK_MODE
 from bot.runner.git.disk_limits.name_rules import list_prefixes
 
 REGULAR_MODES = (FILE_MODE, EXECUTABLE_MODE)
-NOUNS_BY_SPECIAL_MODE = {LINK_MODE: "a symbolic link", SUBMODULE_MODE: "a submodule"}
+_REASONS_BY_MODE = {LINK_MODE: RefusalReason.LINK, SUBMODULE_MODE: RefusalReason.SUBMODULE}
 _UNSAFE_NAME_PATTERN = re.compile(r"[. ]*|(?:\.git|git~1)[. ]*(?::.*)?|.*[\x00-\x1f\\].*", re.IGNORECASE | re.DOTALL)
 """Matches a name that leaves its folder or means ``.git``, also as Windows reads it."""
 
@@ -23,19 +24,19 @@ def is_safe_path(path: str) -> bool:
     return not any(map(_UNSAFE_NAME_PATTERN.fullmatch, path.split("/")))
 
 
-def find_obstacle(paths: Collection[str], modes: Mapping[str, str]) -> str | None:
-    """Say what keeps files from being written at ``paths``. ``modes`` has the mode of each file of the repository."""
+def find_obstacle(paths: Collection[str], modes: Mapping[str, str]) -> Obstacle | None:
+    """Find what keeps files from being written at ``paths``. ``modes`` has the mode of each file of the repository."""
     folders = {folder for path in modes for folder in list_prefixes(path)[:-1]}
     spellings = {path.lower(): path for path in (*folders, *modes)}
     for path in paths:
         for prefix in list_prefixes(path):
-            if noun := NOUNS_BY_SPECIAL_MODE.get(modes.get(prefix, "")):
-                return f"{prefix} is {noun} here"
+            if reason := _REASONS_BY_MODE.get(modes.get(prefix, "")):
+                return Obstacle(reason, prefix)
             if prefix != path and prefix in modes:
-                return f"{prefix} is a file here, but a folder in the source"
+                return Obstacle(RefusalReason.FILE, prefix)
             if prefix == path and prefix in folders:
-                return f"{prefix} is a folder here, but a file in the source"
+                return Obstacle(RefusalReason.FOLDER, prefix)
             if prefix not in folders and prefix not in modes and prefix.lower() in spellings:
                 # Windows and macOS would write over the other file.
-                return f"{prefix} is spelled {spellings[prefix.lower()]} here"
+                return Obstacle(RefusalReason.SPELLING, prefix, spelling=spellings[prefix.lower()])
     return None

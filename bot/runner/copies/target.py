@@ -7,13 +7,13 @@ executable bit loses none.
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from bot.runner.copies.errors import CopyRefused, NewCopyRefused
+from bot.runner.copies.errors import CopyRefused, NewCopyRefused, Obstacle, RefusalReason
 from bot.runner.copies.paths import REGULAR_MODES, find_obstacle
 from bot.runner.copies.rules import CopyOutcome, RegularFile, SourceFiles, TargetFiles, judge_copy
 from bot.runner.git.diff import read_blob_contents
 from bot.runner.git.disk_limits.mode_rules import EXECUTABLE_MODE, FILE_MODE
 from bot.runner.git.index import read_index, restore_files
-from bot.runner.git.program import Git, sanitize_message, split_nul_separated
+from bot.runner.git.program import Git, split_nul_separated
 from bot.runner.git.tree_entries import TreeEntry
 
 _ABSENT_VALUES = ("unspecified", "unset")
@@ -51,13 +51,13 @@ async def compare_copy(git: Git, source: SourceFiles) -> CopyOutcome:
     modes = {path: entry.mode for path, entry in index.items() if path not in outcome.deleted}
     obstacle = find_obstacle(outcome.written, modes)
     if not obstacle and (filtered := sorted(outcome.written.keys() & attributes.get("filter", ()))):
-        obstacle = f".gitattributes give {filtered[0]} to a filter here, such as Git LFS"
+        obstacle = Obstacle(RefusalReason.FILTER, filtered[0])
     if not obstacle and (ignored := await _list_ignored(git, outcome.written.keys() - index.keys())):
-        obstacle = f"git ignores {ignored[0]} here"
+        obstacle = Obstacle(RefusalReason.IGNORED, ignored[0])
     if obstacle:
         has_path = any(f"{path}/".startswith(f"{source.source.path}/") for path in index)
         refusal = CopyRefused if has_path else NewCopyRefused
-        raise refusal(f"{sanitize_message(obstacle)}: change that, or leave this repository out")
+        raise refusal(obstacle)
     return outcome
 
 

@@ -71,8 +71,8 @@ class SharedFiles:
 
 
 @asynccontextmanager
-async def open_shared_files(folder):
-    async with open_machine(folder, shop("api", "web", policy=CODE_SHARING_POLICY)) as machine:
+async def open_shared_files(folder, **policy):
+    async with open_machine(folder, shop("api", "web", policy=CODE_SHARING_POLICY | policy)) as machine:
         machine.lab.person.merges = False
         profile = load_script(COPY_PROFILE, {"XDG_CONFIG_HOME": str(folder)})
         await machine.parts.bot.call(ENROLL, Enroll(COPY_PROFILE))

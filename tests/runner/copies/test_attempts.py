@@ -11,6 +11,7 @@ from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.record.looks import COPY_PROFILE
 from bot.runner_api.operations import NEXT
+from tests.english_words import list_english_writes
 from tests.runner.copies.harness import ISSUE, PLAN, REQUEST, open_shared_files
 from tests.runner.git.origin import UNKNOWN_TOKEN
 
@@ -112,6 +113,20 @@ async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):
     await shared.push("web", {".gitignore": None})
     await shared.say(ISSUE, "Done.")
     assert await shared.run_copies() == ["pull-request"]
+
+
+async def test_obstacle_is_named_in_french_in_a_french_repository(tmp_path):
+    async with open_shared_files(tmp_path, language="fr") as shared:
+        await shared.push("api", {HOOK: NEW})
+        await shared.approve_copy(HOOK)
+        await shared.push("web", {".gitignore": "hooks\n"})
+
+        assert await shared.run_copies() == ["asked"]
+        assert "git ignore hooks/check ici" in "".join(shared.lab.comments(ISSUE))
+        await shared.push("web", {".gitignore": None})
+        await shared.say(ISSUE, "C'est corrigé.")
+        assert await shared.run_copies() == ["pull-request"]
+        assert list_english_writes(shared.lab.stage.world) == []
 
 
 async def test_local_change_that_conflicts_with_the_pull_request_is_overwritten_only_after_that_answer(shared):

@@ -2,10 +2,13 @@
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.record.looks import CopySource, CopyState
+from bot.runner.copies.errors import Obstacle, RefusalReason
 from bot.runner.copies.line_ends import digest_content
 from bot.runner.copies.paths import find_obstacle, is_safe_path, tidy_path
 from bot.runner.copies.rules import RegularFile, SourceFiles, TargetFiles, judge_copy
+from tests.english_words import list_english_lines
 
 EQUAL, BEHIND, MISSING, CHANGED = CopyState.EQUAL, CopyState.BEHIND, CopyState.MISSING, CopyState.CHANGED
 OLD, NEW = "# vérifie\nold\n".encode(), "# vérifie\nnew\n".encode()
@@ -134,4 +137,16 @@ def test_typed_path_is_read_as_git_writes_it(typed):
     ],
 )
 def test_what_is_in_the_way_of_a_copy_is_named(modes, obstacle):
-    assert find_obstacle(["tools/sync"], modes) == obstacle
+    found = find_obstacle(["tools/sync"], modes)
+
+    assert (found and found.describe(Language.ENGLISH).partition(":")[0]) == obstacle
+
+
+@pytest.mark.parametrize("reason", RefusalReason)
+def test_each_refusal_of_a_copy_has_its_own_french_sentence(reason):
+    def describe(reason):
+        return Obstacle(reason, "hooks/check", "acme/api", "main", amount=5001, most=5000).describe(Language.FRENCH)
+
+    assert list_english_lines(describe(reason)) == []
+    assert "\\" not in describe(reason)
+    assert [other for other in RefusalReason if describe(other) == describe(reason)] == [reason]
