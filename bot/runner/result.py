@@ -37,6 +37,10 @@ class AttemptResult(NamedTuple):
     """The change of workflows that needs an approval."""
     exit_code: int | None = None
     """The code with which a script has failed."""
+    cause: str = ""
+    """Chooses the French words for ``detail`` in a script's question, if ``ending`` does not tell which they are."""
+    subject: str = ""
+    """The command or the path that those words name."""
     script_failure: ScriptFailure | None = None
     foreign_head: str = ""
     """The newest commit of a branch that has a person's work, which a script's result would replace."""

@@ -472,7 +472,7 @@ class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=Tru
     """Why the attempt of a script has published nothing. The texts have no secrets, and no folders of the machine."""
 
     detail: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
-    """The runner's own words."""
+    """The runner's own words, in the job's language."""
     exit_code: Annotated[int, Meta(ge=-(2**32), le=2**32)] | None = None
     """It is set only if the script itself has failed."""
     output: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""

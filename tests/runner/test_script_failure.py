@@ -1,10 +1,13 @@
-"""A script's output reaches GitHub without the folders of the machine."""
+"""A script's output reaches GitHub without the folders of the machine, and its cause in the thread's language."""
 
 from pathlib import Path
 
 import pytest
 
-from bot.runner.attempt.script_failure import hide_folders
+from bot.basics.vocabulary import Language
+from bot.record.clients import AgentAttemptEnding
+from bot.runner.attempt.script_failure import hide_folders, word_cause
+from bot.runner.result import AttemptResult
 
 
 @pytest.mark.parametrize(
@@ -27,3 +30,18 @@ from bot.runner.attempt.script_failure import hide_folders
 )
 def test_absolute_path_keeps_only_the_name_of_its_file(output, shown):
     assert hide_folders(output, [Path("/home/Marie Dupont"), Path()]) == shown
+
+
+@pytest.mark.parametrize(
+    ("ending", "cause", "french"),
+    [
+        (AgentAttemptEnding.TESTS_FAILED, "test", "la commande de test `make a_b && c` a échoué"),
+        (AgentAttemptEnding.SILENT, "", "une commande est restée trop longtemps sans rien écrire"),
+        (AgentAttemptEnding.REFUSED, "", "(en anglais) it is <bad>"),
+    ],
+)
+def test_cause_is_plain_text_in_the_language_of_the_thread(ending, cause, french):
+    result = AttemptResult(ending, "it is <bad>", cause=cause, subject="make a_b && c")
+
+    assert word_cause(result, Language.FRENCH) == french
+    assert word_cause(result, Language.ENGLISH) == result.detail

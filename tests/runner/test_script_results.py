@@ -9,6 +9,7 @@ from bot.lab.runs.lab import PROFILE, REVIEWER, shop
 from bot.lab.sandbox import acts
 from bot.runner.slots import AgentRunner
 from bot.runner_api.runs import Next
+from tests.english_words import list_english_writes
 from tests.lab.runs.git_harness import Checkout, cloned
 from tests.runner.machine import RunnerMachine, open_machine
 
@@ -232,6 +233,18 @@ async def test_question_has_the_exit_code_and_the_output_and_blames_the_script_o
     question = chore.read_question()
     assert "too many files" in question
     assert "script has failed" not in question
+
+
+async def test_question_has_the_cause_in_french_in_a_french_repository(tmp_path):
+    async with open_machine(tmp_path, shop("api", policy={"language": "fr"})) as machine:
+        chore = Chore(machine, await cloned(machine.lab, tmp_path))
+        machine.lab.open("api", "Mettre la liste à jour")
+        await chore.say(PLAN, f"/ecos split --script {PROFILE}")
+        await chore.say(PLAN, "/ecos approve")
+
+        assert await chore.run("echo new > new.txt", (("test", "!", "-e", "new.txt"),)) == ["tests-failed"]
+        assert list_english_writes(machine.lab.stage.world) == []
+        assert "la commande de test" in "".join(machine.lab.comments(ISSUE))
 
 
 @pytest.mark.parametrize("thread", [PLAN, pytest.param(ISSUE, marks=pytest.mark.long)])

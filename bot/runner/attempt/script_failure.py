@@ -4,13 +4,16 @@ import re
 from collections.abc import Iterable
 from pathlib import Path
 
+from bot.basics.vocabulary import Language
 from bot.runner.agents.log import read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.wording import take_last_lines
 from bot.runner_api.runs import MAX_CAUSE_CHARS, RunnerJob, ScriptFailure
 from bot.text.hidden_text import strip_invisible_characters
+from bot.text.templates import Markdown, MessageTemplates
 
+_TEXTS = MessageTemplates(__file__)
 _MAX_OUTPUT_LINES = 15
 _OWN_LINE_PREFIXES = ("--- ", "=== ")
 """How the runner's own lines in a log begin. They have whole command lines."""
@@ -36,11 +39,18 @@ def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptR
     output = clean(result.whole_output or result.output)
     lines = [line for line in output.splitlines() if line.strip() and not line.startswith(_OWN_LINE_PREFIXES)]
     return ScriptFailure(
-        detail=clean(result.detail)[:MAX_CAUSE_CHARS],
+        detail=clean(word_cause(result, Language(job.language)))[:MAX_CAUSE_CHARS],
         exit_code=result.exit_code,
         output=take_last_lines("\n".join(lines[-_MAX_OUTPUT_LINES:]), MAX_CAUSE_CHARS),
         sources=read_log_sources(parts.folder.get_issue_files(job.item).log),
     )
+
+
+def word_cause(result: AttemptResult, language: Language) -> str:
+    """Say in plain text why the attempt has failed. A cause without French words is marked as English."""
+    say = _TEXTS[language]
+    cause = result.cause or result.ending.value
+    return str(say.script_cause(cause=cause, subject=Markdown(result.subject), detail=Markdown(result.detail)))
 
 
 def hide_folders(text: str, known_folders: Iterable[Path]) -> str:

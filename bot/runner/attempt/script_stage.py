@@ -51,7 +51,8 @@ class ScriptStage:
         """Give the workspace the files on which the script starts. Return a result if it must not run."""
         self._files.update_attempt(unpushed_turn=None)
         if self._job.issue_to_revert:
-            return AttemptResult(AgentAttemptEnding.REFUSED, "the work of a dropped issue cannot be taken out cleanly")
+            detail = "the work of a dropped issue cannot be taken out cleanly"
+            return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="dropped-work")
         if has_conflicts or workspace.has_unpublished_commit:
             has_conflicts = bool(await workspace.discard_work())
         if await self._would_replace_foreign_commit(workspace):
@@ -61,7 +62,7 @@ class ScriptStage:
             self._published = workspace.copy_record()
         if await workspace.start_over():
             detail = "the work of other issues on the plan's branch has conflicts, which no script can resolve"
-            return AttemptResult(AgentAttemptEnding.REFUSED, detail)
+            return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="conflicts")
         return None
 
     async def _would_replace_foreign_commit(self, workspace: Workspace) -> bool:
@@ -127,7 +128,7 @@ class ScriptStage:
                 self._files.update_attempt(reply=str(self._say.script_same()))
                 return AttemptResult(AgentAttemptEnding.REPLIED, "the script gives the same result as before")
             if not _FAILED_CHECK_REASONS.isdisjoint(job.needs_repair):
-                return AttemptResult(AgentAttemptEnding.NO_CHANGE, "a check has failed")
+                return AttemptResult(AgentAttemptEnding.NO_CHANGE, "a check has failed", cause="check")
         return await self._judge.judge_work(workspace, context, passed_before=True)
 
     async def _report_no_change(self, workspace: Workspace) -> AttemptResult:
@@ -136,7 +137,7 @@ class ScriptStage:
         await self._claim.ensure_still_valid()
         if paths := [change.path for change in await workspace.list_unpublished() if change.may_be_work]:
             detail = f"the script changed only files that are not published, such as {paths[0]}"
-            return AttemptResult(AgentAttemptEnding.REFUSED, detail)
+            return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="unpublished", subject=paths[0])
         if job.pull_request and not workspace.has_work_of_other_issues:
             mark = render_agent_mark(workspace.base_commit)
             words = self._say.pull_needless(base=workspace.base, commit=workspace.base_commit[:12])

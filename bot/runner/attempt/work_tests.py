@@ -277,7 +277,8 @@ class WorkTester:
 
 
 def _blame_set_up(failure: SetUpFailure) -> AttemptResult:
-    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, failure.detail + failure.cause, failure.output)
+    detail = failure.detail + failure.cause
+    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, failure.output, cause="set-up", subject=failure.label)
 
 
 def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
@@ -286,4 +287,6 @@ def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
         f"{failures[0].run.detail} (`{failures[0].run.label}`)",
         describe_new_failures(failures),
         whole_output=join_outputs(failures),
+        cause="test",
+        subject=failures[0].run.label,
     )
