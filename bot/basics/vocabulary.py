@@ -152,6 +152,10 @@ class ItemState(StrEnum):
     MERGED = "merged"
 
 
+OPERATOR_LOGIN = "operator"
+"""What stands in place of a login for the person who runs ecos, who acts without a GitHub account."""
+
+
 class Language(StrEnum):
     """The languages in which ecos writes on GitHub."""
 

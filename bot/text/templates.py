@@ -14,7 +14,7 @@ from pathlib import Path
 from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import OPERATOR_LOGIN, Language
 from bot.text.escape import escape_for_github, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 
@@ -83,8 +83,16 @@ def _escape_template_value(value: object) -> Markdown:
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 
+def _name_person_in_french(login: str, *, starts_sentence: bool = False) -> str:
+    """Return ``login``, unless it stands for the operator: that is an English word, and no account."""
+    if login != OPERATOR_LOGIN:
+        return login
+    return f"{'La' if starts_sentence else 'la'} personne qui fait tourner ecos"
+
+
 # Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
     autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
 )
 _ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
+_ENVIRONMENT.filters["person"] = _name_person_in_french

@@ -22,6 +22,7 @@ from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
 from bot.text.templates import Markdown, TemplateMacros
+from tests.english_words import list_english_writes
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
 pytestmark = pytest.mark.slow
@@ -146,6 +147,8 @@ def test_conversation_matches_recorded_transcript(path: Path, nth: int, observer
     case = list(_CASE.finditer(text))[nth]
     harness = ReplicaHarness(observer=observer, policy=build_test_policy(**POLICIES.get(path.stem, {})))
     said = transcript(harness, yaml.safe_load(case[2]))
+    if path.stem == "french":
+        assert list_english_writes(harness.world) == []
     if os.environ.get("REWRITE"):
         path.write_text(text[: case.start(3)] + said + "\n" + text[case.end(3) :], "utf-8")
         return

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
+from bot.basics.vocabulary import OPERATOR_LOGIN, Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command
@@ -25,7 +25,7 @@ from bot.text.mentions import ItemMention
 
 OPERATOR = UserId(0)
 """The user id of the person at the terminal of ecos's own machine, who has every right and no GitHub account."""
-DASHBOARD_OPERATOR = Actor(OPERATOR, "operator")
+DASHBOARD_OPERATOR = Actor(OPERATOR, OPERATOR_LOGIN)
 """The operator as a user of the dashboard, signed in with the key that the terminal printed."""
 
 

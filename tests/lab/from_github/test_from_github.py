@@ -14,10 +14,13 @@ from bot.lab.from_github.story import FromGitHub
 from bot.lab.runs.lab import run_lab
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from tests.end_to_end.demo.demo_harness import parse_demo_report, run_demo
+from tests.english_words import list_english_writes
 
 pytestmark = pytest.mark.slow
 
 STORY = resolve_story_path("github")
+QUOTED_FROM_AGENTS = {"> This line does it.", "> Put shipping.py and test_shipping.py back as they were."}
+"""What the scripted reviewer and agent say in any language."""
 UNRELIABLE = WebhookRates(duplicated=0.3, delayed=0.2, reordered=0.5, longest_delay=Duration(10_000))
 
 
@@ -30,6 +33,16 @@ def test_people_with_only_github_merge_a_sentence_although_two_leaders_are_kille
     assert report["failures"] == [], ended.stderr
     assert ended.returncode == 0
     assert (report["replicas"], report["kills"], report["pull_requests"], report["mentions"]) == (3, 2, 3, 4)
+
+
+@pytest.mark.long
+def test_french_story_writes_no_english_on_github(tmp_path: Path):
+    async def play() -> None:
+        async with run_lab(tmp_path, read_story(resolve_story_path("github-fr")), GROUP) as lab:
+            assert await FromGitHub(lab, print).play() == ()
+            assert {line.strip() for line in list_english_writes(lab.stage.world)} <= QUOTED_FROM_AGENTS
+
+    asyncio.run(play())
 
 
 @pytest.mark.long

@@ -8,7 +8,7 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
-from bot.basics.vocabulary import CheckLevel, Language
+from bot.basics.vocabulary import OPERATOR_LOGIN, CheckLevel, Language
 from bot.features.agents.repairs.persons_pulls import PushObstacle
 from bot.features.oversight.awareness.stage.position import StageCounts
 from bot.features.plans.drafts.research.matcher import ReferenceStatus
@@ -21,6 +21,8 @@ from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.merges import UnawaitedChecks
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
+from bot.work.reasons import WorkStatus
+from tests.english_words import list_english_lines
 from tests.orchestrator.say.harness import HOSTILE
 from tests.record.nouns import list_record_subclasses
 
@@ -76,6 +78,9 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "unawaited_checks.checks": (
         UnawaitedChecks(True, (HOSTILE,), UNSTARTED, (HOSTILE,), (HOSTILE,), True, (HOSTILE,)),
     ),
+    "similar_item.state": ("ouvert",),
+    "status.state": ("ouvert",),
+    "status.value": tuple(WorkStatus),
     "summary_list.name": ("finished",),
 }
 """What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
@@ -97,6 +102,10 @@ MERGE_NOTE_PARTS = (
     "gap_unannounced",
     "merge_alone",
 )
+ONLY_ABOUT_ACCOUNTS = ("made_native", "partly_read", "unread_row", "dependency", "what_happened", "diffs")
+"""The texts that never name the operator, since they tell what was done on GitHub."""
+ARXIV_CREDIT = "Thank you to arXiv"
+"""The start of the sentence that arXiv asks for, word for word."""
 
 
 STRINGS = {
@@ -206,6 +215,18 @@ def test_templates_escape_mentions_links_and_html_in_user_input(
         assert "evil.example" not in "".join(re.findall(r'href="([^"]*)"', page))
         assert "@anna" not in re.sub(r"<code>.*?</code>", "", page, flags=re.DOTALL)
         assert "<b>" not in page
+
+
+@pytest.mark.parametrize(("file", "name", "takes"), [*texts()])
+def test_french_template_has_no_english_word_even_if_the_operator_has_acted(
+    file: Path, name: str, takes: tuple[str, ...]
+) -> None:
+    said = MessageTemplates(str(file))[Language.FRENCH]
+    people = () if name in ONLY_ABOUT_ACCOUNTS else {"login", "by", "asked", "approved", "lost", "undone"} & {*takes}
+    for values in filled(name, takes):
+        text = str(getattr(said, name)(**values | dict.fromkeys(people, OPERATOR_LOGIN)))
+
+        assert [line for line in list_english_lines(text) if ARXIV_CREDIT not in line] == []
 
 
 def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:

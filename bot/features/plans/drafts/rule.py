@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.basics.vocabulary import IssueId, Permission
+from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, Permission
 from bot.features.plans.drafts import handlers
 from bot.features.plans.drafts.facts import (
     AutoUpdateStopped,
@@ -144,7 +144,7 @@ def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Itera
 
     A section whose proposal a person edited stays, but is no longer updated.
     """
-    by = Provenance(OPERATOR, "operator", Permission.ADMIN)
+    by = Provenance(OPERATOR, OPERATOR_LOGIN, Permission.ADMIN)
     yield from (
         DraftEnded(draft_id, DraftEndReason.REJECTED, by) for draft_id in list_open_drafts(item, situation.known)
     )
