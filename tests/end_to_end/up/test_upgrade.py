@@ -105,6 +105,61 @@ async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(la
     assert laptop.git.forbidden == []
 
 
+def install_script(laptop):
+    """Install the script ``policy``, which notes each start in the file ``starts``, and waits while ``hold`` exists."""
+    (laptop.folder / "bin/sleep").symlink_to(shutil.which("sleep"))
+    laptop.install(
+        "write-policy",
+        f"""echo started >> '{laptop.folder}/starts'
+        while [ -e '{laptop.folder}/hold' ]; do sleep 1; done
+        echo 'Write to noor.' > SECURITY.md""",
+    )
+    profiles = laptop.folder / "home/.config/ecos/profiles.yml"
+    profiles.parent.mkdir(parents=True)
+    profiles.write_text(json.dumps({"policy": {"script": True, "command": ["write-policy"]}}))
+    (laptop.folder / "starts").touch()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_script_at_work", [True, False], ids=["while-the-script-works", "before-the-review"])
+async def test_batch_of_a_release_is_finished_and_merged_after_an_upgrade(laptop, is_script_at_work):
+    variables = unpack_release(COMMIT_BY_RELEASE["0.4.0"], laptop.folder / "release")
+    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    install_script(laptop)
+    hold = laptop.folder / "hold"
+    if is_script_at_work:
+        hold.touch()
+
+    def count_starts():
+        return len((laptop.folder / "starts").read_text().split())
+
+    async with released.up("--yes", "--adopt", "--no-browser", "--agent", AGENT) as old:
+        await old.says("Ctrl-C")
+        await run_released_command(released, "split", "add a policy to core and app", "--script", "policy", "--yes")
+        await run_released_command(released, "approve")
+        if is_script_at_work:
+            await old.until(count_starts)
+        else:
+            await old.says("your review")
+    hold.unlink(missing_ok=True)
+    begun_pulls = {pull.at for repository in ("core", "app") for pull in laptop.list_pulls(repository)}
+    assert len(begun_pulls) == (0 if is_script_at_work else 2)
+
+    turn_on_merging(next((laptop.folder / "home").rglob("ecosystem.yml")))
+    async with laptop.up("--yes", "--no-browser", "--agent", AGENT) as new:
+        await new.says("your review")
+        code, output = await laptop.run("merge", PLAN, "--yes")
+        assert code == 0, output
+        await new.until(lambda: laptop.has_comment("2 of 2 done"))
+
+    (library,) = laptop.list_pulls("core")
+    (program,) = laptop.list_pulls("app")
+    assert begun_pulls <= {library.at, program.at}
+    assert all("SECURITY.md" in list_default_branch_files(laptop, pull.at.repo) for pull in (library, program))
+    assert count_starts() == (3 if is_script_at_work else 2)
+    assert laptop.git.forbidden == []
+
+
 class PowerCut(Exception):
     """Ends the block of an ``ecos up`` so that its process is killed."""
 
