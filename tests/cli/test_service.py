@@ -118,7 +118,10 @@ async def test_status_names_suspended_installation_as_reason_for_waiting_work(tm
         life.box.touched()
         told = await status_once(life, lambda report: report["suspended"])
 
-    assert told["unserved"] == "ecos is suspended for gerivdb: unsuspend it in the settings of that account"
+    assert told["unserved"] == (
+        "ecos is suspended for gerivdb: unsuspend it in the settings of that account, "
+        "or install the App there if it is missing"
+    )
     assert [wait["why"] for wait in told["waits"]] == ["gerivdb is suspended on GitHub"]
 
 

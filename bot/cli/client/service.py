@@ -100,7 +100,10 @@ def explain_why_nobody_is_served(state: State, report: BotReport) -> str | None:
     owners = name_lookup.list_ecosystem_owners(state)
     suspended = sorted(account.login for account in state.installations.values() if account.login.casefold() in owners)
     if suspended:
-        return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
+        return (
+            f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account, "
+            "or install the App there if it is missing"
+        )
     survey_delay = report.get("delays", {}).get(SURVEY_WORK_NAME)
     if runs_with_user_token(state, report):
         if survey_delay is not None or report.get("surveyed") is False:

@@ -175,7 +175,7 @@ def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotRepor
     for cause in totals.missed:
         yield f"              {cause}", False
     for login in totals.suspended:
-        yield f"  suspended   {login}: its events wait until its owner unsuspends ecos", True
+        yield f"  suspended   {login}: its events wait until its owner unsuspends or installs the App", True
     mistakes = [*list_invalid_config_files(ledger.state)]
     yield (f"  policy      {totals.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes))
     for source, problem in mistakes:

@@ -13,7 +13,7 @@ from bot.commands.command import Doctor
 from bot.github import reader
 from bot.github.app_permissions import build_installation_grant_call, read_missing_grants
 from bot.github.native_relations import has_native_relation
-from bot.github.port import Call, Outcome
+from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, LookupInputs
 from bot.orchestrator.decide.writer_rights import PermissionCache
@@ -171,9 +171,12 @@ async def _fetch_app_identity(
     slug = reader.read_app(answer).slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
+    last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host)
     if installation is None:
-        return state.app or AppIdentitySeen(slug, UserId(0), dependencies.host)
+        return last_known
     (answer,) = await _ask(asking, (reader.build_bot_user_call(installation, slug),))
+    if isinstance(answer, NoToken) and isinstance(inbound, InstallationChanged) and inbound.suspended:
+        return last_known  # Installations that are lost together must not wait for each other's token.
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")

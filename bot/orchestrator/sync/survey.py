@@ -4,6 +4,9 @@ GitHub pages its lists by position, so a concurrent change may shift an element 
 repository that is missing from a list therefore counts as removed only after GitHub confirms that. With a
 user's token such a repository only counts as out of reach, unless the policy leaves it out: see
 ``bot.state.reachability``.
+
+An installation that the App has lost, as after ``ecos setup --replace``, counts as suspended until its account has
+a new one. So its claims and notes are kept.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
@@ -34,7 +37,7 @@ from bot.state.imports import (
     is_token_installation,
     list_obsolete_installations,
 )
-from bot.state.model import Repository, State
+from bot.state.model import Account, Repository, State
 from bot.state.reachability import list_retention_deadlines
 
 MAX_REPOSITORIES_PER_ENTRY = 200
@@ -53,6 +56,8 @@ class Found:
     """The reason why GitHub refuses to list the repositories, if it does. Then only webhooks reveal them."""
     out_of_reach: tuple[RepoId, ...] = ()
     """Known repositories that a user's token does not reach, as GitHub has just confirmed."""
+    is_lost: bool = False
+    """Whether GitHub neither lists this known installation any more nor gives a token for it."""
 
 
 Element = TypeVar("Element")
@@ -79,7 +84,21 @@ async def survey_installations(
             out_of_reach = [repo for repo in gone if await _is_out_of_reach(send, repo, get_state())]
             gone = tuple(repo for repo in gone if repo not in out_of_reach)
             surveyed[position] = replace(result, gone=gone, out_of_reach=tuple(out_of_reach))
-    return tuple(surveyed)
+    return *surveyed, *await _find_lost_installations(send, installations or (), get_state())
+
+
+async def _find_lost_installations(send: Send, listed: Iterable[FetchedInstallation], state: State) -> list[Found]:
+    """Return the known installations that are not ``listed`` and get no token, each as suspended."""
+    lost = []
+    for installation_id in sorted(set(state.installations) - {installation.id for installation in listed}):
+        if is_synthetic_installation(installation_id):
+            continue
+        account = state.installations[installation_id]
+        call = reader.build_installation_repositories_call(installation_id)
+        if account.suspended or isinstance(await send(call), NoToken):
+            installation = FetchedInstallation(installation_id, Actor(account.id, account.login), True, account.at)
+            lost.append(Found(installation, (), is_lost=True))
+    return lost
 
 
 async def _fetch_installation_repositories(
@@ -219,7 +238,7 @@ def require_app_for_token_owners(surveyed: Iterable[Found], state: State) -> Non
 
 
 def build_take_over_removals(state: State, *, as_user: bool) -> list[InstallationChanged]:
-    """Return the changes that remove the made-up installations of a scan or a token after a take-over.
+    """Return the changes that remove the installations of a scan, a token or an earlier App after a take-over.
 
     The repositories that were not taken over are removed with them. Public repositories that were only
     mentioned stay, since the App can read them too.
@@ -244,8 +263,23 @@ def build_take_over_removals(state: State, *, as_user: bool) -> list[Installatio
             ),
         )
         for installation_id, account in sorted(state.installations.items())
-        if installation_id in list_obsolete_installations(state, as_user=as_user)
+        if installation_id in list_obsolete_installations(state, as_user=as_user) or _is_replaced(account, state)
     ]
+
+
+def _is_replaced(account: Account, state: State) -> bool:
+    """Return whether the installation of ``account`` is suspended, and another one serves that account.
+
+    An App has only one installation for each account, so the suspended one no longer exists.
+    """
+    if not account.suspended:
+        return False
+    successors = {
+        installation_id
+        for installation_id, other in state.installations.items()
+        if other.id == account.id and not other.suspended
+    }
+    return any(repository.installation in successors for repository in state.repositories.values())
 
 
 def _is_installation_up_to_date(installation: FetchedInstallation, state: State) -> bool:

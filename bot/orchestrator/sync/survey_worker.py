@@ -65,6 +65,8 @@ class SurveyWorker:
         """
         self._installations_not_found: set[InstallationId] = set()
         self._unknown_installations: set[InstallationId] = set()
+        self._lost_installations: set[InstallationId] = set()
+        """The lost installations of which the operator has been warned."""
         self._last_survey_at = Instant(0)
         self._refusals = 0
         """How often in a row GitHub has refused to show a list of repositories."""
@@ -102,6 +104,7 @@ class SurveyWorker:
             if all(result.unlisted is None for result in results):
                 self._refusals = 0
             await self._log_survey_results(results)
+            self._warn_of_lost_installations(results)
 
     def is_blocked(self, installation: InstallationId | None) -> bool:
         """Return whether a cause of ``installation`` must wait, and request a survey if the installation is unknown.
@@ -220,6 +223,16 @@ class SurveyWorker:
             self._installations_not_found |= self._unknown_installations - set(context.state.installations)
             self._unknown_installations.clear()
         self.opened()
+
+    def _warn_of_lost_installations(self, results: tuple[Found, ...]) -> None:
+        """Warn once of each lost installation that no other has replaced."""
+        for installation in (result.installation for result in results if result.is_lost):
+            if installation.id in self._context.state.installations and installation.id not in self._lost_installations:
+                self._lost_installations.add(installation.id)
+                self._context.warn(
+                    f"the App is not installed for {installation.account.login}: install it there, "
+                    "or take that owner out of ecosystem.yml"
+                )
 
     async def _log_change(self, cause: str, change: InstallationChanged) -> None:
         """Log one change of an installation, and wait for its decision."""

@@ -10,6 +10,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 from bot.config.repository_file import build_config_file_record
 from bot.github.files.contents import build_contents_call, read_contents
+from bot.github.port import NoToken
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
@@ -138,7 +139,11 @@ class ConfigFileWatcher(FeatureWorker):
         If the repository may only be out of reach, ``stored_file`` is returned instead of None.
         """
         call = build_contents_call(address.installation, address.name, place.path)
-        data = read_contents(await self._context.send(call, background=place.kind is not FileKind.OWNER))
+        outcome = await self._context.send(call, background=place.kind is not FileKind.OWNER)
+        if isinstance(outcome, NoToken):  # The survey says why, and the file is due when the installations change.
+            self._schedule.pop(place, None)
+            return stored_file
+        data = read_contents(outcome)
         if data is not None:
             return build_config_file_record(data, place.kind, address.name, stored_file)
         if stored_file and await may_be_out_of_reach(self._context.send, address.installation, address.name):
