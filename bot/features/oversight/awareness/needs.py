@@ -241,7 +241,7 @@ def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterat
 
 def _find_troubled_orders(audience: Audience) -> Iterator[Entry]:
     for plan, order in list_visible_orders(audience):
-        if order.report and needs_attention(order, audience):
+        if order.report and needs_attention(plan, order, audience):
             key = _build_entry_key(NeedKind.ORDER, plan, order.report.outcome)
             yield Entry(key, NeedKind.ORDER, plan, order.report.at)
 

@@ -43,7 +43,7 @@ class RoundAttempt:
             return self._report(RoundOutcome.RIGHTS_LOST)
         if Permission.UNKNOWN in (rights.get(repo) for repo in self._list_essential_repos()):
             return self._report(RoundOutcome.NO_GITHUB)
-        if choice.is_last_round_open(order, state):
+        if choice.find_open_round(self._plan, order, state, self._context.words):
             return self._report(RoundOutcome.SKIPPED)
         for repo in order.repos:
             if reason := choice.find_reason_not_to_look(repo, order, rights, state):

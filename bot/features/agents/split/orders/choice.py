@@ -2,11 +2,13 @@
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.basics.vocabulary import IssueId, ItemState, Permission, RepoId
 from bot.features.agents.split.facts import SPLITS
 from bot.features.agents.split.names import can_file_issues
+from bot.features.plans.drafts.handlers import make_draft_id
 from bot.findings.stored import read_proof
 from bot.record.looks import CopyState, Sighting
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.text import TextLookup
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.batches import find_accepted_no_change
@@ -17,6 +19,7 @@ from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.work.batches import has_batch_ended, list_unfinished_issues
 from bot.work.endings import is_dropped
+from bot.work.status import build_work_for_readers
 
 Rights = Mapping[RepoId, Permission]
 """The approver's role in each repository that was asked about. It is ``UNKNOWN`` where GitHub did not tell."""
@@ -94,13 +97,43 @@ def _list_last_rejections(order: Order, state: State, get_text: TextLookup) -> I
             yield from ((repo, known) for known in digests or {""})
 
 
-def is_last_round_open(order: Order, state: State) -> bool:
-    """Return whether the last round has not ended. An issue stays open when its pull request is closed, but its
+def build_round_mark(plan: IssueId, order: Order) -> str:
+    """Return the hidden line by which the master issue of a round names its order."""
+    return f"<!-- ecos:round {make_draft_id(f'order@{order.given_at}', plan)} -->"
+
+
+def find_open_round(plan: IssueId, order: Order, state: State, get_text: TextLookup) -> IssueId | None:
+    """Return the round that has not ended, if there is one: the last, or a later one that a restore has lost."""
+    if _is_round_open(order.last_round, state):
+        return order.last_round
+    for master in _list_lost_rounds(plan, order, state, get_text):
+        # Its issues may not have been read and linked yet.
+        if _is_round_open(master, state) or not build_work_for_readers(state, None).find_parts(master):
+            return master
+    return None
+
+
+def _list_lost_rounds(plan: IssueId, order: Order, state: State, get_text: TextLookup) -> list[IssueId]:
+    """List the open master issues that ecos has filed for ``order`` after the last round that the ledger has."""
+    last_round = state.items.get(order.last_round)
+    since = last_round.created_at if last_round else order.given_at
+    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
+    mark = build_round_mark(plan, order)
+    return sorted(
+        issue.id
+        for issue in state.items.values()
+        if issue.created_at > since and issue.state is ItemState.OPEN and issue.author.id in own_accounts
+        if issue.body and mark in (get_text(issue.body) or "")
+    )
+
+
+def _is_round_open(master: IssueId, state: State) -> bool:
+    """Return whether a round has not ended. An issue stays open when its pull request is closed, but its
     change is then rejected, and must not hold up the other repositories for ever.
     """
-    if has_batch_ended(order.last_round, state):
+    if has_batch_ended(master, state):
         return False
-    unfinished = list_unfinished_issues(order.last_round, state)
+    unfinished = list_unfinished_issues(master, state)
     return not unfinished or not all(_is_rejected(issue, state) for issue in unfinished)
 
 

@@ -5,7 +5,9 @@ from dataclasses import replace
 from bot.basics import frozen
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId
 from bot.features.agents.split.comment import parse_proposal
+from bot.features.agents.split.orders.choice import build_round_mark
 from bot.features.agents.split.orders.texts import TEXTS
+from bot.github.writes.marker import append_marker
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -47,7 +49,8 @@ def _attach_title_and_body(task: WriteTask, action: OpenRound, audience: Audienc
     # The name is written as code. A link between master issues would have ecos propose updates about each other.
     name = str(audience.render_short_name(plan)) if audience.can_see_item(plan) else ""
     body = TEXTS[audience.language].master_issue(name=name, login=order.by.login, period=order.period.value)
-    return replace(task, plan=NewIssue(f"{entries[0].title} ({format_day(order.report.at)})"), text=str(body))
+    title = f"{entries[0].title} ({format_day(order.report.at)})"
+    return replace(task, plan=NewIssue(title), text=append_marker(str(body), build_round_mark(plan, order)))
 
 
 def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

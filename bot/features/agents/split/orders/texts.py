@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
-from bot.features.agents.split.orders.choice import is_last_round_open
+from bot.features.agents.split.orders.choice import find_open_round
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import format_minute, truncate_list
@@ -45,11 +45,11 @@ def list_visible_omissions(order: Order, audience: Audience) -> list[tuple[RepoI
     return [(repo, reason) for repo, reason in omissions if sees_source and audience.may_read_code(repo)]
 
 
-def needs_attention(order: Order, audience: Audience) -> bool:
+def needs_attention(plan: IssueId, order: Order, audience: Audience) -> bool:
     """Return whether the order has ended by itself, or its round has failed, or is skipped for one that is open."""
     report = order.report
     if report is not None and report.outcome is RoundOutcome.SKIPPED:
-        return is_last_round_open(order, audience.state)
+        return find_open_round(plan, order, audience.state, audience.words) is not None
     return report is not None and (order.has_ended or report.has_failed)
 
 
@@ -57,8 +57,11 @@ def describe_last_round(plan: IssueId, order: Order, audience: Audience, languag
     """Say what came of the round that was due last, and what a person can do about it."""
     say = TEXTS[language]
     report = order.report
-    is_visible = order.new_round is None and audience.can_see_item(order.last_round)
-    last_round = audience.render_item_link(order.last_round) if is_visible else ""
+    master = order.last_round
+    if report and report.outcome is RoundOutcome.SKIPPED:
+        master = find_open_round(plan, order, audience.state, audience.words) or master
+    is_visible = order.new_round is None and audience.can_see_item(master)
+    last_round = audience.render_item_link(master) if is_visible else ""
     failed = [repo for repo, reason in list_visible_omissions(order, audience) if reason is OmissionReason.FAILED]
     # The words of a fault may quote any of the repositories.
     may_quote = audience.where is None and all(map(audience.can_name_repo, order.repos))
@@ -67,7 +70,7 @@ def describe_last_round(plan: IssueId, order: Order, audience: Audience, languag
         outcome=report.outcome.value if report else RoundOutcome.OPENED.value,
         time=format_minute(report.at if report else order.given_at),
         last_round=last_round,
-        is_dropped=is_visible and is_dropped(order.last_round, audience.state),
+        is_dropped=is_visible and is_dropped(master, audience.state),
         login=order.by.login,
         failed=_name_repositories(failed, audience, language),
         fault=Markdown(quote_as_code(fault, MAX_FAULT_CHARS)) if fault else "",
