@@ -84,7 +84,7 @@ class TurnCause(StrEnum):
     """The same change has failed in the same way in the first repositories."""
     NO_LABEL = "no-label"
     UNAPPROVED = "unapproved"
-    """An agent wrote the issue."""
+    """An agent wrote the issue, or ecos filed it and has no record of its approval, as after a restore."""
     UNVOUCHED = "unvouched"
     """Somebody without triage rights wrote the issue."""
     HIDDEN_RIGHTS = "hidden"

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.oversight.awareness.open_work import OpenWork
+from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 
 _CAUSES_WITH_OWN_ENTRY = frozenset(
@@ -16,7 +17,6 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
         TurnCause.NO_CHANGE,
         TurnCause.DROP_PROPOSED,
         TurnCause.GIVEN_BACK,
-        TurnCause.UNAPPROVED,
         TurnCause.STOPPED,
         TurnCause.MANUAL_STEP,
         TurnCause.DROPPED,
@@ -76,6 +76,8 @@ def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str
     item = turn.item
     if turn.cause in (TurnCause.PAUSED, *DAILY_LIMITS):
         return turn.profile in paused_profiles
+    if turn.cause is TurnCause.UNAPPROVED:
+        return needs_approval(item, work.state)
     if turn.cause is TurnCause.BASE:
         return any(reported.repo == item.repo for reported in work.runner_faults)
     if turn.cause is TurnCause.NOT_CLOSED and work.get_plan_items(item):

@@ -46,7 +46,7 @@ NOTHING_READY_REASONS = ("nothing-ready", MANUAL_STEP_REASON)
 SKIP_REASON_TEXTS = {
     TurnCause.UNVOUCHED: "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     TurnCause.NO_LABEL: "without the label {label}",
-    TurnCause.UNAPPROVED: "filed by an agent (read it, then comment `/ecos approve-text`)",
+    TurnCause.UNAPPROVED: "filed by ecos or an agent, and not approved (read it, then comment `/ecos approve-text`)",
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",

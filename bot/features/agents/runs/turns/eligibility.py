@@ -59,4 +59,7 @@ def find_text_obstacle(state: State, rights: Mapping[RepoId, PermissionCache], i
     repository_rights = rights.get(issue.repo)
     if not is_known_untrusted(issue, state, repository_rights, trust_agents=False):
         return None
-    return TurnCause.HIDDEN_RIGHTS if are_rights_hidden(repository_rights) else TurnCause.UNVOUCHED
+    if are_rights_hidden(repository_rights):
+        return TurnCause.HIDDEN_RIGHTS
+    is_by_outsider = is_known_untrusted(issue, state, repository_rights, trust_agents=True)
+    return TurnCause.UNVOUCHED if is_by_outsider else TurnCause.UNAPPROVED
