@@ -10,6 +10,8 @@ import pytest
 
 from tests.end_to_end.process import ROOT
 
+LAST_RELEASE = "ad2be073"
+"""The commit of the newest release."""
 RELEASED = (sys.executable, "-P", "-m", "bot")
 """With the variables of ``unpack_release``, it runs the release."""
 
