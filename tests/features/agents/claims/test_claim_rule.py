@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import HOUR, IssueRef, ItemState, Permission, Relation
+from bot.basics.vocabulary import HOUR, IssueRef, ItemState, Permission, Relation, UserId
 from bot.features.agents.claims.barriers import BarrierChecker
 from bot.features.agents.claims.discoveries.filing import FILING_TIMES, MAX_FILED_ISSUES_PER_DAY
 from bot.features.agents.claims.facts import EXPIRED_CLAIMS
@@ -23,7 +23,7 @@ from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_ob
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.record.link import Provenance
 from bot.record.policy import Agent, AgentRules, WorkerSkillProfile
-from bot.record.snapshots import Branches, Marks
+from bot.record.snapshots import Actor, Branches, Marks
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run, find_intervention_reason
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import (
@@ -273,7 +273,8 @@ def test_issue_needs_its_skill_in_the_roster_or_in_a_profile_of_the_operator(
         (ISSUE, ANNA, False, None),
         (OTHER_ISSUE, ANNA, False, "NO_LABEL"),
         (ISSUE, BOT, True, "UNAPPROVED"),
-        (ISSUE, BOT, False, "UNVOUCHED"),
+        (ISSUE, BOT, False, "UNAPPROVED"),
+        (ISSUE, Actor(UserId(77), "unregistered[bot]", bot=True), False, "UNVOUCHED"),
     ],
 )
 def test_issue_of_a_dry_run_needs_no_label_but_still_a_persons_approval(requested, author, approve_filed, obstacle):
