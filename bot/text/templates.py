@@ -90,9 +90,17 @@ def _name_person_in_french(login: str, *, starts_sentence: bool = False) -> str:
     return f"{'La' if starts_sentence else 'la'} personne qui fait tourner ecos"
 
 
+def _name_account_in_french(login: str, *, starts_sentence: bool = False) -> str:
+    """Return ``login`` as code, or the operator's French name as words."""
+    if login == OPERATOR_LOGIN:
+        return _name_person_in_french(login, starts_sentence=starts_sentence)
+    return Markdown(format_inline_code(login))  # noqa: S704 escaped here
+
+
 # Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
     autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
 )
 _ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
 _ENVIRONMENT.filters["person"] = _name_person_in_french
+_ENVIRONMENT.filters["account"] = _name_account_in_french

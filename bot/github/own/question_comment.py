@@ -7,6 +7,7 @@ ecos's own comments.
 import re
 
 from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import OPERATOR_LOGIN
 from bot.text.escape import unescape_github_text
 
 _HEAD_AND_QUOTE = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
@@ -16,6 +17,7 @@ _LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos (?:release|stop)`[^\n]*)|(?P<ended>[^\n
 _QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_LINE}\n+{_MARKER}")
 _ANSWER = re.compile(rf"{_HEAD_AND_QUOTE}{_MARKER}")
 _NAME_IN_BACKTICKS = re.compile(r"`([^`]+)`")
+_OPERATOR_IN_FRENCH = "La personne qui fait tourner ecos"
 _PROPOSES_TO_CLOSE_PHRASES = ("proposes to close", "propose de fermer")
 _ANSWERED_PHRASES = (
     "answered on the dashboard",
@@ -51,7 +53,7 @@ def read_question(body: str) -> PostedQuestion | None:
         return None
     agent, login, *_ = (*_NAME_IN_BACKTICKS.findall(match["head"]), "", "")
     not_planned = any(phrase in match["head"] for phrase in _PROPOSES_TO_CLOSE_PHRASES)
-    ended_by = None if match["ended"] is None else "".join(_NAME_IN_BACKTICKS.findall(match["ended"])[:1])
+    ended_by = None if match["ended"] is None else _read_login(match["ended"])
     return PostedQuestion(agent, login, _unquote(match["quote"]), not_planned, ended_by)
 
 
@@ -70,12 +72,20 @@ def read_answer(body: str) -> PostedAnswer | None:
     match = _ANSWER.match(body.replace("\r\n", "\n"))
     if match is None or not any(phrase in match["head"] for phrase in _ANSWERED_PHRASES):
         return None
-    name = _NAME_IN_BACKTICKS.match(match["head"])
-    return PostedAnswer(name[1], _unquote(match["quote"])) if name else None
+    login = _read_login(match["head"])
+    return PostedAnswer(login, _unquote(match["quote"])) if login else None
 
 
 def is_question_or_answer(body: str) -> bool:
     return read_question(body) is not None or read_answer(body) is not None
+
+
+def _read_login(sentence: str) -> str:
+    """Return the login of the person with whom ``sentence`` begins. It is empty if there is none."""
+    if sentence.startswith(_OPERATOR_IN_FRENCH):
+        return OPERATOR_LOGIN
+    name = _NAME_IN_BACKTICKS.match(sentence)
+    return name[1] if name else ""
 
 
 def _unquote(quote: str) -> str:
