@@ -8,6 +8,8 @@ from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt.script_failure import hide_folders, word_cause
 from bot.runner.result import AttemptResult
+from bot.runner_api.runs import MAX_CAUSE_CHARS
+from tests.english_words import list_english_lines
 
 
 @pytest.mark.parametrize(
@@ -37,7 +39,6 @@ def test_absolute_path_keeps_only_the_name_of_its_file(output, shown):
     [
         (AgentAttemptEnding.TESTS_FAILED, "test", "la commande de test `make a_b && c` a échoué"),
         (AgentAttemptEnding.SILENT, "", "une commande est restée trop longtemps sans rien écrire"),
-        (AgentAttemptEnding.REFUSED, "", "(en anglais) it is <bad>"),
     ],
 )
 def test_cause_is_plain_text_in_the_language_of_the_thread(ending, cause, french):
@@ -45,3 +46,12 @@ def test_cause_is_plain_text_in_the_language_of_the_thread(ending, cause, french
 
     assert word_cause(result, Language.FRENCH) == french
     assert word_cause(result, Language.ENGLISH) == result.detail
+
+
+@pytest.mark.parametrize(("cause", "advice"), [("content", "Retirez"), ("outage", "Relancez"), ("", "journal")])
+def test_english_detail_is_quoted_after_french_advice_and_cut_within_its_quotes(cause, advice):
+    result = AttemptResult(AgentAttemptEnding.REFUSED, "it is <bad> " * 500, cause=cause)
+    text = word_cause(result, Language.FRENCH)
+
+    assert advice in text.partition("Détail en anglais : « it is <bad>")[0]
+    assert list_english_lines(text[:MAX_CAUSE_CHARS]) == []

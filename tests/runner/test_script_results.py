@@ -235,16 +235,23 @@ async def test_question_has_the_exit_code_and_the_output_and_blames_the_script_o
     assert "script has failed" not in question
 
 
-async def test_question_has_the_cause_in_french_in_a_french_repository(tmp_path):
+@pytest.mark.parametrize(
+    ("script", "ending", "cause"),
+    [
+        ("echo new > new.txt", "tests-failed", "la commande de test"),
+        ("echo ghp_$(echo aB3dE5gH7jK9mN1pQ2sT4vW6yZ8bC0eF1hJ3) > token.txt", "refused", "a refusé le contenu"),
+    ],
+)
+async def test_question_has_the_cause_in_french_in_a_french_repository(tmp_path, script, ending, cause):
     async with open_machine(tmp_path, shop("api", policy={"language": "fr"})) as machine:
         chore = Chore(machine, await cloned(machine.lab, tmp_path))
         machine.lab.open("api", "Mettre la liste à jour")
         await chore.say(PLAN, f"/ecos split --script {PROFILE}")
         await chore.say(PLAN, "/ecos approve")
 
-        assert await chore.run("echo new > new.txt", (("test", "!", "-e", "new.txt"),)) == ["tests-failed"]
+        assert await chore.run(script, (("test", "!", "-e", "new.txt"),)) == [ending]
         assert list_english_writes(machine.lab.stage.world) == []
-        assert "la commande de test" in "".join(machine.lab.comments(ISSUE))
+        assert cause in "".join(machine.lab.comments(ISSUE))
 
 
 @pytest.mark.parametrize("thread", [PLAN, pytest.param(ISSUE, marks=pytest.mark.long)])

@@ -161,7 +161,7 @@ class AttemptExecutor:
         ending = _OUTAGE_ENDINGS_BY_STAGE[self.claim.stage]
         if self._script and ending is AgentAttemptEnding.CRASHED:  # The script has succeeded.
             ending = AgentAttemptEnding.REFUSED
-        return AttemptResult(ending, str(error))
+        return AttemptResult(ending, str(error), cause="outage")
 
     def _save_result(self, result: AttemptResult) -> None:
         """Save what the next attempt must know about ``result``, and add a fault or a refusal to the issue's log."""

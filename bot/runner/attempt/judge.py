@@ -104,7 +104,7 @@ class WorkJudge:
         except ContentRefused as refusal:
             self._claim.is_publishing = False
             await self._claim.ensure_still_valid()
-            return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal))
+            return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal), cause="content")
         except WorkflowsUnapproved as refusal:
             return await keep_workflows(self._parts, self._job, refusal)
         finally:

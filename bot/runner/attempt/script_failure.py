@@ -38,8 +38,10 @@ def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptR
 
     output = clean(result.whole_output or result.output)
     lines = [line for line in output.splitlines() if line.strip() and not line.startswith(_OWN_LINE_PREFIXES)]
+    # A secret must be masked before a template may cut it.
+    cleaned = result._replace(detail=clean(result.detail), subject=clean(result.subject))
     return ScriptFailure(
-        detail=clean(word_cause(result, Language(job.language)))[:MAX_CAUSE_CHARS],
+        detail=word_cause(cleaned, Language(job.language))[:MAX_CAUSE_CHARS],
         exit_code=result.exit_code,
         output=take_last_lines("\n".join(lines[-_MAX_OUTPUT_LINES:]), MAX_CAUSE_CHARS),
         sources=read_log_sources(parts.folder.get_issue_files(job.item).log),
@@ -47,7 +49,7 @@ def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptR
 
 
 def word_cause(result: AttemptResult, language: Language) -> str:
-    """Say in plain text why the attempt has failed. A cause without French words is marked as English."""
+    """Say in plain text why the attempt has failed. A French text quotes what exists only in English."""
     say = _TEXTS[language]
     cause = result.cause or result.ending.value
     return str(say.script_cause(cause=cause, subject=Markdown(result.subject), detail=Markdown(result.detail)))
