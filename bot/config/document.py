@@ -100,12 +100,20 @@ _BOOLEAN_WORDS = {"true": True, "yes": True, "on": True, "false": False, "no": F
 class ConfigMistake(Misconfigured):
     """One mistake in a YAML document, with the line that it is on."""
 
-    def __init__(self, message: str, line: int, problem: str) -> None:
+    def __init__(
+        self, message: str, line: int, problem: str, cause: str = "", subject: str = "", *, keys: str = ""
+    ) -> None:
         super().__init__(message)
         self.line = line
         """The line of the mistake, or 0 if the document was not read from a file."""
         self.words = problem
         """The description of what is wrong, without the file and the line."""
+        self.cause = cause
+        """Chooses the French words in the check on GitHub. Without it, the check quotes ``words``."""
+        self.subject = subject
+        """The name, value or example that the French words show."""
+        self.keys = keys
+        """The keys that lead to the wrong value."""
 
 
 class ConfigMistakes(Misconfigured):
@@ -195,13 +203,13 @@ class _StrictLoader(yaml.SafeLoader):
                 raise _build_line_mistake(line, "a list or a mapping is no key: write a name")
             name = strip_quotes(key.value)
             if name in seen_keys:
-                raise _build_line_mistake(line, f"{name} is given twice: keep one")
+                raise _build_line_mistake(line, f"{name} is given twice: keep one", "twice", name)
             seen_keys.add(name)
         return super().construct_mapping(node, deep=deep)
 
 
-def _build_line_mistake(line: int, problem: str) -> ConfigMistake:
-    return ConfigMistake(f"line {line}: {problem}", line, problem)
+def _build_line_mistake(line: int, problem: str, cause: str = "", subject: str = "") -> ConfigMistake:
+    return ConfigMistake(f"line {line}: {problem}", line, problem, cause, subject)
 
 
 def _construct_as_string(loader: _StrictLoader, node: yaml.ScalarNode) -> str:
@@ -232,7 +240,7 @@ class Entry:
         """The line of this value, or 0 if it was not read from a file."""
         return self.node.start_mark.line + 1 if self.node else 0
 
-    def build_mistake(self, problem: str) -> ConfigMistake:
+    def build_mistake(self, problem: str, cause: str = "", subject: str = "") -> ConfigMistake:
         """Return an error that reports ``problem`` at the location of this value.
 
         If YAML took a number after the value for a comment, the error says so.
@@ -242,13 +250,16 @@ class Entry:
         if lost_issue_number:
             advice = UNINTENDED_COMMENT_ADVICE.format(lost_issue_number)
             problem = f"{problem}; {advice}" if self.value else advice
+            cause, subject = "comment", lost_issue_number
         key_prefix = f"{self.keys}: " if self.keys else ""
         problem = f"{key_prefix}{problem}"
-        return ConfigMistake(f"{self.source}{line_suffix}: {problem}", self.line, problem)
+        return ConfigMistake(
+            f"{self.source}{line_suffix}: {problem}", self.line, problem, cause, subject, keys=self.keys
+        )
 
-    def build_key_mistake(self, problem: str) -> ConfigMistake:
+    def build_key_mistake(self, problem: str, cause: str = "", subject: str = "") -> ConfigMistake:
         """Return an error that reports ``problem`` at the line of this value's key, for a key that is wrong."""
-        return replace(self, node=self.key or self.node).build_mistake(problem)
+        return replace(self, node=self.key or self.node).build_mistake(problem, cause, subject)
 
     def iter_mapping(self, example: str) -> Iterator[tuple[str, "Entry"]]:
         """Yield each key of this mapping with its entry. An empty value yields nothing.
@@ -258,7 +269,7 @@ class Entry:
         if self._is_empty():
             return
         if not isinstance(self.value, dict) or not all(isinstance(key, str) for key in self.value):
-            raise self.build_mistake(f"must be a mapping of names, such as {example}")
+            raise self.build_mistake(f"must be a mapping of names, such as {example}", "mapping", example)
         pairs = self.node.value if isinstance(self.node, yaml.MappingNode) else ()
         nodes = {key.value: (node, key) for key, node in pairs}
         for key, value in self.value.items():
@@ -273,7 +284,7 @@ class Entry:
         if self._is_empty():
             return
         if not isinstance(self.value, list):
-            raise self.build_mistake(f"must be a list, such as {example}")
+            raise self.build_mistake(f"must be a list, such as {example}", "list", example)
         nodes = self.node.value if isinstance(self.node, yaml.SequenceNode) else []
         for position, value in enumerate(self.value):
             node = nodes[position] if nodes else self.node
@@ -289,7 +300,7 @@ class Entry:
             name = strip_quotes(name)
         if not name:
             description = "an empty row" if self.value in (None, "") else quote_for_error(repr(self.value))
-            raise self.build_mistake(f"{description} is not a name: remove it, or write a name and quote it")
+            raise self.build_mistake(f"{description} is not a name: remove it, or write a name and quote it", "name")
         self.refuse_garbled_name()
         return name
 
@@ -309,7 +320,8 @@ class Entry:
         for name in choices:
             if strip_quotes(str(self.value)).casefold() == name.casefold():
                 return name
-        raise self.build_mistake(f"must be one of {', '.join(choices)}")
+        names = ", ".join(choices)
+        raise self.build_mistake(f"must be one of {names}", "choice", names)
 
     def parse_boolean(self) -> bool:
         return _BOOLEAN_WORDS[self.parse_choice(_BOOLEAN_WORDS)]
@@ -365,7 +377,7 @@ def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_p
         node = _compose_root_node(loader)
         return Entry(loader.construct_document(node) if node else None, source, node=node)
     except ConfigMistake as error:
-        raise ConfigMistake(f"{source}, {error}", error.line, error.words) from None
+        raise ConfigMistake(f"{source}, {error}", error.line, error.words, error.cause, error.subject) from None
     except yaml.YAMLError as error:
         line, problem = explain_yaml_error(error, text)
         raise ConfigMistake(f"{source} is not valid YAML: line {line}: {problem}", line, problem) from None

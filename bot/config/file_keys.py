@@ -93,10 +93,14 @@ class ConfigFileReader:
                         _check_alias_is_parsable(alias, entry)
                         first_repo = repo_by_alias.setdefault(alias.casefold(), repo)
                         if first_repo.casefold() != repo.casefold():
-                            raise entry.build_mistake(f"{alias!r} names both {first_repo} and {repo}")
+                            raise entry.build_mistake(
+                                f"{alias!r} names both {first_repo} and {repo}", "alias-twice", alias
+                            )
                         aliases.append(Alias(alias, repo))
                         if earlier_repo_by_alias.get(alias.casefold(), repo).casefold() != repo.casefold():
-                            self.doubts.append(entry.build_mistake(f"{alias!r} {_ALIAS_TAKEN_ADVICE}"))
+                            self.doubts.append(
+                                entry.build_mistake(f"{alias!r} {_ALIAS_TAKEN_ADVICE}", "alias-taken", alias)
+                            )
         return tuple(aliases)
 
     def parse_master_issues(self) -> tuple[IssueRef, ...]:
@@ -140,13 +144,17 @@ class ConfigFileReader:
         with self.collect_mistake():
             if entry.is_boolean():
                 raise entry.build_mistake(
-                    f"{entry.value} may mean no label, or one of this name: remove the line, or quote the name"
+                    f"{entry.value} may mean no label, or one of this name: remove the line, or quote the name",
+                    "label-or-flag",
+                    str(entry.value),
                 )
             if entry.value is not None:
                 name = entry.parse_name()
                 # The server's file is exempt, so that one that was accepted before stays valid.
                 if len(name) > MAX_LABEL_LENGTH and self._kind is not FileKind.SERVER:
-                    raise entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
+                    raise entry.build_mistake(
+                        f"GitHub takes at most {MAX_LABEL_LENGTH} characters", "long-label", str(MAX_LABEL_LENGTH)
+                    )
                 return str(entry.value)
         return None
 
@@ -160,7 +168,9 @@ class ConfigFileReader:
             for label_entry in entry.iter_list('[wontfix, "on hold"]'):
                 with self.collect_mistake():
                     if len(name := label_entry.parse_name()) > MAX_LABEL_LENGTH:
-                        raise label_entry.build_mistake(f"GitHub takes at most {MAX_LABEL_LENGTH} characters")
+                        raise label_entry.build_mistake(
+                            f"GitHub takes at most {MAX_LABEL_LENGTH} characters", "long-label", str(MAX_LABEL_LENGTH)
+                        )
                     labels.append(name)
         return None if entry.value is None else tuple(labels)
 
@@ -175,7 +185,7 @@ class ConfigFileReader:
             if not isinstance(entry.value, dict):
                 return Levels(entry.parse_choice(CheckLevel))
             if self._kind is FileKind.REPOSITORY:
-                raise entry.build_key_mistake("write one level, for this repository, such as checks: gate")
+                raise entry.build_key_mistake("write one level, for this repository, such as checks: gate", "one-level")
             for name, level in entry.iter_mapping("{default: advise, acme/api: gate}"):
                 with self.collect_mistake():
                     if name.casefold() == DEFAULT_LEVEL_KEY:
@@ -196,14 +206,16 @@ class ConfigFileReader:
         elif not owner:
             name = ""
         if not name or "/" in owner:
-            raise entry.build_mistake(f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][0]}")
+            raise entry.build_mistake(f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][0]}", "repository")
         return RepoName(owner, name)
 
     def _parse_issue_ref(self, entry: Entry) -> IssueRef:
         text = entry.parse_name()
         repo_text, _, number = map(str.strip, text.rpartition("#"))
         if not _ISSUE_NUMBER.fullmatch(number) or not (repo_text or self._kind is FileKind.REPOSITORY):
-            raise entry.build_mistake(f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][1]}")
+            raise entry.build_mistake(
+                f"{quote_for_error(text)} is not {_NAME_FORMATS[self._kind][1]}", "issue", _NAME_FORMATS[self._kind][2]
+            )
         repository = self.parse_repository(repo_text, entry) if repo_text else self._own_repository
         return IssueRef(self._require_in_scope(repository, entry), int(number))
 
@@ -215,12 +227,16 @@ class ConfigFileReader:
             return repo
         if named_repo.owner != own_repo.owner:
             raise entry.build_mistake(
-                f"{repo} belongs to another owner: name it in the `ecosystem.yml` of that owner's `.github` repository"
+                f"{repo} belongs to another owner: name it in the `ecosystem.yml` of that owner's `.github` repository",
+                "other-owner",
+                str(repo),
             )
         if self._kind is FileKind.REPOSITORY and named_repo != own_repo:
             raise entry.build_mistake(
                 f"{repo} is another repository: name it in its own `.github/ecos.yml`, "
-                "or in the owner's `ecosystem.yml`"
+                "or in the owner's `ecosystem.yml`",
+                "other-repository",
+                str(repo),
             )
         return repo
 
@@ -231,9 +247,11 @@ def require_known_key(key: str, entry: Entry, known_keys: Keys) -> str:
         return key
     if key in SERVER_ONLY_KEYS:
         raise entry.build_key_mistake(
-            "only the server's file may say this: remove it here, and ask whoever runs ecos to set it there"
+            "only the server's file may say this: remove it here, and ask whoever runs ecos to set it there",
+            "server-only",
         )
-    raise entry.build_key_mistake(f"unknown key {key!r}; known are {', '.join(known_keys)}")
+    names = ", ".join(known_keys)
+    raise entry.build_key_mistake(f"unknown key {key!r}; known are {names}", "unknown-key", names)
 
 
 def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
@@ -244,7 +262,9 @@ def _check_alias_is_parsable(alias: str, entry: Entry) -> None:
         suggestion = f", such as {plain_alias!r}" if plain_alias else ""
         raise entry.build_mistake(
             f"{quote_for_error(alias)} is not read in commands and plain texts: take letters, digits, '.', '_' "
-            f"and '-', at most 100{suggestion}"
+            f"and '-', at most 100{suggestion}",
+            "alias-unread",
+            alias[:MAX_QUOTED_CHARS],
         )
 
 
@@ -253,7 +273,7 @@ def _check_no_builtin_conflict(phrase: CustomRelationPhrase, entry: Entry) -> No
     builtin = get_default_relation_words().get(normalize_words(phrase.words))
     if builtin is not None and (builtin.relation, builtin.inverse) != (phrase.relation, phrase.inverse):
         meaning = get_canonical_relation_word(builtin.relation, builtin.inverse)
-        raise entry.build_mistake(f"these words mean {meaning} everywhere: choose others")
+        raise entry.build_mistake(f"these words mean {meaning} everywhere: choose others", "builtin-words", meaning)
 
 
 def _parse_relation_phrase(words: str, meaning: Entry) -> CustomRelationPhrase:

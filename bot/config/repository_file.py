@@ -57,7 +57,7 @@ def parse_config_file(
     )
     if not reader.mistakes and len(codec.encode_document(settings)) > MAX_SETTINGS_BYTES:
         reader.mistakes.append(
-            _build_file_mistake(CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use")
+            _build_size_mistake(CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use")
         )
     mistakes = tuple(sorted(reader.mistakes, key=lambda mistake: mistake.line))
     return ParsedConfigFile(settings, mistakes, tuple(reader.doubts))
@@ -79,13 +79,13 @@ def build_config_file_record(
 
 def _parse_untrusted_document(data: bytes, source: str) -> Entry:
     if len(data) > MAX_CONFIG_FILE_BYTES:
-        raise _build_file_mistake(source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it")
+        raise _build_size_mistake(source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it")
     try:
         return parse_document(decode_text(data), source, forbid_aliases=True)
     except NotTextError as error:
         raise ConfigMistake(f"{source}: {error}", error.line, str(error)) from None
 
 
-def _build_file_mistake(source: str, problem: str) -> ConfigMistake:
-    """Return a mistake that concerns the whole file. It is reported at line 1."""
-    return ConfigMistake(f"{source}: {problem}", 1, problem)
+def _build_size_mistake(source: str, problem: str) -> ConfigMistake:
+    """Return the mistake of a file that is too large. It is reported at line 1."""
+    return ConfigMistake(f"{source}: {problem}", 1, problem, "too-large")

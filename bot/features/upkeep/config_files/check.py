@@ -10,6 +10,7 @@ from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language
+from bot.config.document import ConfigMistake
 from bot.config.repository_file import ParsedConfigFile, parse_config_file
 from bot.github.files.contents import build_contents_call, decode_file_contents
 from bot.github.objects import GitHubShape, parse_shape
@@ -186,13 +187,21 @@ def _parse_file_names(body: Any) -> list[str]:
     return [file.filename for file in parse_shape(body, list[_ChangedFile], "files")]
 
 
+def explain_mistake(mistake: ConfigMistake, language: Language) -> str:
+    """Say in plain text what is wrong, and how to correct it."""
+    explanation = TEXTS[language].explanation(
+        cause=mistake.cause, subject=Markdown(mistake.subject), keys=mistake.keys, detail=Markdown(mistake.words)
+    )
+    return str(explanation)
+
+
 def _build_check_run(files_by_path: dict[str, ParsedConfigFile], plan: ConfigCheckPlan) -> CheckRun | None:
     """Return the check run that reports the mistakes and doubts in these files, or None if there are no files."""
     if not files_by_path:
         return None
     texts = TEXTS[plan.language]
     annotations = [
-        Annotation(path, finding.line, str(title), finding.words, level)
+        Annotation(path, finding.line, str(title), explain_mistake(finding, plan.language), level)
         for path, parsed_file in files_by_path.items()
         for finding, title, level in (
             *((finding, texts.mistake(), "failure") for finding in parsed_file.mistakes),

@@ -13,6 +13,7 @@ from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.records import Permissions
 from bot.record.policy import CONFIG_FILE_PATHS, ConfigFileLocation, FileKind
 from bot.state.repo_settings import get_check_level
+from tests.english_words import list_english_lines
 from tests.replica.harness import ReplicaHarness, build_seeded_store
 
 pytestmark = pytest.mark.slow
@@ -134,3 +135,13 @@ def test_config_check_annotates_only_the_first_fifty_errors(harness: ReplicaHarn
 
     assert (check.output.title, len(check.output.annotations)) == ("120 mistakes", 50)
     assert "The first 50 mistakes are marked" in str(check.output.summary)
+
+
+def test_config_check_of_a_french_repository_explains_in_french(harness: ReplicaHarness) -> None:
+    write(harness, "WAZAA", "language: fr\n")
+    harness.act(acts.OpenPull("tom", RepoName("gerivdb", "WAZAA"), "Réglages", files={OWN: "checks: non\nx: y\n"}))
+    harness.run_until_idle()
+    first, second = (annotation.message for annotation in configuration_checks(harness)[0].output.annotations)
+
+    assert first == "`checks` : écrivez l’une de ces valeurs : `observe, advise, gate`"
+    assert list_english_lines(second) == []
