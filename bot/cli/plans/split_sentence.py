@@ -197,7 +197,8 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
     else:
         yield f'ecos will file "{preview.title}" in {home}. An agent does it at once, starting from the default branch.'
     if preview.passed_over:
-        yield f"Your text may also mean {', '.join(preview.passed_over)}. If so, add that to the repositories."
+        names = ", ".join(preview.passed_over)
+        yield f"Your text may also mean {names}. If so, name each repository with --repository."
     if preview.is_public:
         yield f"{home} is public: your text will become public."
     if preview.exposed:

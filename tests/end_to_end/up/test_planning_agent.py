@@ -48,3 +48,17 @@ async def test_picked_agent_plans_a_sentence_and_a_comment_and_stops_at_ctrl_c(l
         await up.until(started.exists)
 
     assert not [*(laptop.folder / "home").rglob("ecos-input")]
+
+
+@pytest.mark.long
+async def test_proposal_names_a_repository_without_a_checkout_and_its_revision_gets_one(laptop):
+    answer = build_answer(build_issue(repository="app", lines=[], passages=[]))
+    laptop.install(AGENT, f"printf %s {shlex.quote(answer)} > ecos-answer.json")
+
+    async with laptop.up(answers=["", ""]) as up:
+        await up.says("minutes a day")
+        _, output = await laptop.run("split", "Sell gift cards in core", "--yes")
+        assert "had no checkout of `app`" in output, output
+
+        _, output = await laptop.run("split", "noor/core#1", "check the issues against the code")
+        assert (f"Written by the agent `{AGENT}`" in output, "had no checkout" in output) == (True, False), output

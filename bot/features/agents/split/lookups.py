@@ -170,7 +170,8 @@ class SplitLookups(TextTrustChecker):
     @property
     def shown_items(self) -> set[IssueId]:
         """The items whose words the crew has got. An item with number 0 stands for the files of its repository."""
-        repos = {*self.code_tools.seen_texts, *self.code_tools.unshared_repos, *self.code_tools.unavailable_repos}
+        tools = self.code_tools
+        repos = {*tools.seen_texts, *tools.unshared_repos, *tools.unavailable_repos, *tools.unread_repos}
         return self._shown_item_ids | {IssueId(repo, 0) for repo in repos}
 
     @property
@@ -284,6 +285,8 @@ class SplitLookups(TextTrustChecker):
             paragraphs.append(texts.saw_no_unshared_code(names=names))
         if names := _render_repository_names(self.code_tools.unavailable_repos, audience):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
+        if names := _render_repository_names(self.code_tools.unread_repos, audience):
+            paragraphs.append(texts.had_no_checkout(names=names))
         return paragraphs
 
     async def describe_surroundings(self, brief: Brief, repos: Collection[RepoId]) -> PlanSurroundings:

@@ -23,9 +23,11 @@ RepositoryResolver = Callable[[str], Repo | None]
 _CONTEXT_CHARS = 40
 _WORD = compile_lazily(r"\.?\w(?:[\w./-]*\w)?")
 _ARTICLE = r"(?:(?:the|both|my|our|le|la|les|mon|ma|notre)\s+|l['’])?"
+_FILE_OF = rf"(?:(?:(?-i:[A-Z]{{5,}})|[\w/-]*\.\w+)\s+(?:(?:of|de|du)\s+|d['’]){_ARTICLE})?"
+"""Matches a file before its repository, as in "in the README of api"."""
 _BEFORE_PLACE = compile_lazily(
     r"\b(?:to|in|into|on|across|from|between|repos?|repository|repositories"
-    rf"|dans|à|au|sur|vers|entre|côté|dépôts?)\s?:?\s+{_ARTICLE}\Z",
+    rf"|dans|à|au|sur|vers|entre|côté|dépôts?)\s?:?\s+{_ARTICLE}{_FILE_OF}\Z",
     re.IGNORECASE,
 )
 _BEFORE_OWNER = compile_lazily(rf"\b(?:(?:for|of|pour|de|du)\s+|d['’]){_ARTICLE}\Z", re.IGNORECASE)

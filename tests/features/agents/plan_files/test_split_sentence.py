@@ -83,6 +83,9 @@ def test_mistyped_file_name_is_refused_with_the_right_name(argument, tmp_path, m
         ("add a page to web and test it", "web"),
         ("write a script to test the login", ""),
         ("fix the bug in api#12 in web", "web"),
+        ("ajoute une option dans web, et explique dans le README de api que", "web api"),
+        ("add an option to web, and say so in the setup.md of docs", "web docs"),
+        ("add a link to the list of docs in api", "api"),
         ("fix api#12", "api"),
         ("describe it in docs/setup.md", ""),
         ("gift-cards needs a limit", "gift-cards"),
@@ -269,7 +272,7 @@ async def test_preview_names_a_repository_that_was_taken_for_a_common_word(tmp_p
     async with open_shop(tmp_path, capfd) as bench:
         _, said = await bench.split("let api accept a date, and use that in web")
 
-    assert "Your text may also mean shop/api." in said
+    assert "Your text may also mean shop/api. If so, name each repository with --repository." in said
 
 
 @pytest.mark.slow

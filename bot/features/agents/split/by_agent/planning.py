@@ -85,8 +85,13 @@ class AgentPlanning:
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
         if proposal is None:
             return Finished((), DraftAuthorKind.TEMPLATE, trouble, result.fault, agent=self.profile)
+        self.lookups.code_tools.record_destinations(self._resolve_destinations(proposal))
         await self.log_step(SplitRole.PLANNER, dump_prompt_json(proposal))
         return Finished((), DraftAuthorKind.CREW, trouble, proposal=proposal, agent=self.profile)
+
+    def _resolve_destinations(self, proposal: Proposal) -> set[RepoId]:
+        audience = self._audience
+        return {repo for issue in proposal.issues for repo in resolve_repository_field(issue.repository, audience)}
 
     def _may_readers_see(self, repo: RepoId) -> bool:
         return may_show_code(self.context.state, repo, self.brief.target.repo)
@@ -176,7 +181,7 @@ class AgentPlanning:
         audience = self._audience
         state = audience.state
         plan = self.brief.target
-        named = {repo for issue in proposal.issues for repo in resolve_repository_field(issue.repository, audience)}
+        named = self._resolve_destinations(proposal)
         targets = [repo for repo in list_destination_repos(plan, audience, named) if repo in named]
         return any(
             state.repositories[target].snapshot.visibility is Visibility.PUBLIC

@@ -60,6 +60,8 @@ class CodeTools:
         """The repositories whose files the crew asked for but may not see."""
         self.unavailable_repos: set[RepoId] = set()
         """The repositories whose files the crew asked for but GitHub did not deliver."""
+        self.unread_repos: set[RepoId] = set()
+        """The repositories for which an agent has proposed issues without a checkout of them."""
         self._local_phrases: list[str] = []
         """What an agent's answer shares with files of its machine, which nobody has published."""
 
@@ -71,6 +73,12 @@ class CodeTools:
             else:
                 self.unshared_repos.add(repo)
         return [*self.seen_texts]
+
+    def record_destinations(self, repos: Iterable[RepoId]) -> None:
+        """Record for which of the ``repos`` of its proposal an agent had no checkout, and whether it may get one."""
+        for repo in set(repos) - self.seen_texts.keys():
+            may_get_code = may_show_code(self._context.state, repo, self._plan.repo)
+            (self.unread_repos if may_get_code else self.unshared_repos).add(repo)
 
     def record_quotes(self, quotes: Iterable[FoundQuotes]) -> None:
         """Count as seen all that an agent's answer shares with its files, since ecos does not know which it read."""
