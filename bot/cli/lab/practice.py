@@ -53,6 +53,8 @@ from bot.system.terminal import WINDOWS, has_terminal
 OWNER = "noor"
 _KEPT_VARIABLES = (PLANNER_VARIABLE, REVIEWER_VARIABLE, KEEP_AWAKE_VARIABLE, IN_AGENT_RUN_VARIABLE)
 """The user's variables of ecos that count here. The others belong to their real installation."""
+_MODEL_PREFIXES = ("ECOS_LLM", "ECOS_CREW_")
+"""How the variables of a model begin. They count too, as in the demo."""
 _COST_WARNING = (
     "Your agent splits, works and reviews here, and any model that it uses costs real money. The limits and saved "
     "choices of your real installation do not apply."
@@ -114,6 +116,9 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     original = terminal.environment
     kept = {name: text for name, text in original.items() if not name.startswith("ECOS_") or name in _KEPT_VARIABLES}
     environment = build_demo_environment(kept, demo)
+    if (model := original.get("ECOS_LLM", "").strip()) not in ("", EXTRACTIVE):
+        environment |= {name: text for name, text in original.items() if name.startswith(_MODEL_PREFIXES)}
+        print_safe_text(f"The model is {model}, from ECOS_LLM. Its budgets start at zero here.")
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")

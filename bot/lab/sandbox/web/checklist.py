@@ -4,7 +4,7 @@ from collections import Counter
 from dataclasses import dataclass
 
 from bot.lab.sandbox.model.check_records import CONCLUSIONS, CheckRun, CommitStatus, Required
-from bot.lab.sandbox.model.commits import found
+from bot.lab.sandbox.model.commits import ancestry, found
 from bot.lab.sandbox.model.merging import PASSED, missing_on, required_in
 from bot.lab.sandbox.model.records import Issue, Repository
 from bot.lab.sandbox.model.store import Store
@@ -52,6 +52,8 @@ class Branch:
     required: tuple[Required, ...]
     checks: tuple[str, ...]
     pulls: tuple[Issue, ...]
+    pushed: tuple[str, ...]
+    """The branches that have unmerged commits and no open pull request."""
     conclusions: tuple[str, ...] = CONCLUSIONS
 
 
@@ -62,11 +64,20 @@ def branch_of(store: Store, repo: Repository) -> Branch:
     names = {run.name for run in store.checks.values() if run.repo == repo.id}
     for statuses in store.statuses.values():
         names.update(status.context for status in statuses if status.repo == repo.id)
+    merged = {item.branch.head for item in items if item.branch and item.merged_at}
+    merged.update(ancestry(store, commit.sha) if commit else ())
+    pushed = (
+        ref.name
+        for ref, tip in store.tips.items()
+        if ref.repo == repo.id and ref.fork is None
+        if tip not in merged and not any(store.open_from(ref))
+    )
     return Branch(
         tuple((path, text.decode("utf-8", "replace")) for path, text in sorted(files.items())),
         required_in(store, repo.id),
         tuple(sorted(names)),
         tuple(item for item in items if item.open and item.branch is not None),
+        tuple(sorted(pushed)),
     )
 
 

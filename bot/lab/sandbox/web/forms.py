@@ -78,7 +78,7 @@ def branch(repo: RepoName, form: Mapping[str, str]) -> acts.Act:
     match form.get("do"):
         case "pull" if title := form.get("title", "").strip():
             files = {path: text} if path else {}
-            return acts.OpenPull(by, repo, title, form.get("body", ""), files=files)
+            return acts.OpenPull(by, repo, title, form.get("body", ""), files=files, head=form.get("head") or None)
         case "write" | "remove" as do if path:
             return acts.WriteFile(by, repo, path, text if do == "write" else None)
         case "require" | "unrequire" as do if check:
