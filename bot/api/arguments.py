@@ -183,6 +183,12 @@ class AskGitHub(Struct, frozen=True):
     installation: int | None
 
 
+class AwaitItem(Struct, frozen=True):
+    await_item: int
+    """The item's number."""
+    repository_id: int
+
+
 class UnparkArguments(Signed, frozen=True):
     unpark: str
     verdict: Literal["retry", "drop"]

@@ -11,7 +11,7 @@ from bot.api.caller import Caller
 from bot.api.operator import INVALID_REQUEST_TEXT
 from bot.basics.errors import BrokenInvariant, Outage, UserMistake
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import InstallationId, TextId
+from bot.basics.vocabulary import InstallationId, IssueId, RepoId, TextId
 from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
@@ -38,6 +38,9 @@ from bot.work.plan import compute_progress
 
 ANSWER_TIMEOUT_SECONDS = 30.0
 """How long the terminal waits for its answer."""
+NEW_ITEM_WAIT_SECONDS = 4
+"""How long the terminal waits for an item that may have been opened since the last poll."""
+_LOOKS_PER_SECOND = 10
 MAX_LISTED_LINKS = 100
 
 
@@ -187,6 +190,17 @@ class OperatorHandlers:
         asked_at = (self.ports.machine or self.ports.now)()
         installation = None if params.installation is None else InstallationId(params.installation)
         return {"at": asked_at, **await fetch_raw_answer(self.ports.github, params.ask, installation)}
+
+    async def await_item(self, _: Caller, params: types.AwaitItem) -> ActResult:
+        """Have an item's repository polled now, and say whether the item is known a moment later."""
+        item = IssueId(RepoId(params.repository_id), params.await_item)
+        if self.replica.contact.is_polling_only:
+            self.replica.contact.request_poll(item.repo)
+            for _look in range(NEW_ITEM_WAIT_SECONDS * _LOOKS_PER_SECOND):
+                if item in self.replica.state.items:
+                    break
+                await asyncio.sleep(1 / _LOOKS_PER_SECOND)
+        return {"done": item in self.replica.state.items}
 
     async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}

@@ -81,6 +81,9 @@ OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
         "operator.command", types.CommandLine, ActResult, lambda bot: _get_operator_acts(bot).run_command
     ),
     "ask": Operation("operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask_github),
+    "await_item": Operation(
+        "operator.await_item", types.AwaitItem, ActResult, lambda bot: _get_operator_acts(bot).await_item
+    ),
     "report": Operation("operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures),
     "unpark": Operation(
         "operator.unpark", types.UnparkArguments, ActResult, lambda bot: _get_operator_acts(bot).unpark

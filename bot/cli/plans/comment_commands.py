@@ -16,6 +16,7 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, UserId
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
 from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.client.new_items import await_new_items
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
@@ -176,10 +177,12 @@ def _show_answer(environment: Mapping[str, str], reply: CommandReply) -> None:
 
 
 def _answer_from_ledger(
-    environment: Mapping[str, str], words: Sequence[str], *, may_ask_for_test: bool = True
+    environment: Mapping[str, str], words: Sequence[str], *, may_ask_for_test: bool = True, may_await: bool = True
 ) -> CommandReply | None:
-    """Answer a read-only command from the ledger, without the running bot. Return None if the answer is printed."""
+    """Answer a read-only command from the ledger, even if the bot is stopped. Return None if the answer is printed."""
     with open_ledger_view_or_empty(environment) as ledger:
+        if may_await and await_new_items(environment, ledger, words):
+            return _answer_from_ledger(environment, words, may_await=False)
         app = get_app_or_default(ledger.state)
         parsed = parse_terminal_command(words, name_lookup.get_thread_grammar(ledger.state, app, None))
         message: Message | None
@@ -196,7 +199,7 @@ def _answer_from_ledger(
         review = None
         if isinstance(message, PlanShown):
             if may_ask_for_test and ask_for_test(message.item, ledger.state, environment):
-                return _answer_from_ledger(environment, words, may_ask_for_test=False)
+                return _answer_from_ledger(environment, words, may_ask_for_test=False, may_await=False)
             report = fetch_bot_report(environment)
             review, prediction = fetch_current_review(message.item, audience, report, environment)
             message = PlanShown(message.item, prediction)

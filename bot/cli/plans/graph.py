@@ -7,7 +7,8 @@ import click
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import IssueId
-from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.ledger import LedgerView
+from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.output.formatting import parse_time_option, show_result
 from bot.cli.output.uses import format_uses
 from bot.cli.terminal import json_option, pass_environment
@@ -47,7 +48,7 @@ def graph_command(environment: Mapping[str, str], item: str | None, at: str | No
 
     Without ITEM, it lists which repository uses which, and the pins that are behind.
     """
-    with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
+    with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         if item is None:
             _show_uses(ledger.state, out)
             return

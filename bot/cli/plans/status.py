@@ -8,7 +8,8 @@ import click
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import list_invalid_config_files
-from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.ledger import LedgerView
+from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.client.service import (
     describe_polling_progress,
     describe_writer,
@@ -82,7 +83,7 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
     On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
     command works whether the bot runs or not.
     """
-    with open_ledger_view(environment, parse_time_option(at) if at else None) as ledger:
+    with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         report = None if at else fetch_bot_report(environment)
         staleness = find_staleness(report, ledger.state)
         if item is not None:

@@ -8,7 +8,8 @@ import click
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId
-from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.ledger import LedgerView
+from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
@@ -46,7 +47,7 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
     the GUID of a webhook's delivery, the id of an action, or the id of a draft.
     """
     subject = strip_punctuation(subject)
-    with open_ledger_view(environment) as ledger:
+    with open_ledger_view_for(environment, subject) as ledger:
         if "#" in subject or "://" in subject:
             item = ledger.resolve_item(subject)
             _explain_item(item, subject, ledger, fetch_bot_report(environment))

@@ -33,6 +33,8 @@ class GitHubContact:
         """Returns when each repository was last read. The poller sets this callback."""
         self.request_check: Callable[[], None] = lambda: None
         """Makes the poller ask GitHub soon. The poller sets this callback."""
+        self.request_poll: Callable[[RepoId], None] = lambda _: None
+        """Makes the poller read a repository at once. The poller sets this callback."""
         self.on_write: Callable[[Call], None] = lambda _: None
         """Tells the poller of a write that GitHub has accepted. The poller sets this callback."""
         self.is_paused: Callable[[], bool] = lambda: False

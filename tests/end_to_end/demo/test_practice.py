@@ -4,6 +4,7 @@ import json
 import re
 import shlex
 import signal
+import socket
 import sys
 from pathlib import Path
 
@@ -160,6 +161,45 @@ def test_start_names_all_pins_from_a_registry_in_one_line_that_is_no_warning(ter
     (line,) = (line for line in printed.splitlines() if "registry" in line)
     assert sorted(re.findall(r"\w+ on \w+", line)) == ["parser on lib", "tool on lib", "tool on parser"]
     assert "Warning" not in printed
+
+
+@pytest.mark.long
+def test_practice_takes_the_model_of_the_environment(terminal, tmp_path):
+    terminal.run(f"git init -q lib; cd lib; echo one > one.txt; git add .; {COMMIT} -m One").check_returncode()
+    ecos = shlex.join(get_fork_client_command())
+    gateway = socket.create_server(("127.0.0.1", 0))
+    address = f"http://127.0.0.1:{gateway.getsockname()[1]}/v1"
+    model = f"ECOS_LLM=openai/mine ECOS_LLM_KEY_VARIABLE=GATEWAY_KEY GATEWAY_KEY=key ECOS_LLM_BASE_URL={address}"
+    line = f"/usr/bin/env {model} {ecos} sandbox --up lib --agent none --port 0"
+    with gateway, terminal.run_in_background(line, tmp_path / "output") as practice:
+        printed = wait_for_output("ecos runs until", tmp_path / "output", practice)
+        preview = terminal.run(f"{ecos} split 'add a greeting to lib'").stderr  # Without --yes, no model is asked.
+
+    assert "The model is openai/mine" in printed
+    assert ("will open the master issue" in preview, "There is no planner" in preview) == (True, False), preview
+
+
+@pytest.mark.long
+def test_page_opens_a_pull_request_from_a_pushed_branch_and_the_terminal_knows_it_at_once(client, terminal, tmp_path):
+    terminal.run(f"git init -q lib; cd lib; echo one > one.txt; git add .; {COMMIT} -m One").check_returncode()
+    ecos = shlex.join(get_fork_client_command())
+    with terminal.run_in_background(f"{ecos} sandbox --up lib --agent none --port 0", tmp_path / "output") as practice:
+        printed = wait_for_output("ecos runs until", tmp_path / "output", practice)
+        host, name, password = re.search(r"(?s)at http://(\S+), .*?name (\S+) and the password (\S+)", printed).groups()
+        page = f"http://{host}/noor/lib"
+        terminal.run(f"git clone -q http://{name}:{password}@{host}/noor/lib.git mine").check_returncode()
+        for number, command in enumerate(("plan", "status", "why"), start=1):
+            push = f"git push -q origin HEAD:refs/heads/work-{number}"
+            terminal.run(f"cd mine; echo {number} > one.txt; {COMMIT} -am More; {push}").check_returncode()
+            assert re.findall(r'name="head" value="(.*?)"', client.get(page).text) == [f"work-{number}"]
+            form = {"as": name, "do": "pull", "title": "Count on", "head": f"work-{number}"}
+            assert client.post(f"{page}/branch", data=form).url == f"{page}/pull/{number}"
+
+            answer = terminal.run(f"{ecos} {command} lib#{number}")
+
+            assert answer.returncode == 0, answer.stdout + answer.stderr
+        missing = terminal.run(f"{ecos} plan lib#9")
+        assert "There is no such issue" in missing.stdout + missing.stderr
 
 
 def install_agent_of_kit(kit, config: Path) -> None:

@@ -163,6 +163,7 @@ class Poller(FeatureWorker):
         context.scheduler.start(self._run_comparison_loop("deletions", pace.deletions, self._detect_deletions))
         if not pace.is_beside_webhooks:
             context.contact.is_paused = lambda: not self._may_send_requests()
+            context.contact.request_poll = self._request_poll
             context.contact.on_write = self._activate_written_repository
             context.watch_state(lambda _: context.active_since, self._relist_signal)
             context.scheduler.start(self._run_ci_poll_loop())
@@ -464,9 +465,14 @@ class Poller(FeatureWorker):
             await changed.wait()
             before = own_changes
             own_changes = list_own_changes(context.state)
-            for repo in sorted({pull.repo for pull, _ in own_changes - before} & self._repositories.keys()):
-                self._repositories[repo].is_outdated = True
-                self._repositories[repo].wake.set()
+            for repo in sorted({pull.repo for pull, _ in own_changes - before}):
+                self._request_poll(repo)
+
+    def _request_poll(self, repo: RepoId) -> None:
+        """Have ``repo`` read at once, if it is polled."""
+        if served := self._repositories.get(repo):
+            served.is_outdated = True
+            served.wake.set()
 
     async def _run_ci_poll_loop(self) -> None:
         """Read the CI results of one commit in each active interval, which takes at most 12 requests a minute."""
