@@ -7,14 +7,17 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from bot.basics.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
+from bot.basics.vocabulary import AttemptId, DeliveryId, InstallationId, Permission, UserId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.status import _render_overview
 from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
+from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.say.log_text import format_provenance
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.fact import InstallationObserved
+from bot.record.link import Provenance
 from bot.record.payload import Decided, DeliveryMissed
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import build_overview
@@ -325,3 +328,22 @@ def test_status_lists_missing_webhooks_and_suspended_installations() -> None:
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told
     assert "suspended   octo: its events wait" in told
+
+
+def test_status_on_a_terminal_begins_without_internal_figures(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.cli.plans.status.is_stdout_terminal", lambda: True)
+
+    summary, everything = ecos("status").out, ecos("status", "--all").out
+
+    assert "as of" in summary
+    assert not any(word in summary for word in ("undecided", "policy", "entry ", "term "))
+    assert not everything.startswith("ecos knows")
+    assert everything.lower().index("plan") < everything.index("undecided") < everything.index(", term ")
+
+
+@pytest.mark.parametrize(
+    ("login", "shown"),
+    [("root", "the person who runs ecos (system account root)"), ("operator", "the person who runs ecos")],
+)
+def test_operator_is_not_shown_as_a_github_account(login: str, shown: str) -> None:
+    assert format_provenance(Provenance(OPERATOR, login, Permission.ADMIN)) == shown

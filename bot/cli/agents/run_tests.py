@@ -126,8 +126,9 @@ def confirm_test_proposals(proposals: ProposedTests, environment: Mapping[str, s
     if known := [name for name in proposals.steps if name.casefold() in accepted]:
         print_safe_text(f"They come after the commands that you have accepted for {', '.join(known)}.")
     print_safe_text(
-        "With fixed commands of the same tools, ecos also links unmerged libraries for these tests, "
-        "and updates their required versions after a merge."
+        "If you accept, you also let ecos run the same tools when one of your repositories uses another: "
+        "to test it with the other's unmerged changes, and to update the version that it requires once those are "
+        "merged. No agent chooses the commands for that."
     )
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False

@@ -25,7 +25,12 @@ from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import MissingIssue, PullReview, Review
 from bot.features.oversight.review.groups import keep_doubts
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.oversight.review.plan_command import TEXTS, PlanShown, render_partly_merged_cycle
+from bot.features.oversight.review.plan_command import (
+    TEXTS,
+    PlanShown,
+    describe_pull_ending,
+    render_partly_merged_cycle,
+)
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
@@ -56,6 +61,7 @@ class PlanSummary:
         prediction = message.prediction or predict_from_state(self._item, self._audience)
         self._has_asked_github = prediction.asked_github
         self._explained = explain_order(self._item, prediction, self._audience, self._audience.language)
+        self._ending = strip_github_markup(describe_pull_ending(self._item, self._audience))
 
     def show(self, environment: Mapping[str, str]) -> None:
         """Print the plan's open proposals, and its work. With ``--all``, that is the whole review."""
@@ -94,6 +100,8 @@ class PlanSummary:
         return has_proposal
 
     def _describe_answer(self) -> Iterator[str]:
+        if self._ending:
+            yield self._ending
         if self._stage:
             yield format_headline(self._stage, sum_plan_usage(self._item, self._audience.work))
         if total := len(self._review.pull_requests):
@@ -102,7 +110,7 @@ class PlanSummary:
             count = len(self._explained.merged)
             merged = f", and {count} {'was' if count == 1 else 'were'} just merged" if count else ""
             yield collapse_whitespace(f"{free} of {format_count(total, 'pull request')} can merge{merged}. {doubts}")
-        elif not self._stage:
+        elif not (self._stage or self._ending):
             yield "It has no open pull request."
 
     def _describe_next_steps(self) -> Iterator[str]:
@@ -123,7 +131,7 @@ class PlanSummary:
             yield from self._describe_review_steps(merge)
         elif self._stage and self._stage.is_held and not own_turns:
             yield f"Next: {quote_command('brief')} says what needs you."
-        elif not own_turns:
+        elif not (own_turns or self._ending):
             yield next(describe_turns(turns), f"Next: {quote_command('status', self._name)} shows how far it is.")
 
     def _describe_review_steps(self, merge: str) -> Iterator[str]:

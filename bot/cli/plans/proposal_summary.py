@@ -14,6 +14,7 @@ from bot.features.agents.split.texts import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
+from bot.text.templates import Markdown
 
 _LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
 
@@ -68,8 +69,11 @@ def _describe_content(issue: comment.WrittenIssue) -> Iterator[str]:
         yield f"  Script: {issue.script}"
     if issue.copy:
         yield f"  Copy of: {issue.copy}"
+    say = TEXTS[Language.ENGLISH]
+    if issue.overwrite:
+        yield f"  {say.field_overwrite(version=Markdown(issue.overwrite))}"
     if issue.passages:
-        yield f"  Lines of the plan that it gets too: {', '.join(map(str, issue.passages))}"
+        yield f"  {say.field_passages(lines=Markdown(', '.join(map(str, issue.passages))))}"
     yield quote_lines(issue.body, "  ")
 
 

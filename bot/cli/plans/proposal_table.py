@@ -1,7 +1,6 @@
 """Prints the proposal of a split once: a table takes the place of its checklist and of its graph."""
 
 import re
-from itertools import filterfalse
 
 from bot.basics.vocabulary import Language
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
@@ -10,6 +9,7 @@ from bot.features.agents.split import comment
 from bot.features.agents.split.names import abridge_repositories
 from bot.features.agents.split.texts import TEXTS
 from bot.text.escape import format_code_block
+from bot.text.templates import Markdown
 
 _MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a proposal, together with its caption."""
@@ -62,8 +62,20 @@ def _strip_repetitions(details: str) -> str:
 
 def _strip_repeated_fields(block: re.Match[str]) -> str:
     fields, _, body = block["content"].partition("\n\n")
-    other_fields = filterfalse(_REPEATED_FIELD.match, fields.split("\n"))
+    language = Language.FRENCH if fields.startswith("dépôt:") else Language.ENGLISH
+    other_fields = (_explain_field(field, language) for field in fields.split("\n") if not _REPEATED_FIELD.match(field))
     return format_code_block("\n".join((*other_fields, "", body)).strip())
+
+
+def _explain_field(field: str, language: Language) -> str:
+    """Return a sentence in place of a field whose name says too little, and any other field as it is."""
+    match field.split(": ", 1):
+        case ["passages", value]:
+            return TEXTS[language].field_passages(lines=Markdown(value))
+        case ["overwrite" | "écraser", value]:
+            return TEXTS[language].field_overwrite(version=Markdown(value))
+        case _:
+            return field
 
 
 def _show_markdown_part(markdown: str) -> None:

@@ -104,12 +104,22 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
                 _build_overview_json(ledger, report) | {"plans": to_json_value(_build_plan_report(ledger).list_plans())}
             )
             return
-        first, *rows = _render_overview(build_overview(ledger.state), ledger, report)
-        show_all = everything or not is_stdout_terminal()
-        shown = (line for line, is_notable in rows if show_all or is_notable)
-        print_safe_text(localize_times("\n".join((first[0], *shown))))
-        show_plans(_build_plan_report(ledger).list_plans(), unfold=everything)
+        _show_overview(ledger, report, everything)
         warn_if_stale(staleness)
+
+
+def _show_overview(ledger: LedgerView, report: BotReport | None, everything: bool) -> None:
+    """Print the plans and the overview. A terminal gets the bot's figures only with ``everything``, and last."""
+    is_summary = is_stdout_terminal() and not everything
+    rows = _render_overview(build_overview(ledger.state), ledger, report, is_summary=is_summary)
+    overview = localize_times("\n".join(line for line, is_notable in rows if is_notable or not is_summary))
+    plans = _build_plan_report(ledger).list_plans()
+    if is_stdout_terminal() and everything:
+        show_plans(plans, unfold=True)
+        print_safe_text(f"\n{overview}")
+    else:
+        print_safe_text(overview)
+        show_plans(plans, unfold=everything)
 
 
 def _build_plan_report(ledger: LedgerView) -> PlanReport:
@@ -131,10 +141,12 @@ def _build_overview_json(ledger: LedgerView, report: BotReport | None) -> dict[s
     )
 
 
-def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotReport | None) -> Iterator[OverviewLine]:
+def _render_overview(
+    totals: StateOverview, ledger: LedgerView, report: BotReport | None, *, is_summary: bool = False
+) -> Iterator[OverviewLine]:
     """Yield the lines of the overview, each with whether a terminal shows it without ``--all``.
 
-    ``report`` is the bot's own report, if there is one.
+    ``report`` is the bot's own report, if there is one. A summary has no hash and no number of the log.
     """
     yield (
         f"ecos knows {_format_plural(totals.items, 'item')} in {_format_plural(totals.repositories, 'repository')}",
@@ -159,7 +171,9 @@ def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotRepor
     for repo in sorted(find_unreachable_repos(ledger.state)):
         name = ledger.state.repositories[repo].snapshot.name
         yield f"  hidden      {name} is out of the token's reach: see `ecos doctor`", True
-    yield f"  undecided   {totals.waiting}, and {totals.parked} parked", bool(totals.parked)
+    parked = f"  parked      {totals.parked} that ecos could not handle: see `ecos parked`"
+    undecided = f"  undecided   {totals.waiting}, and {totals.parked} parked"
+    yield parked if is_summary else undecided, bool(totals.parked)
     for row in list_parked_causes(ledger.state):
         yield f"              {row.cause}: {row.parked}", True
     for wait in (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)):
@@ -178,13 +192,16 @@ def _render_overview(totals: StateOverview, ledger: LedgerView, report: BotRepor
     for login in totals.suspended:
         yield f"  suspended   {login}: its events wait until its owner unsuspends or installs the App", True
     mistakes = [*list_invalid_config_files(ledger.state)]
-    yield (f"  policy      {totals.policy_hash[:12] or 'none: the first owner counts'}", bool(mistakes))
+    policy = totals.policy_hash[:12] or "none: the first owner counts"
+    yield f"  policy      {'has mistakes' if is_summary else policy}", bool(mistakes)
     for source, problem in mistakes:
         yield f"              {source}: {problem}", True
     for warning in list_privacy_warnings(ledger.state, ledger.history.get_text):
         yield f"  privacy     {warning}", True
     stopped = report is None or report is STOPPED_BOT_REPORT
-    yield (f"  as of       entry {totals.applied}, {format_timestamp(totals.recorded_at)}, term {totals.term}", stopped)
+    time = format_timestamp(totals.recorded_at)
+    position = f"entry {totals.applied}, {time}, term {totals.term}"
+    yield f"  as of       {time if is_summary else position}", stopped
 
 
 def _describe_next_round(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:

@@ -6,9 +6,10 @@ from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.registry import Registry
-from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
+from bot.basics.vocabulary import OPERATOR_LOGIN, Instant, IssueId, Permission, RepoId, TextId
 from bot.github.objects import GHOST
 from bot.log.history import HistoryReader
+from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import describe_comment
 from bot.record.detail import WriteOutcomeDetail
@@ -83,8 +84,11 @@ def hide_ghost_login(login: str) -> str:
 
 def format_provenance(provenance: Provenance) -> str:
     """Format a person and their right as ``anna (admin rights)``, or as ``somebody`` if GitHub did not say
-    who it was.
+    who it was. The operator's name is that of an account on their machine, so it is not shown as a login.
     """
+    if provenance.by == OPERATOR and provenance.right is Permission.ADMIN:
+        account = "" if provenance.login == OPERATOR_LOGIN else f" (system account {provenance.login})"
+        return f"the person who runs ecos{account}"
     if not hide_ghost_login(provenance.login):
         return "somebody"
     return f"{provenance.login} ({format_permission(provenance.right)} rights)"

@@ -4,12 +4,14 @@ import json
 import re
 from contextlib import nullcontext
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
+from bot.cli.plans.proposal_table import show_draft
 from bot.features.pulls.merging.prediction_data import MergePrediction
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -159,6 +161,48 @@ def test_proposal_keeps_its_warnings_and_loses_its_markup_and_bodies(capsys):
         assert kept in printed
     for hidden in ("##", "**", "[x]", "```", "passages", "A long body"):
         assert hidden not in printed
+
+
+@pytest.mark.parametrize(
+    ("fields", "sentences"),
+    [
+        ("repository: api\npassages: 1\noverwrite: a0e5", ("Lines of the plan that it gets too: 1", "local changes")),
+        ("dépôt: api\npassages: 1\nécraser: a0e5", ("Lignes du plan qu'elle reçoit aussi", "modifications locales")),
+    ],
+)
+def test_printed_proposal_explains_passages_and_overwrite(fields, sentences, capsys):
+    show_draft(PROPOSAL.replace("repository: api, web\npassages: 1", fields))
+
+    printed = capsys.readouterr().out
+    assert all(sentence in printed for sentence in sentences)
+    assert not re.search("passages:|overwrite:|écraser:", printed)
+
+
+@pytest.mark.usefixtures("terminal")
+def test_whole_proposal_on_a_terminal_says_that_local_changes_are_overwritten(capsys, monkeypatch):
+    monkeypatch.setattr("bot.cli.plans.proposal_summary.wants_all", lambda: True)
+
+    show_proposal_summary(PROPOSAL.replace("passages: 1", "overwrite: a0e5"), plan="api#1", draft="1f0c", closing="")
+
+    assert "Overwrites the local changes" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_terminal", [True, False])
+def test_plan_of_a_merged_pull_request_says_that_it_is_merged(is_terminal, run_plan, monkeypatch):
+    harness = BatchHarness(1, is_script=False)
+    harness.approve()
+    name = harness.join(harness.job())
+    pull = parse_issue_name(name)
+    harness.act(acts.MergePull("anna", pull.repo, pull.number))
+    harness.wait(MINUTE)
+    for module in ("summary", "markdown"):
+        monkeypatch.setattr(f"bot.cli.output.{module}.is_stdout_terminal", lambda: is_terminal)
+
+    printed = run_plan(SimpleNamespace(history=harness.history, state=harness.state, plan=name))
+
+    assert re.search(rf"#{pull.number}\S* is merged\.", printed), printed
+    assert "how far it is" not in printed
 
 
 @pytest.mark.usefixtures("terminal")

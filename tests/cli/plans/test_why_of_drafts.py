@@ -50,8 +50,8 @@ def test_why_command_traces_draft_from_request_to_its_replacement(drafted: Playe
 
     assert in_order(
         told,
-        "anna (admin rights) has link-theory of docs#8 drafted, to be kept up to date",
-        "its facts were frozen\n    3 of the plan and 1 of work",
+        "anna (admin rights) asked for a draft (link-theory) for docs#8, to be kept up to date",
+        "ecos noted the facts to write it from\n    3 about the plan and 1 about the work",
         "ecos noted its pairs and sentences",
         f"drafted {kept.draft}, resting on 2 items",
         f"anna (admin rights) approved draft {kept.draft}\n    in thumb:",
@@ -85,7 +85,7 @@ def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Tol
         f"draft {third}: the section stands in the body",
         "What concerned it",
     )
-    assert "frozen" not in told.partition("What concerned it")[0], "steps are for `ecos why DRAFT`"
+    assert "noted the facts" not in told.partition("What concerned it")[0], "steps are for `ecos why DRAFT`"
     assert first not in why("docs#3").partition("What concerned it")[0], "it was only asked for there"
 
 

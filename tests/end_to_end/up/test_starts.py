@@ -136,7 +136,7 @@ async def test_repositories_without_a_proposal_do_not_hide_that_of_another(lapto
 
     assert code == 1
     assert "[uv, pip, install, -r, requirements/dev.txt, pytest]" in saved.read_text()
-    assert "ecos also links unmerged libraries" in output
+    assert "you also let ecos run the same tools" in output
     assert "They are tried at their first use." in output
     assert "noor/old is to run no tests" in output
     assert "noor/absent cannot be read" in output

@@ -209,6 +209,14 @@ def test_person_sees_the_variables_that_the_repository_states(tmp_path, capsys):
     assert "test  PYTEST_PLUGINS=own uv run " in capsys.readouterr().out
 
 
+def test_person_is_told_what_else_accepting_the_commands_allows(tmp_path, capsys):
+    steps = RepositorySteps(test=propose(SHOP | {"tox.ini": "[testenv]\ncommands = pytest"}).test)
+
+    confirm_test_proposals(ProposedTests({"acme/shop": steps}), {"XDG_CONFIG_HOME": str(tmp_path)})
+
+    assert "If you accept, you also let ecos run the same tools when one of your" in capsys.readouterr().out
+
+
 @pytest.mark.parametrize(
     "texts",
     [

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import IssueId, Permission
+from bot.basics.vocabulary import IssueId, ItemState, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
@@ -52,6 +52,7 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.record.text import TextLookup
 from bot.state.cycles import ItemPath
+from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, list_finished_tests
 from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, find_merge_request
@@ -174,7 +175,7 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     explained = explain_order(message.item, prediction, audience, audience.language)
     order = explained.order
     name = audience.render_item_link(message.item)
-    merged = _announce_merged(explained.merged, audience)
+    merged = _announce_merged(explained.merged, audience) or describe_pull_ending(message.item, audience)
     if not (order.free or order.stopped):
         return str(merged or say.plan_empty(name=name))
     requested = _list_requested_pulls(order.free, audience)
@@ -241,6 +242,20 @@ def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
         for item in dict.fromkeys(find_requested_item(pinned.pull, audience) for pinned in requested)
     )
     return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
+
+
+def describe_pull_ending(item: IssueId, audience: Audience) -> str:
+    """Say that the pull request ``item`` is merged or closed. An open one, and an issue, get an empty text."""
+    if not (is_pull(item, audience) and audience.can_see_item(item)):
+        return ""
+    item_state = audience.state.items[item].state
+    if item_state is ItemState.OPEN:
+        return ""
+    return TEXTS[audience.language].plan_ended(
+        name=audience.render_item_link(item),
+        is_merged=item_state is ItemState.MERGED,
+        is_on_side_branch=is_on_side_branch(item, audience.state),
+    )
 
 
 def _announce_merged(steps: Sequence[MergeStep], audience: Audience) -> str:

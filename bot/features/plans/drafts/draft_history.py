@@ -217,7 +217,7 @@ class _HistoryRenderer:
             case CrewAnswered(draft, step) if step == COMPARISON_STEP:
                 return f"draft {draft}: ecos noted its pairs and sentences"
             case CrewAnswered(draft, step):
-                summary = "its facts were frozen" if step == BRIEF_STEP else f"{step} answered"
+                summary = "ecos noted the facts to write it from" if step == BRIEF_STEP else f"{step} answered"
                 return f"draft {draft}: {summary}"
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
@@ -251,7 +251,7 @@ def _describe_brief_size(brief: Brief | None) -> str:
     if brief is None:
         return "they are erased"
     beyond = f", {brief.omitted} more were beyond what is looked at" if brief.omitted else ""
-    return f"{len(brief.theory)} of the plan and {len(brief.work)} of work{beyond}"
+    return f"{len(brief.theory)} about the plan and {len(brief.work)} about the work{beyond}"
 
 
 def _describe_cost(spent: ModelUsage) -> str:

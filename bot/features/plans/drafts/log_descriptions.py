@@ -101,9 +101,10 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
                 suffix = ", to be kept up to date"
             elif anew:
                 suffix = ", anew"
-            return f"{format_provenance(by)} has {purpose.value} of {log.format_item(item)} drafted{suffix}: {draft}"
+            request = f"asked for a draft ({purpose.value}) for {log.format_item(item)}"
+            return f"{format_provenance(by)} {request}{suffix}: {draft}"
         case CrewAnswered(draft, step) if step == BRIEF_STEP:
-            return f"draft {draft}: its facts were frozen; `ecos why {draft}` tells them"
+            return f"draft {draft}: ecos noted the facts to write it from; `ecos why {draft}` says more"
         case CrewAnswered(draft, step, answer, spent):
             calls = f", {spent.calls} calls, {spent.tokens} tokens" if spent.calls else ""
             return f"draft {draft}: {step} said {log.quote_text(answer)}{calls}"
