@@ -45,6 +45,8 @@ class Finding:
     """How many there are, if a proof may keep only some of them."""
     is_about_copy: bool = False
     """Whether the work that lacks a test is a copy, which equals its source."""
+    lacks_library: bool = False
+    """Whether one of the commands that it names cannot see an unmerged library."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     objections: tuple[ReviewFinding, ...] = ()
     agent_words: str = ""

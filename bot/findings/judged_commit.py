@@ -33,6 +33,14 @@ class JudgedCommit:
         return self.check.after.passed if self.check and self.check.after else 0
 
     @property
+    def lacks_new_test(self) -> bool:
+        """Whether it is an agent's new code, which neither a new test nor a mended one shows to work."""
+        check = self.check
+        if check is None or not check.adds_no_test or self.is_foreign or self.is_repair:
+            return False
+        return not (check.before and check.before.failed and self.passed_count > check.before.passed)
+
+    @property
     def files(self) -> FileCheck | None:
         return self.proof.files if self.proof else None
 

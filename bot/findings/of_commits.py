@@ -150,7 +150,9 @@ def _list_gap_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
 def _list_comparison_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
     """Yield the notes on what fails on the base or is unsteady. None of them lowers a verdict."""
     if commits and (idle_commands := commits[-1].comparison.idle_commands):
-        yield Finding(FindingKind.IDLE_COMMANDS, names=idle_commands)
+        yield Finding(
+            FindingKind.IDLE_COMMANDS, names=idle_commands, lacks_library=commits[-1].comparison.lacks_library
+        )
     if commits and (last := commits[-1].comparison).old_failures:
         yield Finding(
             FindingKind.OLD_FAILURES, commit=commits[-1], names=last.old_failures, name_count=last.old_failure_count
@@ -210,9 +212,8 @@ def _list_completion_findings(commits: Sequence[JudgedCommit]) -> Iterator[Findi
         is_made_up = any(row.is_repair or _is_reviewed(later) for later in finished)
         if row.broke_off and not is_made_up:
             yield Finding(FindingKind.BROKE_OFF, commit=row)
-    # Of a repair it is said beside its commit, so that the verdict stays short.
     work = next((row for row in commits if not row.is_repair), None)
-    if work and work.check and work.check.adds_no_test:
+    if work and work.lacks_new_test:
         yield Finding(FindingKind.ADDS_NO_TEST, commit=work)
 
 

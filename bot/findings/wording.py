@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Language
 from bot.findings.finding import Finding, decide_verdict
+from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import has_objections, list_answers, list_unsettled_answers
 from bot.findings.remark import Remark
@@ -66,19 +67,20 @@ def word_unshown_names(remark: Remark, shown_count: int, language: Language) -> 
     return str(TEXTS[language].more_names(count=count)) if count > 0 else ""
 
 
-def word_test_facts(check: EarlierTestsCheck | None, language: Language) -> Iterator[Remark]:
+def word_test_facts(judged: JudgedCommit, language: Language) -> Iterator[Remark]:
     """Yield what is known about the tests of one commit, apart from the doubts of its verdict."""
     say = TEXTS[language]
+    check = judged.check
     if check is None:
         return
-    if check.after:
-        yield _word_counts(check.before, check.after, language)
+    if after := _count_all_tests(check):
+        yield _word_counts(check.before, after, language)
     if check.outcome is EarlierTestsOutcome.PASS:
         yield Remark(str(say.earlier_tests_pass()), check.changed_files)
     if check.restored_commits:
         commits = tuple(commit[:SHORT_COMMIT_CHARS] for commit in check.restored_commits)
         yield Remark(str(say.restored()), commits)
-    if check.adds_no_test:
+    if judged.lacks_new_test:
         yield Remark(str(say.adds_no_test()))
 
 
@@ -123,6 +125,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         failure=review.failure.value if review and review.failure else "",
         count=max(finding.name_count, len(finding.names)),
         login=finding.login,
+        lacks_library=finding.lacks_library,
     )
     details = [*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language)]
     is_unexplained = check and check.outcome is EarlierTestsOutcome.FAIL and not check.agent_reason
@@ -191,16 +194,21 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
         yield Remark(str(say.lost_tests()), check.lost_tests)
     if check.changed_files:
         yield Remark(str(say.changed_files()), check.changed_files)
-    if check.before and check.after and check.before != check.after:
-        yield _word_counts(check.before, check.after, language)
+    if check.before and (after := _count_all_tests(check)) and check.before != after:
+        yield _word_counts(check.before, after, language)
     if check.agent_reason:
         yield Remark(str(say.agent_reason()), quote=check.agent_reason)
+
+
+def _count_all_tests(check: EarlierTestsCheck) -> SuiteCounts | None:
+    """Return the counts of the commit's own run, with the failed tests of its failed commands."""
+    return check.after and replace(check.after, failed=check.after.failed + check.failure_count)
 
 
 def _word_counts(before: SuiteCounts | None, after: SuiteCounts, language: Language) -> Remark:
     say = TEXTS[language]
     now = say.counts(passed=after.passed, skipped=after.skipped, failed=after.failed)
-    earlier = say.earlier_counts(passed=before.passed, skipped=before.skipped) if before else ""
+    earlier = say.earlier_counts(passed=before.passed, skipped=before.skipped, failed=before.failed) if before else ""
     return Remark(f"{now} {earlier}".strip())
 
 

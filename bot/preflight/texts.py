@@ -10,6 +10,7 @@ from bot.runner_api.preflight import (
     BaseTest,
     CommandResult,
     CommandSearch,
+    CommandSource,
     PlannedAgent,
     PlannedCommands,
     Preflight,
@@ -47,6 +48,12 @@ def describe_finding(finding: PreflightFinding, language: Language = Language.EN
     detail = " ".join(finding.detail.split()).removesuffix(".")
     if finding.has_only_documents:
         return _render("only_documents", language, subject=finding.subject)
+    if finding.command_source is CommandSource.NONE:
+        return _render("nothing_to_run", language, subject=finding.subject)
+    if finding.command_source is CommandSource.PROGRAM:
+        return _render("missing_program", language, subject=finding.subject, programs=detail)
+    if finding.command_source is CommandSource.SEARCH:
+        return _render("no_fitting_tests", language, subject=finding.subject)
     return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
 
 
@@ -73,8 +80,8 @@ def describe_proposed_commands(
         if others:
             return "\n".join((_render("offered_list", language, repository=name), first, *others))
         return _render("offered_tests", language, repository=name, command=first)
-    if name in proposed.unfitting:
-        return _render("no_fitting_tests", language, repository=name)
+    if name in proposed.unfitting and finding.command_source is CommandSource.PROPOSAL:
+        return _render("no_fitting_tests", language, subject=name)
     return None
 
 

@@ -49,7 +49,7 @@ class SuiteCounts:
     passed: int
     skipped: int = 0
     failed: int = 0
-    """In a run that has passed, these are failures that the test command ignores."""
+    """In a commit's own run, these are only the failures that a test command ignores."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +79,8 @@ class EarlierTestsCheck:
     """Where the commit changes ``changed_files``, each as ``PATH:LINE`` or ``PATH``. An older runner names none."""
     lost_tests: tuple[str, ...] = ()
     """The earlier tests that pass, and that the commit removes although no other test takes their place."""
+    failure_count: int = 0
+    """How many tests fail in the failed commands of the commit's own run, which ``after`` leaves out."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +106,8 @@ class BaseComparison:
     """The linters and proposed set-up commands whose failure says nothing, while tests or a build were compared."""
     has_only_unproven_gaps: bool = False
     """Whether each unchecked command is a proposal that has never worked."""
+    lacks_library: bool = False
+    """Whether one of the idle commands cannot see an unmerged library."""
 
 
 class FileFault(StrEnum):

@@ -48,6 +48,17 @@ class Problem(StrEnum):
     NOT_CHECKED = "not-checked"
 
 
+class CommandSource(StrEnum):
+    """Where a repository without a test command can get one."""
+
+    PROPOSAL = "proposal"
+    PROGRAM = "program"
+    """ecos would propose one if the programs in the finding's ``detail`` were installed."""
+    SEARCH = "search"
+    """ecos proposes none, but there are files of tests, for which an agent can find one."""
+    NONE = "none"
+
+
 @dataclass(frozen=True, slots=True)
 class PreflightFinding:
     """One thing that may stop the work or its merge."""
@@ -59,11 +70,17 @@ class PreflightFinding:
     """A name, number or error that the problem's sentence quotes."""
     has_only_documents: bool = False
     """Whether a repository without tests has no code either, so that it needs none."""
+    command_source: CommandSource = CommandSource.PROPOSAL
+
+    @property
+    def has_nothing_to_run(self) -> bool:
+        """Whether a repository without a test command has nothing that one could run."""
+        return self.has_only_documents or self.command_source is CommandSource.NONE
 
     @property
     def is_advice(self) -> bool:
         """Whether it is a mere note, since the work gets to its merge all the same."""
-        return self.problem is Problem.NOT_ADOPTED or self.has_only_documents
+        return self.problem is Problem.NOT_ADOPTED or self.has_nothing_to_run
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from bot.findings.command_results import split_checking_commands, word_command_r
 from bot.findings.finding import decide_verdict
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import add_commit, list_commit_findings
-from bot.findings.wording import word_verdict
+from bot.findings.wording import word_test_facts, word_verdict
 from bot.record.codec import encode_document
 from bot.record.proof import (
     MAX_PROOF_BYTES,
@@ -27,6 +27,9 @@ from bot.record.proof import (
     SuiteCounts,
     clean_proof,
 )
+from bot.runner.testing.comparison import compare_runs
+from bot.runner.testing.judging import Judgement
+from tests.runner.testing.harness import build_run
 
 AGREES = ModelReview("judge")
 OBJECTS = ModelReview("judge", findings=(ReviewFinding("A stub."),))
@@ -233,3 +236,58 @@ def test_work_without_a_working_command_says_how_it_is_tested_once_there_is_one(
     reason = word_verdict(list_commit_findings([WITHOUT_COMMAND]), Language.ENGLISH).reasons[0]
 
     assert "the merge first tests this work with them. Otherwise, run `ecos run tests" in reason.details[0].words
+
+
+WITHOUT_TEST = commit(adds_no_test=True)
+
+
+@pytest.mark.parametrize(("language", "passed"), [(Language.ENGLISH, "passed"), (Language.FRENCH, "réussi")])
+@pytest.mark.parametrize("old_failures", [(), ("test_vat",)])
+def test_passing_commands_follow_words_about_them_and_no_caveat(language, passed, old_failures):
+    failed = ("npm test", "build") if old_failures else ("npm test",)
+    work = compared(unchecked_commands=("npm test",), failed_commands=failed, old_failures=old_failures)
+
+    (results,) = word_command_results(["build", "npm test"], [work], language)
+
+    caveat, _, label = results.words.rpartition(". ")
+    assert results.commands == ("build",)
+    assert ("base" in caveat, passed in label) == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("work", "is_said"),
+    [
+        (WITHOUT_TEST, True),
+        (replace(WITHOUT_TEST, is_foreign=True), False),
+        (replace(WITHOUT_TEST, is_repair=True), False),
+        (commit(adds_no_test=True, before=SuiteCounts(3, failed=2), after=SuiteCounts(5)), False),
+        (commit(adds_no_test=True, before=SuiteCounts(3, failed=2), after=SuiteCounts(3)), True),
+    ],
+)
+def test_lack_of_a_new_test_is_said_only_of_an_agents_new_code(work, is_said):
+    in_verdict = any(finding.kind == "adds-no-test" for finding in list_commit_findings([work]))
+    beside_commit = any("adds no test" in remark.words for remark in word_test_facts(work, Language.ENGLISH))
+
+    assert (in_verdict, beside_commit) == (is_said, is_said)
+
+
+@pytest.mark.parametrize(("language", "words"), [(Language.ENGLISH, "{} failed"), (Language.FRENCH, ": {}.")])
+def test_counts_have_the_failures_of_both_runs(language, words):
+    work = commit(before=SuiteCounts(219, 1, failed=3), after=SuiteCounts(220, 1), failure_count=2)
+
+    (counts,) = word_test_facts(work, language)
+
+    now, _, before = counts.words.partition("219")
+    assert (words.format(2) in now, words.format(3) in before) == (True, True)
+
+
+@pytest.mark.parametrize(("language", "library"), [(Language.ENGLISH, "library"), (Language.FRENCH, "bibliothèque")])
+@pytest.mark.parametrize(("linter", "is_named"), [("lint !", False), ("lint unlinked !", True)])
+def test_failing_linter_is_put_down_to_a_library_only_if_it_misses_one(language, library, linter, is_named):
+    before, after = build_run(test="+a", mypy="lint !"), build_run(test="+a", mypy=linter)
+    comparison = Judgement(after, compare_runs(before, after)).summarize_for_review(before)
+
+    verdict = word_verdict(list_commit_findings([JudgedCommit(1, "abc", CommitProof(comparison=comparison))]), language)
+
+    (reason,) = (row for row in verdict.reasons if row.cause == "idle-commands")
+    assert (library in reason.words) == is_named

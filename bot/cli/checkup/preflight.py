@@ -40,7 +40,7 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
 def report_preflight_finding(finding: PreflightFinding) -> DoctorFinding:
     """Return a finding of the preflight as one of ``ecos doctor``."""
     subject = "token" if finding.problem in _SCOPE_PROBLEMS else "agents"
-    if finding.has_only_documents:
+    if finding.has_nothing_to_run:
         return report_ok(subject, describe_finding(finding))
     make_finding = report_wrong if finding.problem is Problem.NO_REPO_SCOPE else report_warning
     return make_finding(subject, describe_finding(finding))

@@ -69,14 +69,16 @@ async def describe_preflight(
     can_edit = parts.preflight.editor is not None
     local = [planned for planned in preflight.commands if not planned.is_remote]
     lacking = {planned.repository for planned in local if not planned.test}
-    notes = [finding for finding in preflight.findings if finding.has_only_documents]
-    findings = [finding for finding in preflight.findings if not finding.has_only_documents]
-    untested = [row.subject for row in findings if row.problem is Problem.NO_TESTS and row.subject in lacking]
+    with_code = [finding for finding in preflight.findings if not finding.has_only_documents]
+    untested = [row.subject for row in with_code if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # Proposing commands reads a repository's manifests, which is too much for all repositories with work.
     tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
     proposed, *additions = await asyncio.gather(
         _fetch_proposed_commands(untested, parts), *(_fetch_proposed_commands([name], parts) for name in sorted(tested))
     )
+    offered = proposed.commands if proposed else {}
+    notes = [row for row in preflight.findings if row.has_nothing_to_run and row.subject not in offered]
+    findings = [row for row in preflight.findings if row not in notes]
     return {
         "settings": [*describe_settings(preflight, language), *(describe_finding(note, language) for note in notes)],
         "warnings": [

@@ -295,7 +295,7 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
         _render_quote(texts.decisions(), decisions, length),
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),
-        render_remarks(word_test_facts(commits[-1].check, language), language, length // 4),
+        render_remarks(word_test_facts(commits[-1], language), language, length // 4),
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
     )

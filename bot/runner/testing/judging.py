@@ -82,6 +82,7 @@ class Judgement:
             failed_commands=tuple(run.label for run in self.run.failed_commands[:MAX_PROOF_ROWS]),
             idle_commands=tuple(run.label for run in self.comparison.idle[:MAX_PROOF_ROWS]),
             has_only_unproven_gaps=self.has_only_unproven_gaps,
+            lacks_library=any(run.misses_stand_ins for run in self.comparison.idle),
         )
         return None if summary == BaseComparison() else summary
 

@@ -122,6 +122,11 @@ class SuiteRun:
         return add_reports([run.report for run in self._test_runs])
 
     @property
+    def failure_count(self) -> int:
+        """How many failed tests ``report_without_failed`` leaves out."""
+        return sum(run.report.counts.failed for run in self._test_runs if run.report.counts and not run.has_passed)
+
+    @property
     def report_without_failed(self) -> RunReport:
         """The ``report`` without the failed tests of failed commands. Those that remain were ignored."""
         return add_reports([run.report if run.has_passed else _omit_failed(run.report) for run in self._test_runs])

@@ -89,6 +89,7 @@ async def test_no_test_runs_once_the_runners_wrapper_is_gone_from_its_profile(la
 @pytest.mark.long
 @pytest.mark.parametrize(("options", "choice"), [((), True), (("--no-together",), False)])
 async def test_script_is_asked_nothing_and_approves_despite_findings(laptop, options, choice):
+    laptop.install("make", "exit 0")
     world = laptop.box.world
     world.store = replace(world.store, token_scopes=("repo",))
     laptop.act(acts.WriteFile, "app", ".github/workflows/ci.yml", "on: push\n")
@@ -156,6 +157,7 @@ async def test_approval_names_the_reviewer_and_says_that_its_program_is_missing(
 
 @pytest.mark.long
 async def test_repository_of_documents_needs_no_test_command(laptop):
+    laptop.install("make", "exit 0")
     laptop.act(acts.WriteFile, "core", "notes/harvest.md", "# Harvest\n")
     laptop.open_labelled("core", "Describe the harvest")
     async with propose_split(laptop):

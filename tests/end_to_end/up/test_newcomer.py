@@ -33,7 +33,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         home = (await browser.get("/")).text
         assert "A proposal waits for your approval" in home
         assert home.count("Review the proposed issues") == 1
-        assert "ecos knows none that fits" in (await browser.get(proposal)).text
+        assert "ecos sees no tests to run in noor/app" in (await browser.get(proposal)).text
 
         laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")
         assert "Use these test commands" in (await browser.get("/preflight")).text

@@ -339,3 +339,11 @@ async def test_verdict_shows_a_corrected_expectation_with_the_agents_reason(mach
     assert failed.words == "Failing before the change:"
     assert "test_tax" in failed.names[0]
     assert (changed.names, explained.quote) == (("test_shop.py",), "The tax has always been 2.")
+
+
+async def test_failures_are_counted_before_and_after_work_that_mends_some(machine):
+    push_to_base(machine, write_tests(price=1, tax=3, fee=4))
+
+    check = await publish(machine, write_code(price=1, tax=3))
+
+    assert (check.before, check.after, check.failure_count) == (SuiteCounts(1, failed=2), SuiteCounts(2), 1)

@@ -105,7 +105,7 @@ def _describe_delivery(
         broke_off=judged.broke_off,
         redone=is_redone,
         proof=judged.proof,
-        remarks=[*word_test_facts(judged.check, language), *word_review(judged.review, language)],
+        remarks=[*word_test_facts(judged, language), *word_review(judged.review, language)],
     )
 
 

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from itertools import chain
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -21,22 +21,25 @@ from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.preflight.rights import check_token_scopes
 from bot.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
+from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import reload_accepted_commands, report_notice
+from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.runner.profiles.recorded import load_local_script, load_recorded_profile
 from bot.runner.profiles.renames import follow_renames_of_bot
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import BaseTest, PlannedReviewer, PreflightFinding, Problem
+from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, PreflightFinding, Problem
 from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.toolchains.file_checks.file_kinds import is_document
+from bot.toolchains.proposals.selection import CommandList, Selection
 
 MAX_PARALLEL_REPOSITORIES = 8
 _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", re.IGNORECASE)
@@ -107,6 +110,9 @@ class _ProfileChecker:
         self._order = order
         self._empty_clone = empty_clone
         self._seconds = compute_check_seconds(len(order.repositories))
+        self._deadline = asyncio.get_running_loop().time() + self._seconds
+        # Proposals take many requests, and must not keep the other checks waiting.
+        self._proposal_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
         self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
         self._request_slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
 
@@ -155,8 +161,24 @@ class _ProfileChecker:
                 outcome = await parts.pulls.github.send(call)
             paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
         # Hidden files and folders have the settings and hooks of tools, which no test is expected to cover.
-        has_only_documents = bool(paths) and all(is_document(path) or "/." in f"/{path}" for path in paths)
-        return PreflightFinding(Problem.NO_TESTS, repository, has_only_documents=has_only_documents)
+        finding = PreflightFinding(Problem.NO_TESTS, repository)
+        if paths and all(is_document(path) or "/." in f"/{path}" for path in paths):
+            return replace(finding, has_only_documents=True)
+        selection = await self._fetch_proposal(parts, repository)
+        if selection is None or selection.commands.test:
+            return finding
+        if selection.missing_programs:
+            return replace(finding, command_source=CommandSource.PROGRAM, detail=", ".join(selection.missing_programs))
+        return replace(finding, command_source=CommandSource.SEARCH if selection.unrun_tests else CommandSource.NONE)
+
+    async def _fetch_proposal(self, parts: RunnerParts, repository: str) -> Selection | None:
+        """Fetch what ``ecos run tests`` would propose, or return None if GitHub does not answer in time."""
+        has_program = cache(partial(is_program_usable, environment=parts.environment))
+        repo = RepoName(*repository.split("/"))
+        with suppress(Outage, TimeoutError):
+            async with asyncio.timeout_at(self._deadline), self._proposal_slots:
+                return await fetch_proposal(parts.pulls.github, repo, has_program, CommandList((), ()))
+        return None
 
 
 class _BranchCommit(GitHubShape):

@@ -56,6 +56,7 @@ class WorkChecker:
                 after=get_counts(self._own_report),
                 ignored_failures=self._own_report.failing,
                 had_no_test=self._own_report.had_no_test,
+                failure_count=self._checker.own_run.failure_count,
             )
         for weakening in self._job.weakening_commits if self._job else ():
             # After a forced push the clone may lack that commit. Its warning then stays.
@@ -86,6 +87,7 @@ class WorkChecker:
             check,
             lost_tests=lost_tests,
             before=on_old_code,
+            failure_count=self._checker.own_run.failure_count,
             skips_earlier_tests=_skips_more(on_new_code, on_old_code),
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
         )
@@ -125,7 +127,7 @@ class WorkChecker:
         )
         if run is None and may_have_lost_tests and not self._checker.is_turned_off:
             run = await self._runs.run_start(start)
-        counts = get_counts(run.report_without_failed) if run and run.is_complete else None
+        counts = get_counts(run.report) if run and run.is_complete else None
         return counts or check.before
 
     async def _credit_restoration(self, check: EarlierTestsCheck, weakening: str) -> EarlierTestsCheck:

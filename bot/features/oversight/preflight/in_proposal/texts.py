@@ -58,6 +58,8 @@ def _render_finding(finding: PreflightFinding, repositories: tuple[str, ...], la
     named = [name for name in finding.subject.split(", ") if name in repositories]
     if finding.has_only_documents:
         return TEXTS[language].only_documents(repositories=named)
+    if finding.has_nothing_to_run:
+        return TEXTS[language].nothing_to_run(repositories=named)
     if finding.problem is Problem.NO_TESTS and "," in finding.subject:
         return TEXTS[language].without_tests(repositories=named)
     repository = finding.subject if finding.subject in repositories else ""

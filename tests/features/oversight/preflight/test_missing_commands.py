@@ -1,0 +1,45 @@
+"""A missing test command is a warning only where one can be had, and the advice is what gets it."""
+
+import pytest
+
+from bot.basics.vocabulary import Language
+from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.preflight.texts import describe_finding, join_repeated_findings
+from bot.runner.jobs.kinds import preflight
+from bot.runner_api.preflight import Preflight, Problem
+from bot.runner_api.preflight_jobs import MachineOrder
+from tests.runner.planning_harness import open_planner
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+FILES = {
+    "api": ("Makefile", "test:\n"),
+    "web": ("scripts/release.sh", "echo released\n"),
+    "vault": ("vault.bats", "@test opens { true; }\n"),
+    "hidden": ("go.mod", "module example.org/hidden\n"),
+}
+
+
+async def test_missing_test_command_is_a_warning_only_with_advice_that_works(tmp_path, monkeypatch):
+    monkeypatch.setattr(preflight, "is_program_usable", lambda name, environment: name == "make")
+    async with open_planner(tmp_path, text="") as planner:
+        for name, (path, text) in FILES.items():
+            planner.write_file(name, path, text)
+        planner.write_file("hidden", "door_test.go", "package hidden\n")
+        planner.machine.configure(test=())
+        monkeypatch.setattr(type(planner.machine.parts.profile), "lacks_tests", lambda *_: True)
+        order = MachineOrder(tuple(f"shop/{name}" for name in FILES), test_bases=False)
+        report = await preflight.check_machine(planner.machine.parts, order)
+
+    findings = [finding for finding in report.findings if finding.problem is Problem.NO_TESTS]
+    assert [finding.is_advice for finding in findings] == [False, True, False, False]
+    for language in Language:
+        proposed, scripts, unknown, without_program = (describe_finding(row, language) for row in findings)
+        assert "`ecos run tests shop/api`" in proposed
+        assert "ecos run tests" not in scripts
+        assert "`ecos run tests shop/vault --ask-agent`" in unknown
+        assert (" go " in without_program, "PATH" in without_program) == (True, True)
+        comment = render_preflight(Preflight(order.repositories, findings=(findings[1],)), language)
+        assert ("shop/web" in comment, "⚠️" in comment) == (True, False)
+        for finding in findings:
+            (joined,) = join_repeated_findings([finding] * 5)
+            assert "," not in "".join(describe_finding(joined, language).split("`")[1::2])
