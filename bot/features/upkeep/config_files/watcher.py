@@ -140,8 +140,8 @@ class ConfigFileWatcher(FeatureWorker):
         """
         call = build_contents_call(address.installation, address.name, place.path)
         outcome = await self._context.send(call, background=place.kind is not FileKind.OWNER)
-        if isinstance(outcome, NoToken):  # The survey says why, and the file is due when the installations change.
-            self._schedule.pop(place, None)
+        if isinstance(outcome, NoToken):  # The survey says why if that lasts, and nothing is due while it does.
+            self._schedule[place] = address, Instant(self._context.now + self._context.limits.longest_retry)
             return stored_file
         data = read_contents(outcome)
         if data is not None:

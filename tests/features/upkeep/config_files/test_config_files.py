@@ -6,7 +6,9 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import CheckLevel, RepoName
+from bot.github.port import NoToken
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.check_records import CheckRun
@@ -98,6 +100,22 @@ def test_unreadable_config_file_does_not_delay_other_repositories() -> None:
     harness.wait(MINUTE)
 
     assert get_check_level(harness.state, harness.get_item_id("Vault#7").repo) is CheckLevel.GATE
+
+
+def test_config_file_is_read_after_github_has_once_refused_a_token(harness: ReplicaHarness, monkeypatch) -> None:
+    send, refused = Port.send, []
+
+    def refuse_once(github, call, now):
+        if refused or not call.path.endswith(f"/WAZAA/contents/{OWN}"):
+            return send(github, call, now)
+        refused.append(call)
+        return NoToken(call.installation, "no token: GitHub answered 403")
+
+    monkeypatch.setattr(Port, "send", refuse_once)
+    write(harness, "WAZAA", "checks: gate")
+    harness.wait(10 * MINUTE)
+
+    assert (len(refused), level(harness)) == (1, CheckLevel.GATE)
 
 
 def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:
