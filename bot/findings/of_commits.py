@@ -35,6 +35,7 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
             0, Finding(FindingKind.NEW_FAILURES, commit=commits[-1], names=names, name_count=failures.count)
         )
     elif any(has_untested_commits or row.precedes_foreign_commit for row in commits):
+        findings = [replace(finding, is_about_copy=False) for finding in findings]  # They may have changed the copy.
         findings.append(Finding(FindingKind.UNTESTED_COMMITS))
     if not findings and has_only_file_checks:
         findings.append(Finding(FindingKind.DOCUMENTS_HOLD))

@@ -291,3 +291,12 @@ def test_failing_linter_is_put_down_to_a_library_only_if_it_misses_one(language,
 
     (reason,) = (row for row in verdict.reasons if row.cause == "idle-commands")
     assert (library in reason.words) == is_named
+
+
+@pytest.mark.parametrize(("has_untested_commits", "is_said"), [(False, True), (True, False)])
+def test_copy_is_said_to_equal_its_source_only_until_somebody_adds_a_commit(has_untested_commits, is_said):
+    copy = JudgedCommit(1, "abc", CommitProof(overwritten_paths=()), has_test_command=False)
+
+    findings = list_commit_findings([copy], has_untested_commits=has_untested_commits)
+
+    assert ("equals the approved version" in str(word_verdict(findings, Language.ENGLISH))) == is_said
