@@ -42,6 +42,8 @@ from bot.toolchains.file_checks.file_kinds import is_document
 from bot.toolchains.proposals.selection import CommandList, Selection
 
 MAX_PARALLEL_REPOSITORIES = 8
+_TEST_PATH_PATTERN = re.compile(r"(?:^|[/_.-])tests?(?:$|[/_.-])", re.IGNORECASE)
+"""Matches a path that may be that of a test, also in a language whose tests ecos does not know."""
 _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", re.IGNORECASE)
 """Matches git's words for a lack of rights, as opposed to an outage."""
 
@@ -169,7 +171,9 @@ class _ProfileChecker:
             return finding
         if selection.missing_programs:
             return replace(finding, command_source=CommandSource.PROGRAM, detail=", ".join(selection.missing_programs))
-        return replace(finding, command_source=CommandSource.SEARCH if selection.unrun_tests else CommandSource.NONE)
+        code_paths = (path for path in paths if not is_document(path))
+        may_have_tests = selection.unrun_tests or not paths or any(map(_TEST_PATH_PATTERN.search, code_paths))
+        return replace(finding, command_source=CommandSource.SEARCH if may_have_tests else CommandSource.NONE)
 
     async def _fetch_proposal(self, parts: RunnerParts, repository: str) -> Selection | None:
         """Fetch what ``ecos run tests`` would propose, or return None if GitHub does not answer in time."""

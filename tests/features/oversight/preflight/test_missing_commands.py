@@ -43,3 +43,25 @@ async def test_missing_test_command_is_a_warning_only_with_advice_that_works(tmp
         for finding in findings:
             (joined,) = join_repeated_findings([finding] * 5)
             assert "," not in "".join(describe_finding(joined, language).split("`")[1::2])
+
+
+@pytest.mark.parametrize(
+    ("path", "is_list_cut", "is_note"),
+    [
+        ("tests/door.c", False, False),
+        ("scripts/test_release.sh", False, False),
+        ("src/door.c", True, False),
+        ("tests/by_hand.md", False, True),
+    ],
+)
+async def test_warning_stays_where_tests_may_exist(tmp_path, monkeypatch, path, is_list_cut, is_note):
+    if is_list_cut:
+        monkeypatch.setattr(preflight, "read_tree_entries", lambda _: None)
+    async with open_planner(tmp_path, text="") as planner:
+        planner.write_file("web", "main.c", "int door;\n")
+        planner.write_file("web", path, "\n")
+        monkeypatch.setattr(type(planner.machine.parts.profile), "lacks_tests", lambda *_: True)
+        report = await preflight.check_machine(planner.machine.parts, MachineOrder(("shop/web",), test_bases=False))
+
+    (finding,) = (finding for finding in report.findings if finding.problem is Problem.NO_TESTS)
+    assert finding.is_advice == is_note
