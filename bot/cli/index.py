@@ -101,7 +101,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'web#8'", "'web#8' round half to even"),
         ),
         Entry("plan", "Review a plan's work, in merge order", COMMENT_COMMANDS_MODULE, ("'api#12'", "'api#12' --all")),
-        Entry("drop", "Give up a plan, or take one issue's work out of it", "plans", ("'web#7'",)),
+        Entry("drop", "Give up a plan, or one issue's work", "plans", ("'web#7'",)),
         Entry(
             "merge",
             "Merge a pull request, or a whole plan",

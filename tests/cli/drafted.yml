@@ -31,7 +31,7 @@ acts:
   - {at: 2026-03-02T09:35:00Z, by: anna, close: boats}
   - {at: 2026-03-02T09:40:00Z, by: rita, comment: book, as: drafts, body: /ecos drafts}
 expect:
-  - {kind: reply, to: asked, contains: will be posted as a proposal in}
+  - {kind: reply, to: asked, contains: it will be posted in}
   - {kind: no-reaction, to: asked, content: confused}
   - {kind: comment, on: book, contains: Drafted by ecos, count: 2, because: one was rejected and one was approved}
   - {kind: reaction, to: kept, content: eyes}

@@ -78,7 +78,7 @@ def permission(outcome: Outcome) -> Permission:
 
 
 def selected(outcome: Outcome) -> bool:
-    return reader.read_is_repository_selected(outcome, RepositorySelection())
+    return reader.read_is_repository_selected(outcome, RepositorySelection(), kept=())
 
 
 READERS = [

@@ -56,7 +56,6 @@ def test_demo_of_the_first_story_meets_all_expectations() -> None:
     assert re.fullmatch("[0-9a-f]{64}", found["state_hash"])
 
 
-@pytest.mark.long
 def test_demo_of_the_default_story_meets_all_expectations() -> None:
     ended = run_demo("--once", "--json")
 

@@ -887,7 +887,7 @@ expect:
   - {kind: reply, to: uninvited, contains: needs triage rights, needs: app}
   - {kind: reaction, to: uninvited, content: confused, needs: app}
   - {kind: reply, to: not-his-to-keep, contains: needs maintain rights}
-  - {kind: reply, to: asked, contains: will be posted as a proposal in}
+  - {kind: reply, to: asked, contains: it will be posted in}
   - {kind: comment, on: plan, contains: Drafted by ecos, count: 1, because: a refresh is not proposed again}
   - {kind: section, on: plan, contains: Drafted by ecos, because: it says which engine wrote it}
   - {kind: section, on: plan, contains: "A proof that consensus ends", because: nobody works on it}
