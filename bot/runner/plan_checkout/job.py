@@ -93,7 +93,8 @@ class PlanCheckout:
                 report.setup = "not-run"
                 self.set_ups.append(set_up)
             else:
-                report.notes.append(f"It has no set-up. `ecos run tests {repository}` proposes one.")
+                advice = f"If it needs one, `ecos run tests {repository} --ask-agent` lets your agent find it."
+                report.notes.append(f"It has no set-up. {advice}")
 
     async def run_set_up(self, set_up: CloneSetUp) -> None:
         job = set_up.job

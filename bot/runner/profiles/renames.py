@@ -127,5 +127,5 @@ def _describe_renames(renames: Mapping[str, str], names: RepositoryNames, file: 
         else:
             yield (
                 f"{old} is another repository than the one whose commands you accepted, so it does not get them. "
-                f"They are kept as {new} in {file}. `ecos run tests {old}` proposes new ones."
+                f"They are kept as {new} in {file}. `ecos run tests {old} --ask-agent` lets your agent find others."
             )

@@ -23,7 +23,7 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     """
     say = _TEXTS[language]
     if plan.file_checker:
-        return say.file_check_announced(is_comment=audience.where is not None)
+        return say.file_check_announced()
     if plan.untested:
         return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
     if not plan.profile:
