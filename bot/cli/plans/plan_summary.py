@@ -35,6 +35,7 @@ from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
 from bot.findings.kinds import FindingKind, Verdict
+from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.feature_tables.merges import MergeStage
@@ -132,13 +133,24 @@ class PlanSummary:
         elif self._stage and self._stage.is_held and not own_turns:
             yield f"Next: {quote_command('brief')} says what needs you."
         elif not (own_turns or self._ending):
-            yield next(describe_turns(turns), f"Next: {quote_command('status', self._name)} shows how far it is.")
+            yield next(describe_turns(turns), None) or self._describe_step_without_turn()
+
+    def _describe_step_without_turn(self) -> str:
+        """Say what to mend, or if nothing is held, where to watch the work."""
+        held = [pull for pull in self._review.pull_requests if pull.stopped]
+        failing = (pull.item.name for pull in held if any(map(_has_new_failures, pull.list_verdicts())))
+        if name := next(failing, None):
+            return _describe_repair_step(name)
+        is_under_way = self._stage and self._stage.condition is not PlanCondition.REVIEW
+        if held and not is_under_way:
+            return f"Next: mend what holds {held[0].item.name}, or wait for it. The reason is below."
+        return f"Next: {quote_command('status', self._name)} shows how far it is."
 
     def _describe_review_steps(self, merge: str) -> Iterator[str]:
         doubtful = [row for row in self._review.verdicts if row.verdict.result is Verdict.WORTH_A_LOOK]
-        failing = (row for row in doubtful if row.verdict.reasons[0].cause is FindingKind.NEW_FAILURES)
+        failing = (row for row in doubtful if _has_new_failures(row.verdict))
         if row := next(failing, None):
-            yield f"Next: mend what fails, or have that done with {quote_command('repair', row.pull_request.name)}"
+            yield _describe_repair_step(row.pull_request.name)
         elif doubtful:
             yield f"Next: ask for a change with {quote_command('repair', doubtful[0].item.name, 'TEXT')},"
             yield f"      or accept the work with {merge}"
@@ -188,6 +200,14 @@ class PlanSummary:
         if equal and others:
             yield "\nOther diffs to read:"
             yield from (f"  {format_diff_address(pull)}" for pull in others)
+
+
+def _has_new_failures(verdict: WordedVerdict) -> bool:
+    return verdict.result is Verdict.WORTH_A_LOOK and verdict.reasons[0].cause is FindingKind.NEW_FAILURES
+
+
+def _describe_repair_step(pull: str) -> str:
+    return f"Next: mend what fails, or have that done with {quote_command('repair', pull)}"
 
 
 def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:

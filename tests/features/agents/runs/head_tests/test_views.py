@@ -1,7 +1,11 @@
 """What the brief and a merge say of a person's pull request."""
 
+from contextlib import nullcontext
+
 import pytest
 
+from bot.cli.client.ledger import LedgerView
+from bot.cli.main import main
 from bot.cli.plans import merge as cli
 from bot.cli.plans.review import describe_checks
 from bot.features.oversight.awareness.needs import describe_entry
@@ -123,3 +127,17 @@ def test_merge_without_a_test_command_says_that_the_files_are_checked():
     step = harness.ask(ListMerge(PULL)).request[0].steps[0]
     assert harness.is_merged
     assert (step.state, step.words) == ("skipped", "no test command, files checked")
+
+
+@pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: mend what fails"), (SOUND, "Next: mend what holds")])
+def test_next_step_of_a_held_pull_request_is_not_to_watch_it(proof, step, capfd, monkeypatch):
+    harness = open_pull_with_ci(NEVER_STARTED)
+    report(harness, take_job(harness), proof)
+    ledger = nullcontext(LedgerView(harness.history, harness.state))
+    monkeypatch.setattr("bot.cli.plans.comment_commands.open_ledger_view_or_empty", lambda _: ledger)
+    for module in ("summary", "markdown"):
+        monkeypatch.setattr(f"bot.cli.output.{module}.is_stdout_terminal", lambda: True)
+
+    main(("plan", PULL), {})
+
+    assert step in capfd.readouterr().out
