@@ -33,6 +33,7 @@ from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Prob
 from bot.runner_api.runs import Together
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
+from bot.work.runnable import list_issues_to_run
 
 _NOT_APPROVED = "Nothing was approved. The proposal stays open for another `ecos approve`."
 TOGETHER_OPTION = click.Option(
@@ -97,7 +98,7 @@ def approve_draft(
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
         raise UserMistake(_NOT_APPROVED)
     if shows_checks:
-        run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person))
+        run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person and bool(split.issues)))
     if together is None and is_person and split.preselected is not None:
         _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
         together = click.confirm("Run its issues together?", split.preselected, err=True)
@@ -161,15 +162,23 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
         audience = ledger.build_audience()
         text = audience.words(draft.body) or ""
         issues = parse_proposal(text).issues
+        existing = [issue for issue in list_issues_to_run(draft.item, audience.work) if issue != draft.item]
+        has_choice = has_issues_to_join(issues, len(existing))
         return _ProposedSplit(
             draft=candidates[0],
             plan=str(get_issue_ref(state, draft.item)),
-            preselected=preselect_together(draft.item, audience.work),
+            preselected=preselect_together(draft.item, audience.work) if has_choice else None,
             issues=tuple(map(_describe_issue, issues)),
             waits=describe_proposed_waits(text, draft.item, audience),
             fault=draft.fault,
             scripts=sorted({issue.script for issue in issues if issue.script}),
         )
+
+
+def has_issues_to_join(ticked: Iterable[WrittenIssue], existing_count: int) -> bool:
+    """Return whether an approval files an issue for agents that will not be the only one of its plan."""
+    count = sum(len(issue.repository.split(",")) for issue in ticked if not issue.is_manual)
+    return count > 0 and count + existing_count > 1
 
 
 def _describe_issue(issue: WrittenIssue) -> str:
