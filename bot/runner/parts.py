@@ -61,6 +61,8 @@ class RunnerParts:
     """The processes in which changed files are parsed."""
     limit_gate: LimitGate = field(default_factory=LimitGate)
     """What holds back the requests of ``pulls`` during a rate limit."""
+    is_for_one_command: bool = False
+    """Whether a command such as ``ecos merge`` does its own jobs with them, and shows what they leave unchecked."""
 
     def check_programs(self) -> None:
         """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""

@@ -187,7 +187,7 @@ def merge_command(
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
-        final_state = _follow_merge(environment, item, sleep_guard, do_due_jobs)
+        final_state = _follow_merge(environment, item, merge_list, sleep_guard, do_due_jobs)
     exit_code = _report_merge_result(merge_list, final_state)
     offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
     return exit_code
@@ -337,9 +337,14 @@ def _confirm_merge(merge_list: MergeList, asked: ListMerge) -> bool:
 
 
 def _follow_merge(
-    environment: Mapping[str, str], item: str, sleep_guard: SleepGuard, do_due_jobs: Callable[[], None]
+    environment: Mapping[str, str],
+    item: str,
+    shown: MergeList,
+    sleep_guard: SleepGuard,
+    do_due_jobs: Callable[[], None],
 ) -> MergeList:
     """Poll the bot and print each change of the merge until it ends or lacks a runner. Return the last state."""
+    announcements = {row.item: row.test for row in shown.pulls}
     printed = set[tuple[str, str]]()
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
@@ -348,7 +353,7 @@ def _follow_merge(
         held = {row.item for row in news if any(step.state == MergeStepState.HELD for step in row.steps)}
         printed = {(name, note) for name, note in printed if name not in held}
         printed.update((row.item, row.note) for row in news)
-        for line in _describe_notes(news):
+        for line in _describe_notes(drop_announced_gap(row, announcements.get(row.item, "")) for row in news):
             print_safe_text(line, err=wants_json())
         if not progress.is_running or progress.waits_for_runner:
             return progress
@@ -357,6 +362,12 @@ def _follow_merge(
             sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
         do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
+
+
+def drop_announced_gap(row: MergeListRow, announcement: str) -> MergeListRow:
+    """Return ``row`` without the sentence on what its test has not checked, if the list has said the same."""
+    outcome, _, gap = row.note.partition(" In its test, ")
+    return replace(row, note=outcome) if gap and gap in announcement else row
 
 
 def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> AbstractContextManager[Callable[[], None]]:

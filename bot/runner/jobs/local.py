@@ -105,7 +105,9 @@ class LocalProfiles:
     @asynccontextmanager
     async def open_parts(self, profile: str) -> AsyncIterator["RunnerParts"]:
         async with self.open_runner_parts(self._offered[profile]) as parts:
-            yield replace(parts, report=lambda event: self.tell(event.detail))
+            yield replace(
+                parts, report=lambda event: self.tell(event.detail), is_for_one_command=bool(self.own_subjects)
+            )
 
     async def check_chosen(self, name: str) -> None:
         """Prepare the profile ``name`` for a job of its agent. Raises Misconfigured if that agent could not start."""

@@ -37,6 +37,7 @@ from bot.runner_api.merge_tests import (
 )
 from bot.runner_api.pins import LockPatches
 
+_UNCHECKED = "is not checked by"
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
     "passed": "passes its tests",
     "failed": "fails its tests",
@@ -55,7 +56,8 @@ async def run_job(session: JobSession) -> None:
             report = await _MergeTestRun(parts, job).run()
         except JobOutdated:
             return
-    if await session.report(report):
+    is_shown_by_command = parts.is_for_one_command and _describe_outcome(report).startswith(_UNCHECKED)
+    if await session.report(report) and not is_shown_by_command:
         is_green = report.outcome in ("passed", "no-command") and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
         subject = f"The merge of {job.pull_request}" if job.base else f"The newest commit of {job.pull_request}"
@@ -70,7 +72,7 @@ def _describe_outcome(report: ReportMergeTest) -> str:
     if report.outcome in ("passed", "no-command") and report.proof and report.proof.files and report.proof.files.broken:
         return "leaves a new fault in a file"
     if report.unchecked_commands:
-        return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
+        return f"{_UNCHECKED} `{report.unchecked_commands[0]}`, which fails on its base branch too"
     return (
         "breaks no test that passes on its base branch" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
     )

@@ -7,6 +7,7 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
+from bot.cli.plans import merge as cli
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
@@ -190,7 +191,8 @@ def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_
 
     assert desk.list_stages(FIRST) == ["checks-failed"]
     assert words in desk.read_last_comment(FIRST)
-    assert words in desk.read_announcement()
+    announcement = desk.read_announcement()
+    assert words in announcement
     with pytest.raises(UserMistake, match="has changed since it was listed"):
         desk.ask(RequestMerge(FIRST, earlier_list))
 
@@ -200,6 +202,8 @@ def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_
     [row] = desk.ask(ListMerge(FIRST)).request
     assert (row.stage, row.steps[0].state) == ("merged", "skipped")
     assert words in row.note
+    assert cli.drop_announced_gap(row, announcement).note == "is merged."
+    assert cli.drop_announced_gap(row, "") == row
 
 
 @pytest.mark.parametrize(("outcome", "unchecked"), [("passed", ("lint", "build")), ("base-fails", ())])
