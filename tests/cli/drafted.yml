@@ -35,7 +35,7 @@ expect:
   - {kind: no-reaction, to: asked, content: confused}
   - {kind: comment, on: book, contains: Drafted by ecos, count: 2, because: one was rejected and one was approved}
   - {kind: reaction, to: kept, content: eyes}
-  - {kind: section, on: book, contains: is closed, lacks: 1 in progress, because: boats were finished since}
+  - {kind: section, on: book, contains: is closed, lacks: 1 still open, because: boats were finished since}
   - {kind: section, on: "docs#8", contains: Rivers}
   - {kind: no-section, on: book, contains: attic}
   - {kind: no-section, on: "docs#3"}

@@ -205,7 +205,7 @@ def test_looking_up_hidden_and_nonexistent_repositories_makes_the_same_api_calls
 def test_auto_updated_section_is_redrafted_when_its_linked_issue_closes() -> None:
     harness = played(VisibleSetup(), FOLLOWS, (), exists=True)
     approved, anew = writes(harness)["issue-edited #29"]
-    assert "0 done, 1 in progress" in approved
+    assert "0 done, 1 still open" in approved
     assert "later" in anew
     assert "is closed" in anew
 

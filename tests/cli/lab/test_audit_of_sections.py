@@ -151,7 +151,7 @@ def test_audit_detects_drafting_step_logged_twice(played: PlayedStory) -> None:
         (expecting("section", on="docs#8", contains="attic"), "there stands '## Plan and"),
         (expecting("section", on="docs#8", lacks="Rivers"), "there stands '## Plan and"),
         (expecting("no-section", on="docs#8"), "there stood '## Plan and"),
-        (expecting("no-section", on="docs#8", contains="1 in progress"), "there stood '## Plan and"),
+        (expecting("no-section", on="docs#8", contains="1 still open"), "there stood '## Plan and"),
         (expecting("no-text", **{"in": "public"}, contains="No work identified"), "octo/docs#8 read"),
     ],
 )

@@ -194,7 +194,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     harness.run_until_idle()
     before = read_theory_section(harness)
     assert before is not None
-    assert "0 done, 1 in progress" in before
+    assert "0 done, 1 still open" in before
 
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))
@@ -203,7 +203,7 @@ def test_auto_update_rewrites_the_section_when_linked_work_changes_until_stopped
     after = read_theory_section(harness)
     assert after is not None
     assert after != before
-    assert "in progress" not in after
+    assert "1 still open" not in after
     assert len(list_plan_proposals(harness)) == 1, "nobody is asked again"
     assert count_written_drafts(harness) == 2
 
@@ -241,7 +241,7 @@ def test_auto_update_keeps_a_manually_edited_section_and_reports_the_edit() -> N
     harness = start_with_proposal(f"{DOCS} --auto-update")
     harness.comment("anna", "WAZAA#29", "/ecos approve")
     harness.run_until_idle()
-    theirs = harness.get_body("WAZAA#29").replace("in progress", "on its way")
+    theirs = harness.get_body("WAZAA#29").replace("still open", "on its way")
     harness.edit_body("anna", "WAZAA#29", theirs)
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))

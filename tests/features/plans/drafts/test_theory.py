@@ -61,7 +61,7 @@ def test_plan_comparison_is_rendered_in_english() -> None:
         "“Pre-vote”",
         "“Hash chain”: octo/docs#8 (“Fix the closed door of the shed”, found by a model) is still open.",
     ]
-    assert "**2 lines of the plan name their issue and agree with it:** 1 done, 1 in progress." in shown(BRIEF)
+    assert "**2 lines of the plan name their issue and agree with it:** 1 done, 1 still open." in shown(BRIEF)
 
 
 def test_plan_comparison_is_rendered_in_french() -> None:
@@ -75,7 +75,7 @@ def test_plan_comparison_is_rendered_in_french() -> None:
         "“Pre-vote” : octo/docs#9 (“Ledger, given up”, trouvé par ses mots) a été fermé sans être fusionné.",
         "octo/docs#8 (“Fix the closed door of the shed”) est encore ouvert.",
     ]
-    assert "**2 lignes du plan nomment leur issue et concordent avec elle :** 1 faite, 1 en cours." in shown(french)
+    assert "**2 lignes du plan nomment leur issue et concordent avec elle :** 1 faite, 1 à terminer." in shown(french)
 
 
 A = make_work_fact(1, "FLUENCE#1", "Ledger", ItemState.OPEN)
@@ -183,7 +183,7 @@ def test_contradictions_and_gaps_come_first_with_the_marked_sentences_of_the_mod
         "- “Fast appends”: FLUENCE#1 (“Ledger”) is still open.",
         "  - 🤖 *It batches.*",
         "  - Missing: 🤖 *Nothing measures 10 ms.*",
-        "**In progress**",
+        "**Still open**",
         "- “Written once”: FLUENCE#1 (found by a model) is still open.",
         "**Done**",
         "- “Log on disk”: FLUENCE#2 is merged.",
