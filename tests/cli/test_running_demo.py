@@ -7,6 +7,7 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from types import SimpleNamespace
 
 import click
 import pytest
@@ -19,6 +20,7 @@ from bot.cli.client.running_demo import (
     announce_demo,
     redirect_to_demo,
 )
+from bot.cli.lab import practice
 from bot.cli.terminal import Terminal
 from bot.config.folder import (
     get_app_key_path,
@@ -175,7 +177,7 @@ def test_a_command_waits_while_the_demo_loads(
     with announce_demo(user, loading) as ready:
         monkeypatch.setattr("time.sleep", lambda _: ready())
         assert used(user) == loading.folder
-        assert "Waiting until it is loaded" in capfd.readouterr().err
+        assert "It is still starting" in capfd.readouterr().err
     with ExitStack() as stack:
         stack.enter_context(announce_demo(user, loading))
         monkeypatch.setattr("time.sleep", lambda _: stack.close())
@@ -248,3 +250,20 @@ def test_orchestrate_reports_missing_settings_instead_of_falling_back_to_demo(
 ) -> None:
     assert terminal.main(["orchestrate", *words.split()], user | variables) == 2
     assert said in capfd.readouterr().err
+
+
+def test_command_says_that_a_sandbox_with_open_questions_is_still_starting(user, tmp_path, monkeypatch, capfd):
+    def run_status(*_, **__):
+        terminal.main(["status"], user)
+        raise click.Abort
+
+    def interrupt(_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(practice, "prepare_start", run_status)
+    monkeypatch.setattr("time.sleep", interrupt)
+    with pytest.raises(click.Abort):
+        practice._run_ecos(SimpleNamespace(environment=user), Demo(str(tmp_path / "data"), URL, ""), None, "")
+
+    said = capfd.readouterr().err
+    assert ("It is still starting" in said, "has no data" in said, files(user)) == (True, False, [])

@@ -48,6 +48,7 @@ from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
+from bot.system.private_files import make_private_folder
 from bot.system.terminal import WINDOWS, has_terminal
 
 OWNER = "noor"
@@ -122,17 +123,18 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
     # The set-up records its installation in the state folder, where the user's real one must stay.
     terminal.environment = {**environment, "XDG_STATE_HOME": str(Path(demo.folder).with_name("state"))}
     options = Options(owner=(OWNER,), adopt=True, yes=not has_terminal(), command="up")
-    choices = prepare_start(terminal, options, agent, None, is_tutorial=agent == PROFILE)
-    if choices.agent is None and agent != NO_AGENT:
-        print_safe_text(_NO_AGENT_NOTE)
-    # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
-    helper = choices.agent or NO_AGENT
-    terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}
-    if sentence:
-        print_safe_text(f"\nType this into the dashboard's box: {sentence}")
     # Other terminals do not read the settings of a demo, and `ecos merge` needs the policy to turn merging on.
     variables = {**demo.variables, "ECOS_ECOSYSTEM": str(Path(demo.folder, "ecosystem.yml"))}
+    make_private_folder(Path(demo.folder))  # Other terminals ignore a demo without its folder.
     with announce_demo(original, Demo(demo.folder, demo.url, demo.story, variables)) as mark_ready:
+        choices = prepare_start(terminal, options, agent, None, is_tutorial=agent == PROFILE)
+        if choices.agent is None and agent != NO_AGENT:
+            print_safe_text(_NO_AGENT_NOTE)
+        # The practice shows every step, also if there is no terminal on which `ecos up` would offer these.
+        helper = choices.agent or NO_AGENT
+        terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}
+        if sentence:
+            print_safe_text(f"\nType this into the dashboard's box: {sentence}")
         mark_ready()
         run_bot_and_runner(terminal, choices, in_browser=has_terminal())
 
