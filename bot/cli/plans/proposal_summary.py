@@ -39,7 +39,7 @@ def show_proposal_summary(text: str, *, plan: str, draft: str, closing: str) -> 
     count = sum(len(split_repository_field(issue.repository)) for issue in proposal.issues)
     unticked = f", and {len(proposal.unticked)} not ticked" if proposal.unticked else ""
     print_wrapped([f"Proposed for {plan}: {format_count(count, 'issue')}{unticked}"], bold=True)
-    step = "read the proposal" if count else "tick the issues that you want"
+    step = "read the proposal" if count else "open the proposal at the address below, tick the issues that you want"
     print_wrapped([f"Next: {step}, then run {quote_command('approve', draft)}", ""])
     show_issue_table(proposal)
     print_wrapped(["", *_describe_issues(proposal, text), *_describe_notes(text), *_describe_order(text), ""])

@@ -157,7 +157,7 @@ def _agree_on_repositories(
         elif preview.issue or _has_nothing_to_propose(preview, options):
             return TypedPlanConfirmed(typed, preview)
         else:
-            for sentence in _describe_preview(preview):
+            for sentence in _describe_preview(preview, will_ask=has_terminal() and not yes):
                 print_safe_text(sentence, err=True)
             if options.every:
                 print_safe_text(f"ecos then repeats this each {options.every}, until `ecos orders --end`.", err=True)
@@ -180,7 +180,7 @@ def _ask(question: str) -> str:
     return answer
 
 
-def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
+def _describe_preview(preview: TypedPlanPreview, *, will_ask: bool) -> Iterator[str]:
     """Yield sentences that say what ecos will write where, who can read it, and which work it will not cover."""
     home, *others = preview.repositories
     if preview.look is None:
@@ -198,7 +198,13 @@ def _describe_preview(preview: TypedPlanPreview) -> Iterator[str]:
         yield f'ecos will file "{preview.title}" in {home}. An agent does it at once, starting from the default branch.'
     if preview.passed_over:
         names = ", ".join(preview.passed_over)
-        yield f"Your text may also mean {names}. If so, name each repository with --repository."
+        all_names = ", ".join((*preview.repositories, *preview.passed_over))
+        step = (
+            f"answer with all that you mean, such as: {all_names}"
+            if will_ask
+            else "name each repository with --repository."
+        )
+        yield f"Your text may also mean {names}. If so, {step}"
     if preview.is_public:
         yield f"{home} is public: your text will become public."
     if preview.exposed:

@@ -224,3 +224,10 @@ def test_proposal_shows_the_order_that_an_approval_would_give(capsys):
 )
 def test_wrapped_line_keeps_quotes_marked_and_commands_whole(line, parts):
     assert [*wrap_line(line, 16)] == parts
+
+
+@pytest.mark.usefixtures("terminal")
+def test_proposal_without_a_ticked_issue_says_where_to_tick(capsys):
+    show_proposal_summary(PROPOSAL.replace("[x]", "[ ]"), plan="api#1", draft="1f0c7a2e", closing="")
+
+    assert "Next: open the proposal at the address below, tick the" in capsys.readouterr().out

@@ -275,6 +275,18 @@ async def test_preview_names_a_repository_that_was_taken_for_a_common_word(tmp_p
     assert "Your text may also mean shop/api. If so, name each repository with --repository." in said
 
 
+@long
+async def test_preview_before_a_question_says_to_answer_with_the_repositories(tmp_path, capfd, monkeypatch):
+    monkeypatch.setattr("bot.cli.plans.split_sentence.has_terminal", lambda: True)
+    monkeypatch.setattr("bot.cli.plans.split_sentence.run_preflight", lambda *_: None)
+    monkeypatch.setattr("click.prompt", lambda *_, **__: "n")
+    async with open_shop(tmp_path, capfd) as bench:
+        _, said = await bench.split("let api accept a date, and use that in web")
+
+    assert "may also mean shop/api. If so, answer with all that you mean, such as: shop/web, shop/api" in said
+    assert "--repository" not in said
+
+
 @pytest.mark.slow
 async def test_no_plan_shows_the_preflight_and_files_one_issue_for_one_repository(tmp_path, capfd):
     fix = "fix the typo in web"
