@@ -10,7 +10,6 @@ from typing import Any
 import click
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.basics.vocabulary import Duration
 from bot.cli.checkup import deliveries, machine, polling, registration, runners
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
@@ -65,8 +64,6 @@ _ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "/rpc")
 _NOT_SET_UP = """wrong  ecos is not set up here.
        On a laptop, run `ecos up`. On a server, run `ecos setup`.
        If it is set up in another folder, name that in ECOS_DATA_DIR."""
-STALLED_AFTER_MS = Duration(15 * 60_000)
-"""The time after which work that waits for no known reason gives a warning."""
 
 
 @click.command("doctor")
@@ -334,7 +331,7 @@ def _check_waiting_work(wait: PendingWork, now: int) -> DoctorFinding:
     """Return the finding for work that waits. It passes only if the bot is working on it and it has not stalled."""
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))
-    if now - wait.since > STALLED_AFTER_MS:
+    if wait.is_stalled(now):
         return report_warning("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
     return report_ok("waits", str(wait))
 

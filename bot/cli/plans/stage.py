@@ -1,16 +1,19 @@
 """Words where a plan is for ``ecos status``."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.service import read_live_facts
+from bot.cli.output.summary import quote_command
 from bot.cli.output.times import format_duration
 from bot.features.oversight.awareness.stage.description import StageDescription, describe_plan_stage
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.awareness.stage.usage import PlanUsage
 from bot.orchestrator.why.bot_report import BotReport
+from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 
 _CONDITIONS_NAMED_BY_HEADLINE = (
@@ -19,21 +22,41 @@ _CONDITIONS_NAMED_BY_HEADLINE = (
     PlanCondition.REVIEW,
     PlanCondition.MERGED,
 )
+_CONDITIONS_OF_A_DECISION = (PlanCondition.PROPOSED, PlanCondition.REVIEW)
 
 
 def find_stage(ledger: LedgerView, report: BotReport | None, plan: IssueId) -> StageDescription | None:
     """Describe the stage of ``plan``. A view of the past has no ``report``, no turns, and so no stage."""
     if report is None or plan not in ledger.state.items:
         return None
+    finder = _build_stage_finder(ledger, report)
+    return describe_plan_stage(plan, finder, finder.audience.language)
+
+
+def describe_plans_awaiting_person(ledger: LedgerView, report: BotReport) -> Iterator[str]:
+    """Yield a line for each open plan that goes on only once a person has decided or removed an obstacle."""
+    finder = _build_stage_finder(ledger, report)
+    audience = finder.audience
+    for plan in sorted(plan for plan in audience.work.masters if plan in ledger.state.items and audience.is_open(plan)):
+        stage = describe_plan_stage(plan, finder, audience.language)
+        if stage and (stage.is_held or stage.condition in _CONDITIONS_OF_A_DECISION):
+            name = str(get_issue_ref(ledger.state, plan))
+            yield f"Your turn in {name}: {_label_headline(stage)}. {quote_command('plan', name)} says what to do."
+
+
+def _build_stage_finder(ledger: LedgerView, report: BotReport) -> StageFinder:
     audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
-    finder = StageFinder(audience, read_live_facts(report))
-    return describe_plan_stage(plan, finder, audience.language)
+    return StageFinder(audience, read_live_facts(report))
+
+
+def _label_headline(stage: StageDescription) -> str:
+    """Return the headline, after the plan's condition unless the headline says that itself."""
+    return stage.headline if stage.condition in _CONDITIONS_NAMED_BY_HEADLINE else f"{stage.label}: {stage.headline}"
 
 
 def format_headline(stage: StageDescription, usage: PlanUsage) -> str:
     """Return a line such as "3 of 3 ready for review · 18 min · $1.50"."""
-    label = "" if stage.condition in _CONDITIONS_NAMED_BY_HEADLINE else f"{stage.label}: "
-    parts = [label + stage.headline, *stage.details]
+    parts = [_label_headline(stage), *stage.details]
     if usage.seconds:
         parts.append(format_duration(usage.seconds))
     if usage.dollars:

@@ -1,6 +1,6 @@
 """``ecos status``: shows what ecos knows, now or at an earlier time. It changes nothing."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, TypedDict
 
 import click
@@ -28,8 +28,9 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
+from bot.cli.output.summary import print_wrapped, quote_command
 from bot.cli.output.times import localize_times
-from bot.cli.plans.stage import find_stage, format_headline
+from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
@@ -45,7 +46,7 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.log_describer import LogDescriber
-from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, list_pending_work
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
 from bot.record.message import StatusShown
 from bot.state.imports import is_filled_by_scan
 from bot.state.reachability import find_unreachable_repos
@@ -58,6 +59,7 @@ from bot.state.views import (
     get_issue_ref,
     list_parked_causes,
 )
+from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name
 from bot.work.plan import compute_progress
 from bot.work.texts import list_reason_texts
@@ -120,6 +122,26 @@ def _show_overview(ledger: LedgerView, report: BotReport | None, everything: boo
     else:
         print_safe_text(overview)
         show_plans(plans, unfold=everything)
+    if is_stdout_terminal() and report is not None:
+        notes = [*describe_plans_awaiting_person(ledger, report), *_describe_unlisted_plans(ledger, ledger.state.items)]
+        if notes:
+            print_wrapped(["", *notes])
+
+
+def _describe_unlisted_plans(ledger: LedgerView, items: Iterable[IssueId]) -> Iterator[str]:
+    """Yield one note on those open ``items`` that have parts, but are neither master issues nor parts themselves."""
+    audience = ledger.build_audience()
+    work = audience.work
+    open_items = (item for item in items if audience.is_open(item) and item not in work.masters)
+    unlisted = [item for item in open_items if (linked := work.get_neighbours(item)).parts and not linked.parents]
+    if unlisted and not is_filled_by_scan(ledger.state):
+        newest = max(unlisted, key=lambda item: (ledger.state.items[item].updated_at, item))
+        name = str(get_issue_ref(ledger.state, newest))
+        more = f" The same holds for {_format_plural(len(unlisted) - 1, 'other issue')}." if unlisted[1:] else ""
+        yield (
+            f"{name} has parts, but is not listed as a plan, since it is no master issue: "
+            f"{quote_command('track', name)} makes it one.{more}"
+        )
 
 
 def _build_plan_report(ledger: LedgerView) -> PlanReport:
@@ -176,8 +198,10 @@ def _render_overview(
     yield parked if is_summary else undecided, bool(totals.parked)
     for row in list_parked_causes(ledger.state):
         yield f"              {row.cause}: {row.parked}", True
-    for wait in (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)):
-        yield f"  waits       {wait}", True
+    for wait in list_pending_work(ledger.state, ledger.history, report):
+        yield _render_wait(wait, report)
+    for sentence in _describe_next_round(ledger, report):
+        yield f"  waits       {sentence}", True
     for cycle in totals.circles:
         path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
         label = "cycle " if is_stdout_terminal() else "circle"  # Scripts may look for the word "circle".
@@ -202,6 +226,16 @@ def _render_overview(
     time = format_timestamp(totals.recorded_at)
     position = f"entry {totals.applied}, {time}, term {totals.term}"
     yield f"  as of       {time if is_summary else position}", stopped
+
+
+def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:
+    """Return the line for pending work. A terminal is spared what the running bot is simply busy with."""
+    line = f"  waits       {wait}"
+    if wait.why != IN_PROGRESS_REASON or report is None or not is_stdout_terminal():
+        return line, True
+    if wait.is_stalled(wall_clock()):
+        return f"{line}; if this stays, read the bot's log", True
+    return f"{line}; you need not act", False
 
 
 def _describe_next_round(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
@@ -283,6 +317,8 @@ def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None
         headline = format_headline(stage, sum_plan_usage(item, audience.work)) if stage else ""
         roll_up = _build_plan_report(ledger).build_roll_up(item)
         show_roll_up(roll_up, whole=show_all, headline=headline)
+        if is_stdout_terminal():
+            print_wrapped(f"\n{note}" for note in _describe_unlisted_plans(ledger, [item]))
         for harm in describe_harmful_landings(item, audience, audience.language):
             print_safe_text(f"\n{harm}")
         if not show_all:

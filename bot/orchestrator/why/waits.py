@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Instant
+from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, describe_limit_wait
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
@@ -19,6 +19,8 @@ from bot.state.model import State
 SURVEY_WORK_NAME = "survey"
 IN_PROGRESS_REASON = "in progress"
 OFFLINE_REASON = "it goes on when GitHub answers again"
+STALLED_AFTER_MS = Duration(15 * 60_000)
+"""The time after which work that waits for no known reason needs a person's look."""
 STOPPED_BOT_REPORT: BotReport = {"running": False}
 """The report that stands for a bot that does not answer."""
 _SINGULAR_AND_PLURAL_BY_KIND = {
@@ -39,6 +41,10 @@ class PendingWork:
     since: Instant
     """When the oldest of them began to wait."""
     why: str
+
+    def is_stalled(self, now: int) -> bool:
+        """Return whether the work has waited for longer than is usual."""
+        return now - self.since > STALLED_AFTER_MS
 
     def __str__(self) -> str:
         noun = _SINGULAR_AND_PLURAL_BY_KIND[self.what][self.number != 1]

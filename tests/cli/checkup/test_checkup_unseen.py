@@ -21,7 +21,7 @@ from bot.config.folder import get_bot_address_path, get_ledger_path, get_setting
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
-from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STALLED_AFTER_MS, STOPPED_BOT_REPORT, PendingWork
 from bot.state.backlog import BacklogKind
 from bot.state.model import State
 from tests.cli.conftest import Ecos
@@ -154,8 +154,8 @@ def test_doctor_does_not_pass_checks_for_which_the_bot_reports_no_data(
 def test_doctor_warns_about_work_stalled_in_progress() -> None:
     wait = PendingWork(BacklogKind.UPDATES, 1, Instant(0), IN_PROGRESS_REASON)
 
-    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS).status == "ok"
-    assert doctor._check_waiting_work(wait, doctor.STALLED_AFTER_MS + 1).status == "warn"
+    assert doctor._check_waiting_work(wait, STALLED_AFTER_MS).status == "ok"
+    assert doctor._check_waiting_work(wait, STALLED_AFTER_MS + 1).status == "warn"
 
 
 def required_from(app: int) -> Mapping[str, Any]:

@@ -6,7 +6,12 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
+from bot.cli.plans import status
 from bot.cli.scan import screen
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, OFFLINE_REASON, PendingWork
+from bot.state.backlog import BacklogKind
+from bot.system.clock import wall_clock
+from tests.dashboard.night_harness import NightHarness, Work
 from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
 
@@ -24,7 +29,7 @@ def show(ecos, monkeypatch):
         harness.edit_body("anna", PLAN, description)
         harness.settle()
         ledger = nullcontext(LedgerView(harness.history, harness.state))
-        monkeypatch.setattr("bot.cli.plans.status.open_ledger_view", lambda *_: ledger)
+        monkeypatch.setattr("bot.cli.plans.status.open_ledger_view_for", lambda *_: ledger)
         return ecos("status", *arguments).out
 
     return show_status
@@ -56,3 +61,57 @@ def test_blocked_plan_says_what_it_waits_for(show):
     shown = show("Blocked by FLUENCE#20\n\n- [x] Add a cart", PLAN)
 
     assert "It is blocked: waits for FLUENCE#20" in shown
+
+
+@pytest.fixture
+def show_on_terminal(ecos, monkeypatch):
+    """Return a function that returns, as one line, what ``ecos status`` shows on a terminal while a bot runs."""
+    monkeypatch.setattr(status, "is_stdout_terminal", lambda: True)
+    monkeypatch.setattr(status, "fetch_bot_report", lambda _: {"running": True})
+
+    def show_status(harness, *arguments):
+        ledger = nullcontext(LedgerView(harness.history, harness.state))
+        monkeypatch.setattr(status, "open_ledger_view_for", lambda *_: ledger)
+        return " ".join(ecos("status", *arguments).out.split())
+
+    return show_status
+
+
+def test_issue_with_parts_that_is_no_master_issue_says_how_to_get_it_listed(show_on_terminal):
+    harness = AgentHarness(policy=build_test_policy())
+    harness.edit_body("anna", "FLUENCE#20", "Part of WAZAA#31")
+    harness.settle()
+
+    for arguments in ((), ("WAZAA#31",)):
+        shown = show_on_terminal(harness, *arguments)
+        assert "WAZAA#31 has parts, but is not listed as a plan" in shown
+        assert "track 'gerivdb/WAZAA#31'` makes it one" in shown
+    harness.comment("anna", "WAZAA#31", "/ecos track")
+    harness.settle()
+    assert "not listed" not in show_on_terminal(harness) + show_on_terminal(harness, "WAZAA#31")
+
+
+def test_overview_says_which_plan_is_ready_for_review(show_on_terminal):
+    night = NightHarness([Work("Store it")])
+    night.comment_and_settle("anna", night.plan, "/ecos track")
+    assert "Needs you: 0 of 1" in show_on_terminal(night), "no runner is connected"
+
+    night.do_next_issue()
+
+    shown = show_on_terminal(night)
+    assert f"Your turn in gerivdb/{night.plan}: 1 of 1 ready for review." in shown
+    assert f"plan 'gerivdb/{night.plan}'` says what to do." in shown
+
+
+def test_overview_shows_pending_writes_only_if_they_are_held_up(show_on_terminal, monkeypatch):
+    harness = AgentHarness(policy=build_test_policy())
+
+    def show_wait(age, why, *arguments):
+        wait = PendingWork(BacklogKind.UPDATES, 1, wall_clock() - age, why)
+        monkeypatch.setattr(status, "list_pending_work", lambda *_: [wait])
+        return show_on_terminal(harness, *arguments)
+
+    assert "1 update" not in show_wait(0, IN_PROGRESS_REASON)
+    assert "in progress; you need not act" in show_wait(0, IN_PROGRESS_REASON, "--all")
+    assert "in progress; if this stays, read the bot's log" in show_wait(86_400_000, IN_PROGRESS_REASON)
+    assert OFFLINE_REASON in show_wait(0, OFFLINE_REASON)
