@@ -40,7 +40,7 @@ TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
     help="Collect the work of the proposed issues in one pull request for each repository, or not. "
-    "Without this option, a terminal asks, and a script follows `run_together` of the policy.",
+    "Without this option, a terminal asks if there are several issues. Otherwise `run_together` of the policy decides.",
 )
 
 
