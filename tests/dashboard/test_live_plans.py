@@ -56,13 +56,13 @@ def test_plans_are_ordered_by_progress_at_any_depth_and_not_by_comments(harness:
 def test_dormant_and_empty_plans_are_collapsed_into_one_summary_line(
     harness: AgentHarness, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    show_plans(report_plans(harness), unfold=False)
+    show_plans(report_plans(harness), unfold=False, are_detected=False)
     screen = capsys.readouterr().out
     assert "Busy" in screen
     assert "Asleep" not in screen
     assert "1 dormant (FLUENCE#1), 1 empty (WAZAA#29)" in screen
 
-    show_plans(report_plans(harness), unfold=True)
+    show_plans(report_plans(harness), unfold=True, are_detected=False)
     assert "Asleep" in capsys.readouterr().out
 
     page = Visitor(harness, "anna").html("/")

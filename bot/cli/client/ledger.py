@@ -9,9 +9,10 @@ import apsw
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import Index, Instant, IssueId, UserId
+from bot.cli.client.running_demo import is_demo
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.cli.output.formatting import print_safe_text, strip_punctuation
-from bot.config.folder import find_ledger_to_read
+from bot.config.folder import find_ledger_to_read, is_folder_of_server
 from bot.config.pbft import extract_pbft_member_name
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings import build_github_web_url
@@ -44,6 +45,8 @@ class LedgerView:
     history: HistoryReader
     state: State
     api_url: str = ""
+    is_only_scan: bool = False
+    """Whether a scan filled the log, and its folder is not that of a simulation or of a server that is to start."""
 
     @property
     def pages_base_url(self) -> str:
@@ -142,13 +145,16 @@ def open_ledger_view(
             raise UserMistake(f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time")
         with pause_garbage_collector():
             state = recover_state(history, index)
-        if is_filled_by_scan(state) and state.imports and not quiet:
+        is_only_scan = is_filled_by_scan(state) and not (
+            is_folder_of_server(get_data_dir(environment)) or is_demo(environment)
+        )
+        if is_only_scan and state.imports and not quiet:
             names = sorted(str(state.repositories[repo].snapshot.name) for repo in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
             print_safe_text(f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.", err=True)
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
         state = add_filed_issues(add_missing_plan_entries(state, history), history.get_text)
-        yield LedgerView(history, build_scan_view(state), api_url)
+        yield LedgerView(history, build_scan_view(state), api_url, is_only_scan)
 
 
 def _describe_log_start(history: HistoryReader) -> str:

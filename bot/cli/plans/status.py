@@ -116,12 +116,13 @@ def _show_overview(ledger: LedgerView, report: BotReport | None, everything: boo
     rows = _render_overview(build_overview(ledger.state), ledger, report, is_summary=is_summary)
     overview = localize_times("\n".join(line for line, is_notable in rows if is_notable or not is_summary))
     plans = _build_plan_report(ledger).list_plans()
+    are_detected = is_filled_by_scan(ledger.state)
     if is_stdout_terminal() and everything:
-        show_plans(plans, unfold=True)
+        show_plans(plans, unfold=True, are_detected=are_detected)
         print_safe_text(f"\n{overview}")
     else:
         print_safe_text(overview)
-        show_plans(plans, unfold=everything)
+        show_plans(plans, unfold=everything, are_detected=are_detected)
     if is_stdout_terminal() and report is not None:
         notes = [*describe_plans_awaiting_person(ledger, report), *_describe_unlisted_plans(ledger, ledger.state.items)]
         if notes:
@@ -139,7 +140,7 @@ def _describe_unlisted_plans(ledger: LedgerView, items: Iterable[IssueId]) -> It
         name = str(get_issue_ref(ledger.state, newest))
         more = f" The same holds for {_format_plural(len(unlisted) - 1, 'other issue')}." if unlisted[1:] else ""
         yield (
-            f"{name} has parts, but is not listed as a plan, since it is no master issue: "
+            f"{name} has parts, but is not listed as a plan, since it is not tracked: "
             f"{quote_command('track', name)} makes it one.{more}"
         )
 
@@ -260,7 +261,8 @@ def _render_scan_overview(totals: StateOverview, ledger: LedgerView) -> Iterator
     yield f"  plans       {len(find_master_issues(ledger.state))}", False
     for row in list_parked_causes(ledger.state):
         yield f"  parked      {row.cause}: {row.parked}", True
-    yield (f"  as of       {format_timestamp(totals.recorded_at)}: `ecos scan` reads what changed since", True)
+    advice = ": `ecos scan` reads what changed since" if ledger.is_only_scan else ""
+    yield f"  as of       {format_timestamp(totals.recorded_at)}{advice}", True
 
 
 def _build_item_status(ledger: LedgerView, item: IssueId) -> ItemStatus:

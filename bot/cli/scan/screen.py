@@ -86,11 +86,14 @@ def show_scan_summary(data: ScanSummary) -> None:
     _print_lines(partial(_render_scan_summary, data))
 
 
-def show_plans(plans: list[ScannedPlan], *, unfold: bool) -> None:
-    """Print the open plans. Dormant and empty ones share one line, unless ``unfold``."""
+def show_plans(plans: list[ScannedPlan], *, unfold: bool, are_detected: bool) -> None:
+    """Print the open plans. Dormant and empty ones share one line, unless ``unfold``.
+
+    ``are_detected`` says that a scan has found them by their looks. A server has only those that it tracks.
+    """
     listed = _select_plans(plans, unfold=unfold)
     if not (is_stdout_terminal() and listed):
-        _print_lines(partial(_render_plan_list, plans, len(plans), unfold=unfold))
+        _print_lines(partial(_render_plan_list, plans, len(plans), unfold=unfold, are_detected=are_detected))
         return
     rows: list[Row] = [
         (
@@ -262,13 +265,15 @@ def _render_scan_summary(data: ScanSummary, width: int | None) -> Iterator[Text]
 
 
 def _render_plan_list(
-    plans: list[ScannedPlan], max_plans: int, width: int | None, *, unfold: bool = False
+    plans: list[ScannedPlan], max_plans: int, width: int | None, *, unfold: bool = False, are_detected: bool = True
 ) -> Iterator[Text]:
     open_plans = [plan for plan in plans if plan["state"] == "open"]
-    no_plans_hint = (
-        "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic. "
-        f"The dashboard of `{get_program_name()} up` offers plain checklists as plans"
+    reason = (
+        "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic"
+        if are_detected
+        else f"none is tracked: `{get_program_name()} track ISSUE` makes an issue a plan"
     )
+    no_plans_hint = f"{reason}. The dashboard of `{get_program_name()} up` offers plain checklists as plans"
     yield _render_heading(
         "Plans", f"{len(open_plans)} open, {len(plans) - len(open_plans)} closed" if plans else no_plans_hint
     )

@@ -85,6 +85,7 @@ def test_issue_with_parts_that_is_no_master_issue_says_how_to_get_it_listed(show
     for arguments in ((), ("WAZAA#31",)):
         shown = show_on_terminal(harness, *arguments)
         assert "WAZAA#31 has parts, but is not listed as a plan" in shown
+        assert "since it is not tracked" in shown
         assert "track 'gerivdb/WAZAA#31'` makes it one" in shown
     harness.comment("anna", "WAZAA#31", "/ecos track")
     harness.settle()
@@ -115,3 +116,10 @@ def test_overview_shows_pending_writes_only_if_they_are_held_up(show_on_terminal
     assert "in progress; you need not act" in show_wait(0, IN_PROGRESS_REASON, "--all")
     assert "in progress; if this stays, read the bot's log" in show_wait(86_400_000, IN_PROGRESS_REASON)
     assert OFFLINE_REASON in show_wait(0, OFFLINE_REASON)
+
+
+def test_empty_list_of_a_running_bot_says_that_a_plan_must_be_tracked(show_on_terminal):
+    shown = show_on_terminal(AgentHarness(policy=build_test_policy(master_issues=[])))
+
+    assert "Plans none is tracked" in shown
+    assert "track ISSUE` makes an issue a plan" in shown

@@ -59,7 +59,7 @@ def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(run: InProces
 
 
 def test_scan_without_plans_hints_that_ecos_up_offers_checklists_as_plans(capfd):
-    show_plans([], unfold=False)
+    show_plans([], unfold=False, are_detected=True)
     assert "`ecos up` offers plain checklists as plans" in capfd.readouterr().out
 
 

@@ -13,6 +13,7 @@ from immutables import Map
 from bot.app.lifecycle import run_replica
 from bot.app.wiring import ReplicaAdapters
 from bot.basics.vocabulary import Permission, Visibility
+from bot.config.folder import get_settings_path
 from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
@@ -286,3 +287,15 @@ async def test_server_finds_links_from_closed_items_into_a_repository_that_the_s
 
     assert "api#8 part-of web#3" in links
     assert links == await served(town, ECOS_DATA_DIR="fresh")
+
+
+async def test_status_advises_a_scan_only_until_the_folder_is_set_up_for_a_server(
+    town: LiveSandbox, run: InProcessCli
+) -> None:
+    await asyncio.to_thread(run.scan, "octo")
+    assert "`ecos scan` reads" in (await asyncio.to_thread(run, "status")).out
+
+    write_private_file(get_settings_path(Path(town.environment["ECOS_DATA_DIR"])), "")
+
+    shown = (await asyncio.to_thread(run, "status")).out
+    assert ("as of" in shown, "ecos scan" in shown) == (True, False)
