@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, is_dataclass
 from datetime import UTC, datetime
@@ -61,7 +62,11 @@ def print_safe_text(text: str, *, err: bool = False) -> None:
 
     With ``--json``, the text goes to standard error.
     """
-    click.echo(replace_hidden_characters(text), err=err or wants_json())
+    err = err or wants_json()
+    stream = sys.stderr if err else sys.stdout
+    # A live display replaces the stream, to keep new lines above itself. Click would write past that.
+    replaced = getattr(stream, "rich_proxied_file", None)
+    click.echo(replace_hidden_characters(text), file=stream if replaced and replaced.isatty() else None, err=err)
 
 
 def wants_json() -> bool:

@@ -1,6 +1,7 @@
 """Prepares the first use of a profile by the operator. ``tell`` prints a sentence for the user."""
 
 from collections.abc import Callable
+from pathlib import Path
 
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
@@ -15,6 +16,13 @@ NO_SANDBOX_WARNING = (
     "credentials. To prevent that, run the {kind} in a container or in bubblewrap:\n"
     "see docs/reference/profiles.md#wrap-the-agent"
 )
+UNWRAPPED_TESTS_WARNING = (
+    "Warning: a workspace is no sandbox. The tests of a copy run as you: they can read all your files and "
+    "credentials. To prevent that, let {name} run them in a container or in bubblewrap:\n"
+    "see docs/reference/profiles.md#wrap-the-agent"
+)
+_warned_folders: set[Path] = set()
+"""The runners' folders for which this process has warned."""
 
 
 async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: Callable[[str], None]) -> None:
@@ -37,6 +45,14 @@ async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: 
 
 
 def warn_of_missing_wrapper(profile: AgentLaunchProfile, folder: Folder, tell: Callable[[str], None]) -> None:
-    """Tell the user once what an agent without a wrapper can read. Raises OSError."""
-    if not profile.has_wrapper and folder.record_wrapper_warning(profile.name):
+    """Tell the user once what an agent without a wrapper can read. Raises OSError.
+
+    A copy starts no program but the tests, which every other warning covers too.
+    """
+    if profile.has_wrapper or not folder.record_wrapper_warning(profile.name):
+        return
+    if not profile.makes_copies:
         tell(NO_SANDBOX_WARNING.format(kind="script" if profile.script else "agent", name=profile.name))
+    elif folder.root not in _warned_folders:
+        tell(UNWRAPPED_TESTS_WARNING.format(name=profile.name))
+    _warned_folders.add(folder.root)

@@ -6,7 +6,9 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.record.looks import COPY_PROFILE
-from bot.runner.agents.profiles import load_script
+from bot.runner.agents.profiles import load_profile, load_script
+from bot.runner.folder import Folder
+from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 
 
 def load(folder, profiles, name=COPY_PROFILE):
@@ -32,3 +34,17 @@ def test_user_may_give_it_limits_but_no_command(tmp_path):
 def test_it_is_not_offered_in_place_of_an_unknown_script(tmp_path):
     with pytest.raises(Misconfigured, match="no script 'fix': define it"):
         load(tmp_path, {"kilo": {"test": ["check"]}}, "fix")
+
+
+@pytest.mark.parametrize("names", [[COPY_PROFILE], ["kilo", COPY_PROFILE]])
+def test_it_warns_only_of_the_tests_and_only_if_nothing_else_has(tmp_path, names):
+    folder = Folder(tmp_path / "runner").create()
+    (folder.root / "runners").mkdir(exist_ok=True)
+    said = []
+    for name in names:
+        warn_of_missing_wrapper(load_profile(name, None, {"XDG_CONFIG_HOME": str(tmp_path)}), folder, said.append)
+
+    (warning,) = said
+    assert "no sandbox" in warning
+    assert "tests" in warning
+    assert "script" not in warning
