@@ -53,7 +53,7 @@ def describe_finding(finding: PreflightFinding, language: Language = Language.EN
     if finding.command_source is CommandSource.PROGRAM:
         return _render("missing_program", language, subject=finding.subject, programs=detail)
     if finding.command_source is CommandSource.SEARCH:
-        return _render("no_fitting_tests", language, subject=finding.subject)
+        return _render("no_fitting_tests", language, subject=finding.subject, file=detail)
     return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
 
 
@@ -62,10 +62,15 @@ def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[Preflig
     names: dict[PreflightFinding, list[str]] = {}
     for finding in findings:
         if finding.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
-            names.setdefault(replace(finding, subject=""), []).append(finding.subject)
+            names.setdefault(_drop_repository(finding), []).append(finding.subject)
     joined = {key: ", ".join(subjects) for key, subjects in names.items() if len(subjects) > MAX_SINGLE_WARNINGS}
-    others = (finding for finding in findings if replace(finding, subject="") not in joined)
+    others = (finding for finding in findings if _drop_repository(finding) not in joined)
     return [*others, *(replace(finding, subject=subject) for finding, subject in joined.items())]
+
+
+def _drop_repository(finding: PreflightFinding) -> PreflightFinding:
+    """Return ``finding`` without the name of its repository, or of a file there."""
+    return replace(finding, subject="", detail="" if finding.command_source is CommandSource.SEARCH else finding.detail)
 
 
 def describe_proposed_commands(
@@ -81,7 +86,7 @@ def describe_proposed_commands(
             return "\n".join((_render("offered_list", language, repository=name), first, *others))
         return _render("offered_tests", language, repository=name, command=first)
     if name in proposed.unfitting and finding.command_source is CommandSource.PROPOSAL:
-        return _render("no_fitting_tests", language, subject=name)
+        return _render("no_fitting_tests", language, subject=name, file="")
     return None
 
 

@@ -55,7 +55,7 @@ class CommandSource(StrEnum):
     PROGRAM = "program"
     """ecos would propose one if the programs in the finding's ``detail`` were installed."""
     SEARCH = "search"
-    """ecos proposes none, but there may be tests, for which an agent can find one."""
+    """ecos proposes none, but there may be tests, for which an agent can find one. ``detail`` may name a file."""
     NONE = "none"
 
 

@@ -172,8 +172,9 @@ class _ProfileChecker:
         if selection.missing_programs:
             return replace(finding, command_source=CommandSource.PROGRAM, detail=", ".join(selection.missing_programs))
         code_paths = (path for path in paths if not is_document(path))
-        may_have_tests = selection.unrun_tests or not paths or any(map(_TEST_PATH_PATTERN.search, code_paths))
-        return replace(finding, command_source=CommandSource.SEARCH if may_have_tests else CommandSource.NONE)
+        test_file = next(iter(selection.unrun_tests or filter(_TEST_PATH_PATTERN.search, code_paths)), "")
+        source = CommandSource.SEARCH if test_file or not paths else CommandSource.NONE
+        return replace(finding, command_source=source, detail=test_file)
 
     async def _fetch_proposal(self, parts: RunnerParts, repository: str) -> Selection | None:
         """Fetch what ``ecos run tests`` would propose, or return None if GitHub does not answer in time."""

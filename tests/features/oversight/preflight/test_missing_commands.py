@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import describe_finding, join_repeated_findings
@@ -65,3 +66,7 @@ async def test_warning_stays_where_tests_may_exist(tmp_path, monkeypatch, path, 
 
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.NO_TESTS)
     assert finding.is_advice == is_note
+    for language in Language:
+        assert (path in describe_finding(finding, language)) == (not is_note and not is_list_cut)
+    others = [replace(finding, subject=f"shop/{name}", detail=finding.detail and name) for name in "abcd"]
+    assert len(join_repeated_findings(others)) == 1
