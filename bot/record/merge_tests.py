@@ -36,6 +36,7 @@ class MergeTestRegistration:
     """Whether the profile runs its programs in a wrapper, if that is known."""
     takes_all_jobs: bool = False
     """Whether the token of a remote process was granted the jobs of others."""
+    is_script: bool = False
 
     def covers(self, repository: str) -> bool:
         return self.find_pattern(repository).has_tests

@@ -35,6 +35,7 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     reviewer: OfferedReviewer | None = None
     fault: Output = ""
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
+    is_script: bool = False
 
 
 class TakeJob(Arguments, frozen=True, kw_only=True):

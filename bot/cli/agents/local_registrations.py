@@ -22,7 +22,9 @@ def list_local_registrations(
         try:
             if profile := load_recorded_profile(name, folder, environment):
                 patterns = profile.list_test_patterns()
-                registrations.append(MergeTestRegistration(name, patterns, has_wrapper=profile.has_wrapper))
+                registrations.append(
+                    MergeTestRegistration(name, patterns, has_wrapper=profile.has_wrapper, is_script=profile.script)
+                )
         except Misconfigured as error:
             tell(f"The profile {name} cannot test merges: {error}")
     return tuple(registrations)

@@ -116,6 +116,7 @@ class Taker:
     """The only subjects that it takes jobs for, if it has any."""
     stays: bool = True
     """Whether it goes on asking when nothing is left to do."""
+    is_script: bool = False
 
     @property
     def key(self) -> tuple[str, str, bool]:

@@ -37,7 +37,9 @@ def _is_there_for(job: Job, taker: Taker) -> bool:
         return False
     if taker.agent in job.owners:
         return True
-    return not job.needs_owner and (not job.is_personal or taker.profile in job.owners)
+    # A script may lack the wrapper in which the job's owner would run a person's code.
+    needs_same_profile = job.is_personal or (taker.is_script and job.item is not None and bool(job.owners))
+    return not job.needs_owner and (not needs_same_profile or taker.profile in job.owners)
 
 
 def _may_run_unwrapped(origin: CodeOrigin, job: Job, taker: Taker) -> bool:

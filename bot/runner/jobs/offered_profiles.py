@@ -27,6 +27,7 @@ def offer_profile(
         has_wrapper=profile.has_wrapper,
         patterns=profile.list_test_patterns(),
         reviewer=OfferedReviewer(reviewer.name, read_limits(reviewer), reviewer.has_wrapper) if reviewer else None,
+        is_script=profile.script,
     )
 
 

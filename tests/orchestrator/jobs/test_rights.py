@@ -124,3 +124,11 @@ def test_runner_needs_the_commands_that_tested_the_work_unless_a_person_changed_
     runner = build_taker(**{"patterns": [RepositoryPattern("acme/*", True, offered)]} | taker)
 
     assert find_job_obstacle(job, runner) == (None if may_test else "commands")
+
+
+def test_script_takes_no_job_on_a_pull_request_of_another_profile():
+    job = build_job()
+
+    assert find_job_obstacle(job, build_taker(**OPERATORS)) is None
+    assert find_job_obstacle(job, build_taker(**OPERATORS, is_script=True)) is not None
+    assert find_job_obstacle(job, build_taker(is_script=True)) is None

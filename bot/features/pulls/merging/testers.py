@@ -61,7 +61,7 @@ def plan_merge_test(
         registrations = tuple(
             registration for registration in registrations if _is_registered_for(registration, pull, state)
         )
-        profile = next((registration.profile for registration in registrations if registration.covers(repository)), "")
+        profile = _choose_tester(repository, registrations)
         profile = profile or _find_absent_tester(pull, state, registrations)
     shown = find_test_with_proof(pull, head, state)
     doubts = shown.doubts if shown else ()
@@ -72,6 +72,17 @@ def plan_merge_test(
     # The command that asks has just read the profile. A stored registration may be of a runner that has crashed.
     digest = _join_digests(profile, repository, own_registrations) or _join_digests(profile, repository, registrations)
     return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest, doubts=doubts)
+
+
+def _choose_tester(repository: str, registrations: Sequence[MergeTestRegistration]) -> str:
+    """Return the first profile with test commands for ``repository``, or an empty name.
+
+    Scripts come after agents. One without a wrapper is left out if an agent has one.
+    """
+    agents = [registration for registration in registrations if not registration.is_script]
+    needs_wrapper = any(agent.has_wrapper for agent in agents)
+    scripts = [row for row in registrations if row.is_script and (row.has_wrapper or not needs_wrapper)]
+    return next((row.profile for row in (*agents, *scripts) if row.covers(repository)), "")
 
 
 def _find_absent_tester(pull: IssueId, state: State, registrations: Sequence[MergeTestRegistration]) -> str:

@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import msgspec
 import pytest
 
 from bot.basics.errors import UserMistake
@@ -19,9 +20,12 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
+from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.payload import Received
 from bot.record.policy import Agent
+from bot.runner.agents.profiles import load_script
+from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner_api.jobs import OfferedProfile, TakeJob
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
 from bot.runner_api.pins import PassedTests
@@ -603,3 +607,32 @@ def test_step_of_the_tests_counts_as_passed_only_after_a_pass(outcome, state):
     assert desk.ask(ListMerge(FIRST)).request[0].steps[0].state == "running"
     desk.report(outcome)
     assert desk.ask(ListMerge(FIRST)).request[0].steps[0].state == state
+
+
+@pytest.mark.parametrize("has_wrapper", [False, True])
+def test_pull_request_of_a_person_is_tested_by_an_agents_profile_before_a_scripts(has_wrapper):
+    desk = RunnerDesk()
+    desk.offer(())
+    desk.ask(Enroll("a-script"))
+    script = MergeTestRegistration("a-script", EVERYWHERE, has_wrapper=False, is_script=True)
+    agent = MergeTestRegistration(PROFILE, EVERYWHERE, has_wrapper=has_wrapper)
+
+    assert f"where `{PROFILE}` runs" in desk.read_announcement(offers=(script, agent))
+    assert "where `a-script` runs" in desk.read_announcement(offers=(script,))
+    without_commands = replace(agent, patterns=(RepositoryPattern("*", has_tests=False),))
+    assert ("a-script" in desk.read_announcement(offers=(script, without_commands))) != has_wrapper
+
+
+def test_runner_of_a_script_does_not_take_the_test_that_was_announced_for_an_agent():
+    desk = RunnerDesk()
+    same_commands = (RepositoryPattern("*", has_tests=True, commands_digest="accepted"),)
+    desk.offer(same_commands)
+    desk.ask(Enroll("a-script"))
+    script = offer_profile(replace(load_script(COPY_PROFILE, {}), name="a-script"), ["merge_test"])
+    script = msgspec.structs.replace(script, patterns=same_commands)
+    desk.ask(TakeJob(runner="side", profiles=(script,)))
+    assert f"where `{PROFILE}` runs" in desk.read_announcement()
+    desk.merge(FIRST)
+
+    assert desk.ask(TakeJob(runner="side", profiles=(script,))).job is None
+    assert desk.find_job()

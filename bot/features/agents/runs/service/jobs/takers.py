@@ -58,6 +58,7 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         plan=agent.resolve_item(request.plan) if request.plan else None,
         only=frozenset(request.only),
         stays=request.stays,
+        is_script=profile.is_script,
     )
 
 
@@ -72,7 +73,7 @@ def build_registration(taker: Taker) -> MergeTestRegistration | None:
     if not taker.patterns:
         return None
     return MergeTestRegistration(
-        taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs
+        taker.agent, taker.patterns, is_remote, has_wrapper, is_remote and taker.takes_all_jobs, taker.is_script
     )
 
 
