@@ -82,4 +82,4 @@ def test_commit_that_follows_a_stopped_merge_is_announced():
     desk.do(acts.Push, FIRST)
     desk.settle()
     (line,) = tracker.describe_new_needs(view(desk), desk.collect_live_facts(), desk.state.repositories)
-    assert "ask for the merge again" in line
+    assert "waits for your review" in line

@@ -34,6 +34,8 @@ from bot.features.oversight.review.plan_command import (
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
+from bot.features.pulls.merging.repair_advice import is_in_repair
+from bot.features.pulls.merging.selection import find_open_pulls
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say import replies
@@ -128,12 +130,20 @@ class PlanSummary:
         yield from describe_turns(own_turns)
         if any(pull.merge and pull.merge.stage == MergeStage.WAITING for pull in self._review.pull_requests):
             yield f"The merge is requested. {quote_command('merge', self._name, '--cancel')} stops it."
+        elif condition in (None, PlanCondition.REVIEW) and (repaired := self._name_pulls_in_repair()):
+            yield f"Next: wait for the repair of {repaired}, then run {quote_command('plan', self._name)} again."
         elif self._explained.order.free and condition in (None, PlanCondition.REVIEW):
             yield from self._describe_review_steps(merge)
         elif self._stage and self._stage.is_held and not own_turns:
             yield f"Next: {quote_command('brief')} says what needs you."
         elif not (own_turns or self._ending):
             yield next(describe_turns(turns), None) or self._describe_step_without_turn()
+
+    def _name_pulls_in_repair(self) -> str:
+        """Name the pull requests whose repair runs, or was asked for and is still to come."""
+        audience = self._audience
+        pulls = (pull for pull in find_open_pulls(self._item, audience) if is_in_repair(pull, audience.state))
+        return ", ".join(name_item(pull, audience).name for pull in pulls)
 
     def _describe_step_without_turn(self) -> str:
         """Say what to mend, or if nothing is held, where to watch the work."""
@@ -212,8 +222,10 @@ def _describe_repair_step(pull: str) -> str:
 
 def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:
     """Yield the lines about ``pull``, which are none if it simply merges. ``remark`` says what holds it."""
+    hold = remark or pull.left_out or ""
     is_requested = pull.merge and pull.merge.stage == MergeStage.WAITING
-    if (hold := remark or pull.left_out) and not is_requested:
+    is_said_by_stop = pull.merge and pull.merge.words.replace("`", "") == hold.replace("`", "")
+    if hold and not (is_requested or is_said_by_stop):
         yield f"  It {hold}"
     if pull.stopped and pull.waits_for:
         yield f"  It waits for {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."

@@ -21,7 +21,7 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_merge_request
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_request_to_show
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.work.plan import find_contained_work
 
@@ -169,7 +169,7 @@ def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> Revi
 def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
     """Describe what has become of the request to merge ``pull``, or return None if there is no request."""
     state = viewer.audience.state
-    found = find_merge_request(pull, state)
+    found = find_request_to_show(pull, state)
     if found is None:
         return None
     request, pinned = found

@@ -377,6 +377,15 @@ def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, Pinne
     return request, drop_outdated_stop(pinned, request, state)
 
 
+def find_request_to_show(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
+    """Return what ``find_merge_request`` does, unless a push came after the stop, and so has ended its cause."""
+    found = find_merge_request(pull, state)
+    if found is None or found[1].stage is not MergeStage.NEW_COMMIT:
+        return found
+    was_stopped_by_push = any(row.pull == pull and row.stage is MergeStage.NEW_COMMIT for row in found[0].pulls)
+    return found if was_stopped_by_push else None
+
+
 def drop_outdated_stop(pinned: PinnedPull, request: MergeRequest, state: State) -> PinnedPull:
     """Return ``pinned`` with its stop as it is now. All views of an ended request show this.
 

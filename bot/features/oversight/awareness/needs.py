@@ -48,7 +48,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.job_waits import JOB_WAITS, find_untaken_job
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
-from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.merges import find_merge_request, find_request_to_show
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, list_repair_causes
@@ -374,7 +374,7 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
     """Render the line which says that ``pull`` waits for a review, or what has become of the request to merge it."""
     texts = TEXTS[language]
     item = audience.render_item_link(pull) + audience.render_title(pull)
-    merge = find_merge_request(pull, audience.state)
+    merge = find_request_to_show(pull, audience.state)
     if merge is None:
         if flaw := describe_flaw(pull, audience, language):
             return texts.flawed_pull(item=item, words=flaw, address=address)

@@ -71,7 +71,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
-from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.merges import find_request_to_show
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     find_commit_result,
@@ -269,8 +269,8 @@ def _describe_pull(
 
 
 def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> MergeProgress | None:
-    """Return who asked to merge ``pull`` and how far that has got, or ``None`` if nobody asked."""
-    merge = find_merge_request(pull, audience.state)
+    """Return who asked to merge ``pull`` and how far that has got, or ``None`` if no request is to be shown."""
+    merge = find_request_to_show(pull, audience.state)
     if merge is None:
         return None
     request, pinned = merge

@@ -124,10 +124,9 @@ async def fetch_prediction(
 
 
 def _add_failed_tests(merge: MergeFacts, state: State) -> None:
-    """Let each pull request stop whose head has failed the test after its push, or the one that a person asked for."""
+    """Let each pull request stop whose head has failed its last test, be it that of a push or of a merge."""
     for pull, facts in merge.pulls.items():
-        test = _find_failed_test(pull, merge, state)
-        if test and test.unrequested_at is not None:
+        if test := _find_failed_test(pull, merge, state):
             merge.pulls[pull] = replace(facts, test=judge_outcome(test))
 
 

@@ -2,8 +2,9 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.selection import is_by_outsider
+from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, UntestedReason, find_merge_request
-from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull, takes_remarks
+from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull, is_push_allowed, takes_remarks
 from bot.state.model import State
 
 
@@ -16,6 +17,12 @@ def needs_fix(pinned: PinnedPull) -> bool:
         return pinned.stage is MergeStage.CONFLICT
     has_failed_check = note.cause is MergeCause.CHECKS_FAILED and bool(note.started_names)
     return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
+
+
+def is_in_repair(pull: IssueId, state: State) -> bool:
+    """Return whether an agent repairs ``pull``, or a person has asked for that on a pull request of their own."""
+    is_running = any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values())
+    return is_running or is_push_allowed(pull, state)
 
 
 def may_offer_repair(pull: IssueId, state: State) -> bool:

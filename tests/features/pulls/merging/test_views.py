@@ -57,4 +57,9 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
 
     desk.do(acts.Push, FIRST)
     desk.settle()
-    assert all("has a new commit" in view for view in read_views()[1:])
+    _, brief, plan, shown = read_views()
+    assert "waits for your review" in brief
+    assert "s\u2019est arrêtée" not in brief
+    for view in (brief, plan, shown):
+        assert "has a new commit" not in view
+        assert "has a failed check" not in view

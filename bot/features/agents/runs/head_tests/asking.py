@@ -4,6 +4,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.orders import TrustedHeadSeen
 from bot.features.pulls.merging.listing import may_merge
 from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.testers import plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.findings.kinds import Weight
 from bot.findings.stored import KINDS_WITHOUT_TEST, list_pull_findings
@@ -12,6 +13,7 @@ from bot.github.pulls import Send
 from bot.record.text import TextLookup
 from bot.state.feature_tables.merge_tests import (
     MERGE_TEST_REGISTRATIONS,
+    MergeTest,
     MergeTestOutcome,
     find_head_order,
     list_tests_of_head,
@@ -30,15 +32,25 @@ async def fetch_head_to_test(pull: IssueId, state: State, get_text: TextLookup, 
     head = shown.head_commit
     order = find_head_order(pull, state)
     is_ordered = order and order.head == head and order.is_asked and is_head_test_due(pull, state)
-    if is_ordered or not _may_change_verdict(pull, head, state, get_text):
-        return None
     last = next(iter(list_tests_of_head(pull, head, state)), None)
-    has_answer = last and (last.judges_foreign_commits or last.outcome is MergeTestOutcome.CONFLICT)
+    is_outdated = last is not None and _rests_on_other_commands(pull, last, state)
+    if is_ordered or not (is_outdated or _may_change_verdict(pull, head, state, get_text)):
+        return None
+    has_answer = last and not is_outdated and (last.judges_foreign_commits or last.outcome is MergeTestOutcome.CONFLICT)
     if last and has_answer and last.files[0].commits[0] == await remote.fetch_branch_tip(shown.base_name):
         return None
     if not await may_merge(to_actor(shown.user), [pull], state, send):
         return None
     return TrustedHeadSeen(pull, head, asked_at=to_instant(shown.updated_at))
+
+
+def _rests_on_other_commands(pull: IssueId, test: MergeTest, state: State) -> bool:
+    """Return whether the verdict on ``pull`` comes from ``test``, and a new test would run other commands."""
+    plan = plan_merge_test(pull, test.head, state, is_trusted=True)
+    if not (test.judges_foreign_commits and plan.profile):
+        return False
+    digests = plan.commands_digest.split()  # The runners of a profile may differ.
+    return test.is_only_of_files or bool(test.commands_digest and digests and test.commands_digest not in digests)
 
 
 def _may_change_verdict(pull: IssueId, head: str, state: State, get_text: TextLookup) -> bool:

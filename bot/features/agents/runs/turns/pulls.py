@@ -11,7 +11,7 @@ from bot.state.feature_tables.ci_runs import (
     list_failed_head_runs,
 )
 from bot.state.feature_tables.job_waits import find_untaken_job
-from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.merges import find_request_to_show
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
@@ -36,7 +36,7 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     snapshot = state.items[pull]
     if is_agent_pull(pull, state) and list_dropped_issues(pull, state):
         return TurnCause.DROPPED_WORK
-    if merge := find_merge_request(pull, state):
+    if merge := find_request_to_show(pull, state):
         _, pinned = merge
         if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
             return TurnCause.PIN

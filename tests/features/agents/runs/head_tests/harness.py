@@ -28,9 +28,9 @@ def list_shown_results(store):
     return shown | {status.sha: (status.state, status.description) for status in statuses}
 
 
-def take_job(harness, *, has_tests=True):
+def take_job(harness, *, has_tests=True, commands=""):
     """Ask for a job as a runner that stays, and return it if there is one."""
-    patterns = (RepositoryPattern("*", has_tests),)
+    patterns = (RepositoryPattern("*", has_tests, commands),)
     profile = OfferedProfile(name=PROFILE, kinds=("head_test", "merge_test"), patterns=patterns)
     return harness.ask(TakeJob(runner="up", profiles=(profile,))).job
 

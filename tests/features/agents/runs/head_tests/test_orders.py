@@ -168,6 +168,24 @@ def test_comment_has_the_pull_request_tested_once_without_a_check():
     assert (harness.shown, take_job(harness)) == ({}, None)
 
 
+@pytest.mark.parametrize("had_tests", [True, False])
+def test_commit_is_tested_again_once_its_commands_have_changed(had_tests):
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    old = {"has_tests": had_tests, "commands": "old" if had_tests else ""}
+    take_job(harness, **old)
+    assert harness.ask(AskForHeadTest(PULL))
+    report(harness, take_job(harness, **old), outcome="passed" if had_tests else "no-command")
+    assert not harness.ask(AskForHeadTest(PULL))
+
+    assert take_job(harness, commands="new") is None
+    assert harness.ask(AskForHeadTest(PULL))
+    report(harness, take_job(harness, commands="new"), FAILING)
+
+    assert not harness.ask(AskForHeadTest(PULL))
+    assert "`test_vat`" in harness.tell("/ecos plan")
+
+
 def test_failed_check_of_ecos_is_no_ci_and_its_doubt_is_merged_after_a_second_comment():
     harness = OwnPullHarness()
     harness.open_pull()

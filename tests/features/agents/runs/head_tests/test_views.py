@@ -17,6 +17,7 @@ from tests.features.agents.runs.head_tests.harness import FAILING, NUMBER, PULL,
 from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.oversight.awareness.needs_harness import read_needs, view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.findings.surfaces import Surface, read_terminal
 
 pytestmark = pytest.mark.slow
 
@@ -141,3 +142,60 @@ def test_next_step_of_a_held_pull_request_is_not_to_watch_it(proof, step, capfd,
     main(("plan", PULL), {})
 
     assert step in capfd.readouterr().out
+
+
+def stop_merge_at_failed_test():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.plan = PULL
+    harness.open_pull()
+    take_job(harness)
+    request_merge(harness)
+    report(harness, harness.wait_with_runner(20), FAILING, new_failures=("test_vat",))
+    harness.wait(10_000)
+    return harness
+
+
+def test_pull_request_that_failed_the_test_of_its_merge_is_held():
+    summary = read_terminal(stop_merge_at_failed_test())[Surface.PLAN_SUMMARY]
+
+    assert "0 of 1 pull request can merge" in summary
+    assert "(held)" in summary
+    assert "Next: mend what fails" in summary
+    assert summary.count("fails its tests") == 1
+
+
+@pytest.mark.parametrize("has_begun", [False, True])
+def test_plan_does_not_offer_the_repair_that_was_asked_for(has_begun):
+    harness = stop_merge_at_failed_test()
+    harness.tell("/ecos repair")
+    if has_begun:
+        harness.job(plan=None, can_repair_persons_pulls=True)
+        assert "is being repaired" in read_terminal(harness)[Surface.PLAN_SUMMARY]
+
+    terminal = read_terminal(harness)
+
+    assert f"Next: wait for the repair of {PULL}" in terminal[Surface.PLAN_SUMMARY]
+    for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN):
+        assert "mend what fails" not in terminal[surface]
+
+
+def test_stop_for_a_failed_test_is_gone_after_a_push():
+    harness = stop_merge_at_failed_test()
+    harness.push()
+
+    terminal = read_terminal(harness)
+
+    assert "1 of 1 pull request can merge" in terminal[Surface.PLAN_SUMMARY]
+    for text in (terminal[Surface.PLAN_SUMMARY], terminal[Surface.WHOLE_PLAN], *read_brief(harness)):
+        assert "has stopped" not in text
+
+
+def test_stop_for_a_push_stays():
+    harness = OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.plan = PULL
+    harness.open_pull()
+    take_job(harness)
+    request_merge(harness)
+    harness.push(pause=20_000)
+
+    assert f"has stopped: {PULL} has a new commit" in read_terminal(harness)[Surface.PLAN_SUMMARY]
