@@ -140,7 +140,7 @@ class TurnFinder:
             return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
         joint_plan = self.joint_runs.find_plan(item)
         if not reasons or (joint_plan and can_begin_in_joint_run(item, joint_plan, self.work)):
-            return self._starts.find_turn(item, None)
+            return self._find_start_turn(item)
         kinds = {reason.why for reason in reasons}
         if ReasonKind.UPSTREAM in kinds:
             return Turn(item, TurnCause.HELD)
@@ -167,6 +167,13 @@ class TurnFinder:
                 return self._find_plan_turn(item)
             case other_kind:
                 return Turn(item, _CAUSE_BY_REASON.get(other_kind, TurnCause.HELD))
+
+    def _find_start_turn(self, item: IssueId) -> Turn:
+        """Return the turn at an item that could begin. One with a proposal needs its approval, not a label."""
+        turn = self._starts.find_turn(item, None)
+        if turn.cause is TurnCause.NO_LABEL and any(list_open_drafts(item, self._state, DraftPurpose.SPLIT)):
+            return self._find_split_turn(item)
+        return turn
 
     def _find_waiting_turn(self, item: IssueId, kinds: set[ReasonKind]) -> Turn:
         """Return the turn at an item that waits for other work.
