@@ -34,7 +34,7 @@ class PostedJob(Generic[Result]):
     uses_agent: bool = False
     """Whether its time and money count against the limits of the taker's agent."""
     waits_for_runner: bool = True
-    """Whether it waits a minute for a runner to come. Otherwise it waits only for one in the bot's own process."""
+    """Whether the job waits a minute for a runner. If not, it fails at once unless the bot has a runner of its own."""
     order_number: int = 1
     result: Result | None = None
     """The newest result of the newest order."""

@@ -52,7 +52,7 @@ def build_question_texts(
 def _select_what_readers_may_see(caller: Caller, item: IssueId, failure: ScriptFailure) -> ScriptFailure:
     """Return ``failure``, or only its exit code if its texts may tell what the readers of ``item`` must not know.
 
-    In a public repository they always may, since a script and its output are the user's own.
+    A public repository gets only the exit code, since a script and its output are the user's own.
     """
     state = caller.state
     is_public = state.repositories[item.repo].snapshot.visibility is Visibility.PUBLIC
