@@ -52,7 +52,7 @@ _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
 _CONFIRMATIONS = {
     "repair": "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start.",
-    "reject": "The proposal is rejected. Its issue stays open for another one, and `ecos drop ITEM` closes it.",
+    "reject": "The proposal is rejected. Its issue stays open, and `ecos drop ITEM` gives it up with all its work.",
 }
 """The bot has no words for these, since a reaction confirms the command in a thread."""
 _HOW_TO_CLOSE = (
