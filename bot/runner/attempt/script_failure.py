@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from bot.basics.vocabulary import Language
-from bot.runner.agents.log import read_log_sources
+from bot.runner.agents.log import list_printed_lines, read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.wording import take_last_lines
@@ -15,8 +15,6 @@ from bot.text.templates import Markdown, MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)
 _MAX_OUTPUT_LINES = 15
-_OWN_LINE_PREFIXES = ("--- ", "=== ")
-"""How the runner's own lines in a log begin. They have whole command lines."""
 _FOLDERS_PATTERN = re.compile(
     r"""
       (?<=["']) ~?/ (?:[^/\n"']+/)+
@@ -36,8 +34,7 @@ def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptR
         masked = parts.gather_secrets(job).mask(strip_invisible_characters(text))
         return hide_folders(masked, (parts.folder.root, Path(home)))
 
-    output = clean(result.whole_output or result.output)
-    lines = [line for line in output.splitlines() if line.strip() and not line.startswith(_OWN_LINE_PREFIXES)]
+    lines = list_printed_lines(clean(result.whole_output or result.output))
     # A secret must be masked before a template may cut it.
     cleaned = result._replace(detail=clean(result.detail), subject=clean(result.subject))
     return ScriptFailure(

@@ -7,6 +7,7 @@ from bot.record.looks import Sighting
 from bot.record.proof import UnpublishedReason
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import list_printed_lines
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.folder import IssueFiles
 from bot.runner.git.intent import WorkIntent
@@ -96,5 +97,5 @@ async def _refuse_ignored_work(trial: TrialTree, installed: Collection[str]) -> 
 
 
 def _add_output(detail: str, output: str) -> str:
-    printed = "\n".join(line for line in output.splitlines() if not line.startswith("--- the "))  # The log's own lines.
-    return f"{detail}: {printed[-_MAX_OUTPUT_CHARS:]}" if printed.strip() else detail
+    printed = "\n".join(list_printed_lines(output))
+    return f"{detail}: {printed[-_MAX_OUTPUT_CHARS:]}" if printed else detail

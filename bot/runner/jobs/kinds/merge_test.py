@@ -37,7 +37,6 @@ from bot.runner_api.merge_tests import (
 )
 from bot.runner_api.pins import LockPatches
 
-_UNCHECKED = "is not checked by"
 _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
     "passed": "passes its tests",
     "failed": "fails its tests",
@@ -56,7 +55,8 @@ async def run_job(session: JobSession) -> None:
             report = await _MergeTestRun(parts, job).run()
         except JobOutdated:
             return
-    is_shown_by_command = parts.is_for_one_command and _describe_outcome(report).startswith(_UNCHECKED)
+    # A command that waits for this test names the unchecked commands itself.
+    is_shown_by_command = parts.is_for_one_command and report.unchecked_commands and not _describe_fault(report)
     if await session.report(report) and not is_shown_by_command:
         is_green = report.outcome in ("passed", "no-command") and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
@@ -64,15 +64,22 @@ async def run_job(session: JobSession) -> None:
         parts.report(RunnerEvent(event="notice", detail=f"{subject} {_describe_outcome(report)}{logs}."))
 
 
-def _describe_outcome(report: ReportMergeTest) -> str:
+def _describe_fault(report: ReportMergeTest) -> str | None:
+    """Describe a fault that the test commands do not show, if ``report`` has one."""
     if report.is_script_outdated:
         return "would not give what its script makes of the base now"
     if report.rehearsal and report.rehearsal.has_failed:
         return "fails once its pins have moved, that is, with the new versions of its libraries"
     if report.outcome in ("passed", "no-command") and report.proof and report.proof.files and report.proof.files.broken:
         return "leaves a new fault in a file"
+    return None
+
+
+def _describe_outcome(report: ReportMergeTest) -> str:
+    if fault := _describe_fault(report):
+        return fault
     if report.unchecked_commands:
-        return f"{_UNCHECKED} `{report.unchecked_commands[0]}`, which fails on its base branch too"
+        return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
     return (
         "breaks no test that passes on its base branch" if report.has_old_failures else _OUTCOME_TEXTS[report.outcome]
     )
