@@ -1,6 +1,7 @@
 """Determines whether an item has ended as done or as dropped."""
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
+from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
@@ -56,11 +57,14 @@ def _find_reason_left_out(item: IssueId, state: State) -> ReasonKind | None:
 def find_reason_to_leave_out(repo: RepoId, state: State) -> ReasonKind | None:
     """Return why a batch goes on without ``repo``, or None if a pull request can be merged there."""
     repository = state.repositories.get(repo)
-    if repository is None:
-        return None
-    if repository.snapshot.archived:
+    return find_obstacle_to_merges(repository.snapshot) if repository else None
+
+
+def find_obstacle_to_merges(repository: RepositorySnapshot) -> ReasonKind | None:
+    """Return why no pull request can be merged in ``repository``, or None if one can."""
+    if repository.archived:
         return ReasonKind.LEFT_OUT_ARCHIVED
-    return None if repository.snapshot.has_pull_requests else ReasonKind.LEFT_OUT_NO_PULLS
+    return None if repository.has_pull_requests else ReasonKind.LEFT_OUT_NO_PULLS
 
 
 def is_done(item: IssueId, state: State) -> bool:

@@ -28,9 +28,15 @@ from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
 from bot.text.searches import EXTENSIONS_BY_LANGUAGE, find_language
+from bot.work.endings import find_obstacle_to_merges
+from bot.work.reasons import ReasonKind
 
 _MAX_SHOWN_CHARS = 140
 _MIN_SIMILARITY_OF_TYPO = 0.8
+_LEFT_OUT_REASONS = {
+    ReasonKind.LEFT_OUT_ARCHIVED: LeftOutReason.ARCHIVED,
+    ReasonKind.LEFT_OUT_NO_PULLS: LeftOutReason.NO_PULL_REQUESTS,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -289,10 +295,8 @@ class _Matcher:
 
     def find_reason_to_leave_out(self, repo: RepoId, *, is_named: bool) -> LeftOutReason | None:
         row = self.candidates[repo]
-        if row.snapshot.archived:
-            return LeftOutReason.ARCHIVED
-        if not row.snapshot.has_pull_requests:
-            return LeftOutReason.NO_PULL_REQUESTS
+        if reason := find_reason_against_pulls(row.snapshot):
+            return reason
         if is_named and self._is_usable(repo):
             return None
         if row.is_fork:
@@ -300,6 +304,12 @@ class _Matcher:
         if not row.has_issues:
             return LeftOutReason.NO_ISSUES
         return LeftOutReason.FAILING if repo in self._failing or not self._is_usable(repo) else None
+
+
+def find_reason_against_pulls(repository: RepositorySnapshot) -> LeftOutReason | None:
+    """Return why no pull request can be merged in ``repository``, as the reason that a choice gives."""
+    reason = find_obstacle_to_merges(repository)
+    return _LEFT_OUT_REASONS[reason] if reason else None
 
 
 def _is_mistyped(word: str, names: Sequence[str]) -> bool:

@@ -17,6 +17,7 @@ from bot.features.agents.split.choice.rule import (
     TooManyMatches,
     UnknownLanguage,
     choose_repositories,
+    find_reason_against_pulls,
     read_selectors,
 )
 from bot.features.agents.split.choice.selectors import (
@@ -41,7 +42,6 @@ from bot.runner_api.looks import LookFailure
 from bot.state.feature_tables.wishes import find_wish_of_draft
 from bot.state.model import State
 from bot.text.templates import Markdown
-from bot.work.endings import find_reason_to_leave_out
 
 if TYPE_CHECKING:
     from bot.features.agents.split.writer import RenderedProposal
@@ -92,16 +92,17 @@ async def _choose(
 
 def _confirm_again(repos: Sequence[RepoId], state: State) -> RepositoryChoice:
     """Return the choice of ``repos`` without those that were archived or lost their pull requests meanwhile."""
-    snapshots = [state.repositories[repo].snapshot for repo in repos]
-    names_by_reason = {
-        LeftOutReason.ARCHIVED: [str(row.name) for row in snapshots if row.archived],
-        LeftOutReason.NO_PULL_REQUESTS: [
-            str(row.name) for row in snapshots if not (row.archived or row.has_pull_requests)
-        ],
-    }
+    kept = []
+    names_by_reason: dict[LeftOutReason, list[str]] = {}
+    for repo in repos:
+        snapshot = state.repositories[repo].snapshot
+        if reason := find_reason_against_pulls(snapshot):
+            names_by_reason.setdefault(reason, []).append(str(snapshot.name))
+        else:
+            kept.append(repo)
     return RepositoryChoice(
-        repos=tuple(repo for repo in repos if not find_reason_to_leave_out(repo, state)),
-        left_out=tuple(LeftOutRepositories(reason, tuple(names)) for reason, names in names_by_reason.items() if names),
+        repos=tuple(kept),
+        left_out=tuple(LeftOutRepositories(reason, tuple(names)) for reason, names in sorted(names_by_reason.items())),
         considered=frozenset(repos),
     )
 
