@@ -34,8 +34,6 @@ from bot.features.oversight.review.plan_command import (
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
-from bot.features.pulls.merging.repair_advice import is_in_repair
-from bot.features.pulls.merging.selection import find_open_pulls
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say import replies
@@ -141,9 +139,7 @@ class PlanSummary:
 
     def _name_pulls_in_repair(self) -> str:
         """Name the pull requests whose repair runs, or was asked for and is still to come."""
-        audience = self._audience
-        pulls = (pull for pull in find_open_pulls(self._item, audience) if is_in_repair(pull, audience.state))
-        return ", ".join(name_item(pull, audience).name for pull in pulls)
+        return ", ".join(pull.item.name for pull in self._review.pull_requests if pull.is_in_repair)
 
     def _describe_step_without_turn(self) -> str:
         """Say what to mend, or if nothing is held, where to watch the work."""

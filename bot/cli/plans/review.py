@@ -49,7 +49,6 @@ from bot.state.views import get_issue_ref
 from bot.text.equal_diffs import group_equal, group_repeated
 
 CHECKS_TIMEOUT_SECONDS = 15
-_KINDS_OF_COMING_REPAIRS = (FindingKind.REPAIR_RUNS, FindingKind.CHANGES_REQUESTED)
 
 
 def fetch_current_review(
@@ -93,9 +92,9 @@ def show_review(document: object) -> None:
     review = from_plain(Review, document)
     for text in describe_doubts(review):
         print_safe_text(text)
-    in_repair = {row.item for row in review.warnings if row.kind in _KINDS_OF_COMING_REPAIRS}
+    already_asked = {pull.item for pull in review.pull_requests if pull.is_in_repair or pull.changes_requested}
     for failing in dict.fromkeys(row.item for row in review.warnings if row.kind is FindingKind.NEW_FAILURES):
-        if failing not in in_repair:
+        if failing not in already_asked:
             print_safe_text(f'\nTo have an agent mend what fails, run `ecos repair "{failing.name}"`.')
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]

@@ -56,7 +56,7 @@ from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_
 from bot.features.pulls.merging.rehearsal_texts import (
     PinReader,
 )
-from bot.features.pulls.merging.repair_advice import may_offer_repair
+from bot.features.pulls.merging.repair_advice import is_in_repair, may_offer_repair
 from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
 from bot.features.pulls.merging.testers import find_last_gap, preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
@@ -264,6 +264,7 @@ def _describe_pull(
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
         repairable=may_offer_repair(pull, state),
+        is_in_repair=is_in_repair(pull, state),
         issues=[describe_issue(issue, pull, audience, language) for issue in issues],
     )
 

@@ -155,6 +155,8 @@ class PullReview:
     issues: Sequence[IssueReview]
     verdict: WordedVerdict | None = None
     """The verdict on a pull request that has no issue."""
+    is_in_repair: bool = False
+    """Whether an agent repairs it, or a person has asked for that on a pull request of their own."""
 
     def list_verdicts(self) -> list[WordedVerdict]:
         return [self.verdict] if self.verdict else [issue.verdict for issue in self.issues]
