@@ -87,6 +87,20 @@ def test_words_that_no_reader_sees_are_in_no_passage(hidden):
     assert words.isascii()
 
 
+@pytest.mark.parametrize("form", ["It holds {} keys.", "- [ ] It holds {} keys.", "# It holds {} keys"])
+@pytest.mark.parametrize(
+    ("written", "read"),
+    [
+        ("2<sup>80</sup>", "2^80"),
+        ("2<SUP>n + 1</SUP>", "2^(n + 1)"),
+        ("101<sub>2</sub>", "101_2"),
+        ("<sub>a few small</sub>", "a few small"),
+    ],
+)
+def test_raised_or_lowered_text_does_not_join_the_number_before_it(form, written, read):
+    assert f"It holds {read} keys" in read_all_words(form.format(written))
+
+
 @pytest.mark.parametrize(
     "text",
     [
