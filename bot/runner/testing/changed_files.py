@@ -7,7 +7,6 @@ import asyncio
 import codecs
 import posixpath
 from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
-from itertools import islice
 from typing import NamedTuple
 
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
@@ -129,12 +128,12 @@ class _Inspection:
             for file, text, targets in await asyncio.to_thread(self._find_suspects, links, batch):
                 try:
                     self._check_deadline()
-                    lines = await self._process.call(locate_real_links, text, targets)
+                    places = await self._process.call(locate_real_links, text, targets)
                 except LimitExceeded:
                     self._leave_unchecked(file)
                     continue
-                self.unlisted_count += max(len(lines) - MAX_PROOF_ROWS, 0)
-                for target, line in islice(lines.items(), MAX_PROOF_ROWS):
+                self.unlisted_count += max(len(places) - MAX_PROOF_ROWS, 0)
+                for target, line in places[:MAX_PROOF_ROWS]:
                     self._faults.append(BrokenFile(file.path, FileFault.DEAD_LINK, line, strip_delimiters(target)))
 
     def list_faults(self) -> list[BrokenFile]:

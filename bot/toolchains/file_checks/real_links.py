@@ -18,8 +18,8 @@ _HTML_TAG = re.compile(r"<[a-zA-Z][^<>]*>")
 _HTML_ADDRESS = re.compile(r"""\s(?:href|src)=\s*["']?([^\s"'>]+)""", re.IGNORECASE)
 
 
-def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
-    """Return the first line of each of ``targets`` that a reader of ``text`` can follow, in the order of the lines.
+def locate_real_links(text: str, targets: Collection[str]) -> list[tuple[str, int]]:
+    """Return each of ``targets`` with each line in which a reader of ``text`` can follow it, in the order of the lines.
 
     The line of a link by reference is that of its definition.
     """
@@ -37,11 +37,7 @@ def locate_real_links(text: str, targets: Collection[str]) -> dict[str, int]:
             pieces += [text[position : match.start(1)], f'"{mark}"' if match[0][0] == "=" else mark]
             position = match.end(1)
     addresses = set(_iter_addresses("".join([*pieces, text[position:]])))
-    lines: dict[str, int] = {}
-    for mark, (target, line) in places.items():
-        if mark in addresses:
-            lines.setdefault(target, line)
-    return lines
+    return list(dict.fromkeys(place for mark, place in places.items() if mark in addresses))
 
 
 def _is_footnote(match: re.Match[str]) -> bool:

@@ -17,7 +17,7 @@ def find_dead_lines(
 ) -> list[int]:
     before, after = ({path: path == "sub" for path in paths} for paths in (PATHS, {*PATHS, *added} - {*gone}))
     targets = LinkCheck(FileTree(before), FileTree(after)).find_dead_targets(old, TextFile(PAGE, text))
-    return list(locate_real_links(text, targets).values())
+    return [line for _, line in locate_real_links(text, targets)]
 
 
 @pytest.mark.parametrize(
@@ -95,3 +95,7 @@ def test_moved_file_has_dead_links_only_where_they_worked() -> None:
 def test_file_with_too_many_links_is_beyond_the_limits() -> None:
     with pytest.raises(BeyondLimits):
         find_dead_lines("[](a)" * (MAX_LINKS + 1))
+
+
+def test_each_line_with_the_same_dead_link_is_a_fault():
+    assert find_dead_lines("[a](no.md) and [b](no.md)\n`[c](no.md)`\n[d](no.md)") == [1, 3]
