@@ -152,7 +152,7 @@ class AgentLaunchProfile:
 
     def takes_accepted_tests(self, repository: str) -> bool:
         """Return whether accepted commands apply to ``repository``, because the profile has no ``test`` for it."""
-        return replace(self, accepted={}).lacks_tests(repository)
+        return self.with_accepted({}).lacks_tests(repository)
 
     def is_unproven(self, repository: str, command: ProjectCommand) -> bool:
         """Return whether ``command`` applies to ``repository`` only as a proposal, and has never worked there."""

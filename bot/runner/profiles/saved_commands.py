@@ -21,8 +21,6 @@ def describe_commands(profile: AgentLaunchProfile, repository: str, environment:
     secrets = gather_secrets(profile, environment, ())
     setup = profile.setup_commands_for(repository)
     test = profile.test_commands_for(repository)
-    own = replace(profile, accepted={})
-    has_own_commands = own.setup_commands_for(repository) or not own.lacks_tests(repository)
 
     def format_masked(command: ProjectCommand) -> str:
         return format_command(replace(command, words=tuple(map(secrets.mask, command.words))))
@@ -33,16 +31,24 @@ def describe_commands(profile: AgentLaunchProfile, repository: str, environment:
         setup=tuple(map(format_masked, setup)),
         test=tuple(map(format_masked, test)),
         lines=format_command_lines(RepositorySteps(setup, test), secrets),
-        profile_file=str(profile.file) if has_own_commands else "",
+        profile_file=str(_find_file_with_commands(profile, repository) or ""),
     )
 
 
 def find_overriding_file(profile: AgentLaunchProfile, repository: str, steps: RepositorySteps) -> Path | None:
     """Return the file of ``profile`` if it has other commands for ``repository``, which count before ``steps``."""
-    changed = replace(profile, accepted={repository.casefold(): steps})
+    changed = profile.with_accepted({repository.casefold(): steps})
     is_setup_used = steps.setup is None or changed.setup_commands_for(repository) == steps.setup
     is_test_used = steps.test is None or changed.test_commands_for(repository) == steps.test
-    return None if is_setup_used and is_test_used else profile.file
+    return None if is_setup_used and is_test_used else _find_file_with_commands(profile, repository)
+
+
+def _find_file_with_commands(profile: AgentLaunchProfile, repository: str) -> Path | None:
+    """Return the file in which ``profile``, or the profile that it inherits from, has commands for ``repository``."""
+    own = replace(profile, accepted={}, predecessor=None)
+    if own.setup_commands_for(repository) or not own.lacks_tests(repository):
+        return profile.file
+    return _find_file_with_commands(profile.predecessor, repository) if profile.predecessor else None
 
 
 def _save_commands(

@@ -1,9 +1,12 @@
 """A command is shown and typed as one line."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.errors import UserMistake
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
+from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.command_lines import format_whole_command, parse_command_lines
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import DEMO_CONFIG_VARIABLE, load_profile
@@ -83,6 +86,21 @@ def test_commands_of_the_sandbox_are_shown_with_its_own_file(tmp_path):
     profile = load_profile("scripted", None, environment)
 
     assert describe_commands(profile, "acme/api", environment).profile_file == str(file)
+
+
+def test_script_that_is_tested_with_the_accepted_commands_of_an_agent_has_none_of_its_own(tmp_path):
+    environment = dict.fromkeys(("HOME", "APPDATA", "LOCALAPPDATA", "XDG_CONFIG_HOME"), str(tmp_path))
+    file = tmp_path / "ecos/profiles.yml"
+    file.parent.mkdir()
+    file.write_text("kilo: {repositories: {acme/web: {test: [make]}}}")
+    save_typed_commands(load_profile("kilo", None, environment), "acme/api", environment, setup=[], test=["pytest"])
+    copier = replace(load_profile(COPY_PROFILE, None, environment), predecessor=load_profile("kilo", None, environment))
+
+    assert describe_commands(copier, "acme/api", environment).profile_file == ""
+    assert describe_commands(copier, "acme/web", environment).profile_file == str(file)
+    save_typed_commands(copier, "acme/api", environment, setup=[], test=["tox"])
+    with pytest.raises(UserMistake, match=r"Change or remove them in .*profiles\.yml"):
+        save_typed_commands(copier, "acme/web", environment, setup=[], test=["tox"])
 
 
 def test_list_that_the_profile_has_is_not_saved_but_the_other_is(tmp_path):
