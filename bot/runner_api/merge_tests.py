@@ -95,6 +95,8 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     proof: CommitProof | None = None
     is_script_outdated: bool = False
     """Whether the outcome is ``conflict`` because the script gives another result on the base than the merge would."""
+    needs_no_tests: bool = False
+    """Whether commands have checked nothing, which is no gap, since only documents change. It needs ``takes_proof``."""
 
 
 class UserTestJob(PullJob, frozen=True, kw_only=True):

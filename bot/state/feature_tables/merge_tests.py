@@ -119,6 +119,8 @@ class MergeTest:
     """The profile whose job it was, if test commands ran. Earlier releases did not record it."""
     is_script_outdated: bool = False
     """Whether its conflict is that the pull request's script gives another result on the newest base."""
+    needs_no_tests: bool = False
+    """Whether commands have checked nothing, which is no gap, since only documents change."""
 
     @property
     def head(self) -> str:

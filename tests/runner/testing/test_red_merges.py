@@ -55,7 +55,10 @@ async def test_proposal_that_never_worked_is_a_gap_in_the_merge_of_code_and_not_
     morning.machine.configure(test=(), accepted={"shop/api": RepositorySteps(test=commands)}, unproven=unproven)
     await morning.offer_tests()
 
-    assert await morning.merge(await morning.open_by_hand({"notes.md": "Rye\n"})) == ["merged"]
+    notes = await morning.open_by_hand({"notes.md": "Rye\n"})
+    assert await morning.merge(notes) == ["merged"]
+    row = await morning.find_request_row(notes, notes)
+    assert row.steps[0].words == "none needed for documents, files checked"
     code = await morning.open_by_hand({"shop.py": ""})
     assert await morning.merge(code) != ["merged"]
     assert "`false` says nothing about this work" in morning.lab.comments(code)[-1]

@@ -78,6 +78,8 @@ def _describe_fault(report: ReportMergeTest) -> str | None:
 def _describe_outcome(report: ReportMergeTest) -> str:
     if fault := _describe_fault(report):
         return fault
+    if report.needs_no_tests:
+        return "changes only documents, which stay readable and need no test"
     if report.unchecked_commands:
         return f"is not checked by `{report.unchecked_commands[0]}`, which fails on its base branch too"
     return (
@@ -133,6 +135,7 @@ class _MergeTestRun:
             tried_locks=self._tried_locks,
             proof=proof and clean_proof(proof, self._parts.gather_secrets().mask),
             is_script_outdated=self._is_script_outdated,
+            needs_no_tests=self._accepted.needs_no_tests and self._job.takes_proof,
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:

@@ -44,6 +44,7 @@ def list_merge_steps(
     texts = TEXTS[language]
     test = finder.find_own_test()
     tests_of_head = list_tests_of_head(pinned.pull, pinned.head, state)
+    last_test = test or next(iter(tests_of_head), None)  # A test from before the request may still count.
     return tuple(
         MergeStepRow(
             name=name,
@@ -53,7 +54,8 @@ def list_merge_steps(
                 texts.step_words(
                     name=name.value,
                     state=step_state.value,
-                    has_old_failures=bool(test and test.has_old_failures),
+                    has_old_failures=bool(last_test and last_test.has_old_failures),
+                    needs_no_tests=bool(last_test and last_test.needs_no_tests),
                     has_unchecked_commands=bool(test and test.unchecked_commands),
                     lacks_command=pinned.test_plan.untested is UntestedReason.NO_COMMAND,
                     has_checked_files=any(other.is_only_of_files for other in tests_of_head),

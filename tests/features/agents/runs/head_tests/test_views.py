@@ -12,7 +12,7 @@ from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import NEVER_STARTED
-from bot.record.proof import CommitProof, FileCheck
+from bot.record.proof import CommitProof, FileCheck, NewFailures
 from tests.features.agents.runs.head_tests.harness import FAILING, NUMBER, PULL, SOUND, OwnPullHarness, report, take_job
 from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.oversight.awareness.needs_harness import read_needs, view
@@ -128,6 +128,41 @@ def test_merge_without_a_test_command_says_that_the_files_are_checked():
     step = harness.ask(ListMerge(PULL)).request[0].steps[0]
     assert harness.is_merged
     assert (step.state, step.words) == ("skipped", "no test command, files checked")
+
+
+@pytest.mark.parametrize("is_tested_before_request", [False, True])
+@pytest.mark.parametrize(
+    ("needs_no_tests", "words"), [(False, "no new failure"), (True, "none needed for documents, files checked")]
+)
+def test_merge_whose_commands_fail_on_the_base_does_not_say_that_tests_passed(
+    is_tested_before_request, needs_no_tests, words
+):
+    harness = OwnPullHarness() if is_tested_before_request else OwnPullHarness(MERGE_ENABLED_POLICY)
+    harness.open_pull()
+    result = {"has_old_failures": True, "needs_no_tests": needs_no_tests}
+    job = take_job(harness)
+    if is_tested_before_request:
+        report(harness, job, **result)
+    request_merge(harness)
+    if not is_tested_before_request:
+        report(harness, harness.wait_with_runner(20), **result)
+    harness.settle()
+
+    assert harness.is_merged
+    assert harness.ask(ListMerge(PULL)).request[0].steps[0].words == words
+
+
+def test_summary_names_only_the_first_of_many_failed_tests():
+    harness = OwnPullHarness()
+    harness.plan = PULL
+    harness.open_pull()
+    names = tuple(f"test_vat_{number}" for number in range(40))
+    report(harness, take_job(harness), CommitProof(new_failures=NewFailures(names, count=95)))
+
+    terminal = read_terminal(harness)
+
+    assert "test_vat_9 and 85 more" in " ".join(terminal[Surface.PLAN_SUMMARY].replace("`", "").split())
+    assert "test_vat_39 and 55 more" in " ".join(terminal[Surface.WHOLE_PLAN].replace("`", "").split())
 
 
 @pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: mend what fails"), (SOUND, "Next: mend what holds")])

@@ -180,6 +180,7 @@ def _build_test(
         is_only_of_files=outcome is MergeTestOutcome.NO_COMMAND and not job.expects_commands,
         profile=job.profile if outcome in (MergeTestOutcome.PASSED, MergeTestOutcome.FAILED) else "",
         is_script_outdated=report.is_script_outdated and outcome is MergeTestOutcome.CONFLICT,
+        needs_no_tests=report.needs_no_tests,
     )
     if report.proof and outcome is not MergeTestOutcome.FAULT:
         proof = clean_proof(report.proof)
