@@ -84,7 +84,6 @@ class AgentRunner:
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
         self._takes_disk_space = False
-        self._repositories_without_tests: set[str] = set()
         self._dollar_warnings: set[str] = set()
         parts.bot.on_outage_change = self._report_connection_change
 
@@ -296,7 +295,6 @@ class AgentRunner:
         profile = parts.profile
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit(profile, job.seconds_left)
-        self._warn_of_missing_tests(job.repository)
         if job.taken_over:
             self._report_notice(f"{profile.name} continues the work of {job.taken_over[0]} on {job.item}")
         resize = (lambda _: None) if job.fallback else self._set_slot_count  # The slots are the first profile's.
@@ -408,13 +406,6 @@ class AgentRunner:
         if (warning := build_dollar_limit_warning(profile, seconds_left)) and warning not in self._dollar_warnings:
             self._report_notice(warning)
             self._dollar_warnings.add(warning)
-
-    def _warn_of_missing_tests(self, repository: str) -> None:
-        """Warn once that the work in ``repository`` is not tested, if the profile has no test command for it."""
-        if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(repository):
-            self._repositories_without_tests.add(repository)
-            advice = f"If it has tests, `ecos run tests {repository} --ask-agent` lets your agent find one."
-            self._report_notice(f"{repository} has no test command. {advice}")
 
     def _report_notice(self, detail: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=detail))
