@@ -32,7 +32,8 @@ def main() -> None:
         places = {"UV_TOOL_DIR": str(Path(folder, "tools")), "UV_TOOL_BIN_DIR": str(Path(folder, "bin"))}
         run_or_exit("uv", "tool", "install", "--quiet", "--python", "3.13", options.package, **places)
         python = Path(folder, "tools/ecos", "Scripts/python.exe" if os.name == "nt" else "bin/python")
-        run_or_exit("uv", "pip", "install", "--quiet", "--python", python, "-c", "requirements/dev.txt", "pytest-xdist")
+        test_tools = ("-c", "requirements/dev.txt", "pytest-xdist", "lxml")
+        run_or_exit("uv", "pip", "install", "--quiet", "--python", python, *test_tools)
         # A test that hangs ends its process after faulthandler_timeout. With -n, the others go on in a new one.
         folder_options = ("--confcutdir", "tests/systems", "tests/systems")
         run_or_exit(python, "-m", "pytest", "-n", "2", "--dist", "worksteal", *folder_options, *pytest_options)
