@@ -310,8 +310,11 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
 
     harness.act(acts.Push("anna", WAZAA, 60, rebase=True))
     deliver(harness, repair, "DECISION: Cents\nDECISION: Euros")
-    decisions = Visitor(harness, "anna").json(path_of(harness))["decisions"]
-    assert [row["agent_decision"] for row in decisions] == ["Cents", "Euros"]
+    review = Visitor(harness, "anna").json(path_of(harness))
+    assert [row["agent_decision"] for row in review["decisions"]] == ["Cents", "Euros"]
+    show_review(review)
+    assert f"{harness.issue} > Cents\n  {harness.issue}, in a repair > Euros" in capsys.readouterr().out
+    assert Visitor(harness, "anna").html(path_of(harness)).count("in a repair") == 1
 
 
 def test_review_page_lists_dropped_issues_but_not_completed_ones():

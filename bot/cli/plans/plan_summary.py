@@ -35,7 +35,7 @@ from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.prediction import predict_from_state
 from bot.features.pulls.merging.prediction_texts import explain_order
 from bot.findings.kinds import FindingKind, Verdict
-from bot.findings.wording import WordedVerdict
+from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedVerdict
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.feature_tables.merges import MergeStage
@@ -82,7 +82,8 @@ class PlanSummary:
         if rows:
             print_wrapped([""])
             show_table(("issue", "pull request", "state", "title"), rows)
-        print_wrapped([*describe_doubts(_keep_only_doubts(self._review)), *self._describe_pulls()])
+        doubts = describe_doubts(_keep_only_doubts(self._review), MAX_NAMES_PER_REMARK)
+        print_wrapped([*doubts, *self._describe_pulls()])
         closed_on_agents_word = [issue for issue in self._review.needed_no_change if issue.agent_reason]
         print_wrapped(describe_no_change_reasons(closed_on_agents_word))
         if self._explained.order.free and not self._has_asked_github:

@@ -105,7 +105,8 @@ def show_review(document: object) -> None:
     _show_work_left_out(review)
 
 
-def describe_doubts(review: Review) -> Iterator[str]:
+def describe_doubts(review: Review, max_names: int | None = None) -> Iterator[str]:
+    """Yield all that needs a look. A verdict's reason names at most ``max_names`` tests or files."""
     for harm in review.harmed_branches:
         yield f"\n{harm}"
     yield from _describe_warnings(review)
@@ -116,12 +117,13 @@ def describe_doubts(review: Review) -> Iterator[str]:
             yield f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}"
     if review.plan_review:
         yield "\n".join(("", *format_plan_review(review.plan_review)))
-    yield from _describe_verdicts(review, Verdict.WORTH_A_LOOK)
+    yield from _describe_verdicts(review, Verdict.WORTH_A_LOOK, max_names)
     if review.decisions:
         yield "\nDecisions to review, in the agents' own words:"
     for decision in review.decisions:
-        yield f"  {decision.item.name} > {decision.agent_decision}"
-    yield from _describe_verdicts(review, Verdict.NOT_CHECKED)
+        when = ", in a repair" if decision.is_from_repair else ""
+        yield f"  {decision.item.name}{when} > {decision.agent_decision}"
+    yield from _describe_verdicts(review, Verdict.NOT_CHECKED, max_names)
     names_unread_threads = any(warning.kind is FindingKind.UNREAD_COMMENTS for warning in review.warnings)
     if not (review.conversation.is_complete or names_unread_threads):
         yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
@@ -142,7 +144,7 @@ def _describe_warnings(review: Review) -> Iterator[str]:
         yield "\n".join(lines)
 
 
-def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
+def _describe_verdicts(review: Review, result: Verdict, max_names: int | None) -> Iterator[str]:
     rows = [row for row in review.verdicts if row.verdict.result is result]
     if rows:
         yield f"\n{rows[0].verdict.words.capitalize()}:"
@@ -153,7 +155,7 @@ def _describe_verdicts(review: Review, result: Verdict) -> Iterator[str]:
                 yield f"  {_format_item(alike[0].item)}{where}"
             else:
                 yield f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}"
-        yield "\n".join(format_reasons(group.verdict))
+        yield "\n".join(format_reasons(group.verdict, max_names))
 
 
 def describe_no_change_reasons(issues: Sequence[UnchangedIssue]) -> Iterator[str]:

@@ -8,10 +8,10 @@ from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.findings.wording import WordedVerdict, word_objections
 
 
-def format_reasons(verdict: WordedVerdict) -> Iterator[str]:
+def format_reasons(verdict: WordedVerdict, max_names: int | None = None) -> Iterator[str]:
     for reason in verdict.reasons:
         yield f"    {reason.words}"
-        yield from format_remarks(reason.details, indent=6)
+        yield from format_remarks(reason.details, indent=6, max_names=max_names)
 
 
 def format_plan_review(review: PlanReviewReport) -> Iterator[str]:

@@ -1,10 +1,14 @@
 """Formats the test of a default branch for the terminal."""
 
+import re
+
 from bot.preflight.texts import describe_base_test, describe_command_result, describe_other_clone
 from bot.runner_api.preflight import BaseTest, CommandOutcome
 from bot.system.terminal import substitute_program_name
 
 SHOWN_OUTPUT_LINES = 12
+_STACK_FRAME = re.compile(r"\s+at \S")
+"""Node, Java and .NET print these lines after the error, which they would push out of the shown ones."""
 
 
 def format_base_test(test: BaseTest) -> list[str]:
@@ -17,7 +21,8 @@ def format_base_test(test: BaseTest) -> list[str]:
             if unnamed_count := result.failed_count - len(result.first_failures):
                 lines.append(f"    - and {unnamed_count} more")
         else:
-            lines += (f"    | {line}" for line in result.output.splitlines()[-SHOWN_OUTPUT_LINES:])
+            output = [line for line in result.output.splitlines() if not _STACK_FRAME.match(line)]
+            lines += (f"    | {line}" for line in output[-SHOWN_OUTPUT_LINES:])
     if other_clone := describe_other_clone(test):
         lines.append(f"Warning: {other_clone}")
     prefix = "Warning: " if test.has_problem else ""

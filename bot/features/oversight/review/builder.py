@@ -220,7 +220,9 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
         item = issue.item
         for delivery in issue.deliveries:
             for decision in delivery.agent_decisions:
-                row = AgentDecision(item=item, commit=delivery.commit, agent_decision=decision)
+                row = AgentDecision(
+                    item=item, commit=delivery.commit, agent_decision=decision, is_from_repair=delivery.repair
+                )
                 rows.setdefault((item.url, decision), row)
     return list(rows.values())
 

@@ -167,6 +167,8 @@ class AgentDecision:
     item: NamedItem
     commit: str
     agent_decision: str
+    is_from_repair: bool = False
+    """Whether a repair has made it, so that it may replace an earlier one."""
 
 
 @dataclass

@@ -93,6 +93,13 @@ def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it(
     )
 
 
+def test_error_of_a_crash_is_not_pushed_out_by_its_stack():
+    frames = "".join(f"    at load (node:internal/loader:{line}:20)\n" for line in range(20))
+    crash = CommandRun(PYTEST, "pytest", False, output=f"SyntaxError: Unexpected token\n{frames}\nNode.js v22\n")
+
+    assert "    | SyntaxError: Unexpected token" in format_base_test(describe(SuiteRun((crash,))))
+
+
 def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on():
     test = describe(SuiteRun((OLD_FAILURES, RED_LINT, CommandRun(BUILD, "build", True))))
 
