@@ -7,8 +7,10 @@ import asyncio
 import codecs
 import posixpath
 from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
+from itertools import islice
 from typing import NamedTuple
 
+from bot.basics.frozen import replace
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
 from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git, split_nul_separated
@@ -74,7 +76,7 @@ async def check_changed_files(
     faults = inspection.list_faults()
     return FileCheck(
         checked_count=len(inspection.checked - inspection.unchecked),
-        broken=tuple(faults[:MAX_PROOF_ROWS]),
+        broken=tuple(_select_listed(faults)),
         broken_count=len(faults) + inspection.unlisted_count,
         unchecked=tuple(sorted(inspection.unchecked)[:MAX_PROOF_ROWS]),
         unchecked_count=len(inspection.unchecked),
@@ -85,6 +87,15 @@ async def check_changed_files(
 def are_only_documents(changes: Iterable[FileChange]) -> bool:
     """Return whether none of ``changes`` is to code, or to how code is installed, built or run."""
     return all(map(_changes_document, changes))
+
+
+def _select_listed(faults: Sequence[BrokenFile]) -> list[BrokenFile]:
+    """Return those ``faults`` that a proof has room for, in their order. A fault's further lines are left out first."""
+    first_positions: dict[BrokenFile, int] = {}
+    for position, fault in enumerate(faults):
+        first_positions.setdefault(replace(fault, line=0), position)
+    positions = dict.fromkeys((*first_positions.values(), *range(len(faults))))
+    return [faults[position] for position in sorted(islice(positions, MAX_PROOF_ROWS))]
 
 
 class _Inspection:
@@ -133,8 +144,11 @@ class _Inspection:
                     self._leave_unchecked(file)
                     continue
                 self.unlisted_count += max(len(places) - MAX_PROOF_ROWS, 0)
-                for target, line in places[:MAX_PROOF_ROWS]:
-                    self._faults.append(BrokenFile(file.path, FileFault.DEAD_LINK, line, strip_delimiters(target)))
+                links_of_file = [
+                    BrokenFile(file.path, FileFault.DEAD_LINK, line, strip_delimiters(target))
+                    for target, line in places
+                ]
+                self._faults += _select_listed(links_of_file)
 
     def list_faults(self) -> list[BrokenFile]:
         """List all faults, with the first garbled word of each file that has not merely come from another one."""

@@ -134,3 +134,15 @@ def test_link_to_a_deleted_file_is_found_however_its_page_is_named_and_saved(tmp
     result = check(tmp_path, {**pages, **others, gone: ""}, {**pages, **others})
 
     assert [file.path for file in result.broken] == [*pages]
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("other_page", ["a.md", "z.md"])
+def test_lines_with_one_dead_link_do_not_hide_another_from_the_merge(tmp_path: Path, other_page: str) -> None:
+    pages = {"a.md": "[a](no.md)\n" * (MAX_PROOF_ROWS + 5), "z.md": ""}
+    pages[other_page] += "[b](gone.md)\n"
+
+    result = check(tmp_path, {"LICENSE": ""}, {"LICENSE": "", **pages})
+
+    assert [fault.detail for fault in result.broken] == ["no.md"] * (MAX_PROOF_ROWS - 1) + ["gone.md"]
+    assert result.broken_count == MAX_PROOF_ROWS + 6
