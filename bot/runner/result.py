@@ -44,3 +44,9 @@ class AttemptResult(NamedTuple):
     script_failure: ScriptFailure | None = None
     foreign_head: str = ""
     """The newest commit of a branch that has a person's work, which a script's result would replace."""
+
+    @property
+    def has_pushed_code(self) -> bool:
+        """Whether the attempt has pushed more than documents and data."""
+        files = self.delivered.proof.files if self.delivered and self.delivered.proof else None
+        return self.delivered is not None and not (files and files.changes_only_documents)

@@ -84,6 +84,7 @@ class AgentRunner:
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
         self._takes_disk_space = False
+        self._repositories_without_tests: set[str] = set()
         self._dollar_warnings: set[str] = set()
         parts.bot.on_outage_change = self._report_connection_change
 
@@ -312,6 +313,8 @@ class AgentRunner:
             self.fault_count += result.ending in NOT_STARTED_ENDINGS
             if result.base:
                 self._base_watches[profile.name].note_failure(result.base, profile)
+            if result.has_pushed_code:
+                self._warn_of_missing_tests(job.repository)
             await self._end_claim(attempt, result)
         finally:
             self.attempts[slot] = None
@@ -406,6 +409,13 @@ class AgentRunner:
         if (warning := build_dollar_limit_warning(profile, seconds_left)) and warning not in self._dollar_warnings:
             self._report_notice(warning)
             self._dollar_warnings.add(warning)
+
+    def _warn_of_missing_tests(self, repository: str) -> None:
+        """Warn once that the code in ``repository`` is not tested, if the profile has no test command for it."""
+        if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(repository):
+            self._repositories_without_tests.add(repository)
+            advice = f"If it has tests, `ecos run tests {repository} --ask-agent` lets your agent find one."
+            self._report_notice(f"{repository} has no test command. {advice}")
 
     def _report_notice(self, detail: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=detail))

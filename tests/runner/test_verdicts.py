@@ -70,3 +70,10 @@ async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, i
         assert re.findall("## Verdict: (.*)", get_pull(lab, issue).body) == ["not checked"]
         await lab.stage.rest()
         assert not (await machine.parts.bot.call(CHORES, ListChores())).verdicts
+
+
+@pytest.mark.parametrize(("path", "is_warned"), [("table.py", True), ("notes.md", False)])
+async def test_runner_warns_of_a_missing_test_command_only_after_work_on_code(machine, path, is_warned):
+    assert await machine.run_once(f"echo 1 > {path}", test=[]) == ["pull-request"]
+
+    assert any("shop/api has no test command" in event.detail for event in machine.events) == is_warned

@@ -47,5 +47,5 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
     assert (laptop.folder / "opened").read_text().split() == [address]
     assert up.output.count("/drafts/") == 1
     assert "can read all your files" in up.output.partition("the agent started")[0]
-    assert "noor/core has no test command" in up.output, "--yes accepts none"
+    assert not (laptop.folder / "home/.config/ecos/tests.yml").exists(), "--yes accepts no test command"
     assert (laptop.git.forbidden, [*Path.cwd().iterdir()]) == ([], [])
