@@ -6,6 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
+from bot.runner.agents.log import list_printed_lines
 from bot.runner.attempt.script_failure import hide_folders, word_cause
 from bot.runner.result import AttemptResult
 from bot.runner_api.runs import MAX_CAUSE_CHARS
@@ -55,3 +56,10 @@ def test_english_detail_is_quoted_after_french_advice_and_cut_within_its_quotes(
 
     assert advice in text.partition("Détail en anglais : « it is <bad>")[0]
     assert list_english_lines(text[:MAX_CAUSE_CHARS]) == []
+
+
+def test_only_the_runners_own_lines_are_left_out_of_a_scripts_output():
+    printed = ["=== ERROR: config.yml is missing ===", "--- FAIL: TestYear", "exit 1"]
+    log = ["=== make test", "--- the script: ./year.sh --key 1", "", *printed, "--- the script exited with code 1"]
+
+    assert list_printed_lines("\n".join(log)) == printed

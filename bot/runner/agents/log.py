@@ -18,8 +18,8 @@ MAX_LINE_CHARACTERS = 20_000
 TAIL_CHARACTERS = 6_000
 """The number of characters at the end of the log that are kept for the agent's next prompt."""
 _SOURCES_SUFFIX = ".sources"
-_OWN_LINE_PREFIXES = ("--- ", "=== ")
-"""How the runner's own lines in a log begin. They have whole command lines."""
+_OWN_LINE = re.compile(r"--- the |=== (?!.* ===$)")
+"""Matches the runner's own lines around a program's output. They have whole command lines."""
 _CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
@@ -30,7 +30,7 @@ def strip_control_characters(text: str) -> str:
 
 def list_printed_lines(output: str) -> list[str]:
     """Return the lines of a log's ``output`` that a program has printed, without empty ones and the runner's own."""
-    return [line for line in output.splitlines() if line.strip() and not line.startswith(_OWN_LINE_PREFIXES)]
+    return [line for line in output.splitlines() if line.strip() and not _OWN_LINE.match(line)]
 
 
 def _get_rotated_path(path: Path) -> Path:
