@@ -93,6 +93,7 @@ def test_words_that_no_reader_sees_are_in_no_passage(hidden):
     [
         ("2<sup>80</sup>", "2^80"),
         ("2<SUP>n + 1</SUP>", "2^(n + 1)"),
+        ("**2**<sup>80</sup>", "2^80"),
         ("101<sub>2</sub>", "101_2"),
         ("<sub>a few small</sub>", "a few small"),
     ],

@@ -16,7 +16,7 @@ _NAME_AMID_WORDS = compile_lazily(r"(?<=\w __)[a-z_]+__|[a-z_]+__ [\w=]")
 _REST_OF_PATH = compile_lazily(r"__(?:[/(]|\.\w)")
 _HEADING_HASHES = compile_lazily(r"(#{1,6})[ \t]+\Z")
 _MAX_INDEX_CHARS = 100
-_INDEX = compile_lazily(r"(?<=[\w)])<(?P<name>su[pb])>(?P<text>[^<>\n]{1,80})</(?P=name)>", re.IGNORECASE)
+_INDEX = compile_lazily(r"(?<=[\w)\]*`])<(?P<name>su[pb])>(?P<text>[^<>\n]{1,80})</(?P=name)>", re.IGNORECASE)
 """Matches raised or lowered text that is attached to a word, as an exponent is."""
 
 
