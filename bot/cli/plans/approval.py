@@ -138,7 +138,7 @@ def confirm_base_tests(
                 if describe_base_test(test) != describe_base_test(shown):
                     _show_base_test(test)
                 elif shown.is_running and not test.is_running:
-                    _print_line(f"{test.repository} was tested again, with the same result.")
+                    _print_line(f"The result of {test.repository} is unchanged.")
     has_problem = any(test.has_problem for test in newest.values())
     # Ctrl-C alone must not approve, since the person may have meant to stop.
     is_skipped = any(test.is_running for test in newest.values())
