@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Callable, Collection
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from bot.basics.vocabulary import RepoName
 from bot.github.files.git_objects import TreeEntry, read_blob, read_tree_entries
@@ -11,6 +11,7 @@ from bot.github.reader import build_repository_path, quote_path_segment
 from bot.runner.github.pulls import UnreadableRepository, list_open_heads
 from bot.runner_api.runs import JOINT_BRANCH_PREFIX
 from bot.toolchains.encoding import decode_manifest
+from bot.toolchains.file_checks.file_kinds import has_only_documents
 from bot.toolchains.proposals.projects import list_needed_paths
 from bot.toolchains.proposals.selection import CommandList, Selection, select_commands
 from bot.toolchains.toolchain import ProjectFiles
@@ -88,4 +89,4 @@ async def fetch_proposal(
         for branch in branches:
             await reader.add_texts(branch, sorted(selection.unread_paths)[:_MAX_SCRIPTS])
         selection = select_commands([branch.files for branch in branches], has_program, accepted)
-    return selection
+    return replace(selection, has_only_documents=has_only_documents(branches[0].files.paths))

@@ -1,6 +1,7 @@
 """Tells from its path whether a file is binary, and whether it is a document."""
 
 import re
+from collections.abc import Collection
 
 from bot.toolchains.file_checks.text_file import get_suffix, is_markdown
 from bot.toolchains.table import is_manifest
@@ -63,3 +64,9 @@ def is_document(path: str) -> bool:
     if not _DATA.fullmatch(suffix) or is_manifest(path) or _SETTINGS_NAME.fullmatch(name):
         return False
     return not _SETTINGS_FOLDER.search(lower_path)
+
+
+def has_only_documents(paths: Collection[str]) -> bool:
+    """Return whether a repository with the files ``paths`` has nothing that a test is expected to cover."""
+    # Hidden files and folders have the settings and hooks of tools.
+    return bool(paths) and all(is_document(path) or "/." in f"/{path}" for path in paths)

@@ -49,6 +49,8 @@ class Selection:
     """The files of tests on the default branch that no proposed or accepted command runs."""
     hook_versions: tuple[tuple[str, str], ...]
     """The id and the version of each hook of pre-commit that a proposed command installs."""
+    has_only_documents: bool = False
+    """Whether the default branch has nothing to test."""
 
 
 @dataclass(frozen=True, slots=True)

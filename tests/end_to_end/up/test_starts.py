@@ -154,7 +154,7 @@ async def test_detected_test_command_is_saved_only_with_the_accept_option(laptop
     assert (await laptop.run("run", "tests", "noor/app", "--accept"))[0] == 0
     assert "    - {run: [go, test, ./...], environment: {CI: 'true'}}\n" in saved.read_text()
     code, output = await laptop.run("run", "tests", "noor/core", "--accept")
-    assert (code, "No test command fits" in output) == (1, True)
+    assert (code, "noor/core has only documents and data" in output, "--ask-agent" in output) == (1, True, False)
 
     laptop.act(acts.WriteFile, "app", "tool/go.mod", "module tool\n")
     earlier = saved.read_text().splitlines()

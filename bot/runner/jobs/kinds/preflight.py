@@ -38,7 +38,7 @@ from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, P
 from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
-from bot.toolchains.file_checks.file_kinds import is_document
+from bot.toolchains.file_checks.file_kinds import has_only_documents, is_document
 from bot.toolchains.proposals.selection import CommandList, Selection
 
 MAX_PARALLEL_REPOSITORIES = 8
@@ -162,9 +162,8 @@ class _ProfileChecker:
             async with asyncio.timeout(self._seconds), self._request_slots:
                 outcome = await parts.pulls.github.send(call)
             paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
-        # Hidden files and folders have the settings and hooks of tools, which no test is expected to cover.
         finding = PreflightFinding(Problem.NO_TESTS, repository)
-        if paths and all(is_document(path) or "/." in f"/{path}" for path in paths):
+        if has_only_documents(paths):
             return replace(finding, has_only_documents=True)
         selection = await self._fetch_proposal(parts, repository)
         if selection is None or selection.commands.test:
