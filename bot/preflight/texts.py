@@ -135,7 +135,7 @@ def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) 
 def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a default branch has ended. Of mere advice, say only where to read it."""
     if test.has_problem and not test.stops_work:
-        return _render("base_advice", language, repository=test.repository)
+        return _render("base_advice", language, repository=test.repository, log=test.log)
     return describe_base_test(test, language)
 
 

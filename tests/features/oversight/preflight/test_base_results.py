@@ -87,8 +87,8 @@ def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it(
     advice = describe(SuiteRun((RED_LINT, CommandRun(BUILD, "build", True))))
 
     assert summarize_base_test(stop) == describe_base_test(stop)
-    assert summarize_base_test(advice) == (
-        "The test commands of acme/api do not check all its work. `ecos doctor` says why, "
+    assert summarize_base_test(replace(advice, log="api.log")) == (
+        "The test commands of acme/api do not check all its work. Their output is in api.log, "
         "and `ecos run tests acme/api --ask-agent` lets your agent find others."
     )
 
