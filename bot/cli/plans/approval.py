@@ -130,7 +130,10 @@ def confirm_base_tests(
     newest = {(test.profile, test.repository): test for test in tests}
     if any(test.is_running for test in tests):
         with suppress(KeyboardInterrupt):
-            _print_line("Waiting for the tests, before anything is approved. Ctrl-C skips the wait.")
+            if any(test.is_running and test.has_problem for test in tests):
+                _print_line("The result above is from an earlier run. Waiting for a new one. Ctrl-C skips the wait.")
+            else:
+                _print_line("Waiting for the tests, before anything is approved. Ctrl-C skips the wait.")
             for test in coming_results:
                 shown = newest[test.profile, test.repository]
                 newest[test.profile, test.repository] = test

@@ -36,7 +36,10 @@ def test_problem_that_was_shown_before_the_wait_is_not_shown_again(capsys):
     with pytest.raises(UserMistake):
         confirm_base_tests([replace(FAILED, is_running=True)], [FAILED])
 
-    assert capsys.readouterr().err.splitlines()[1:] == ["The result of acme/api is unchanged."]
+    assert capsys.readouterr().err.splitlines() == [
+        "The result above is from an earlier run. Waiting for a new one. Ctrl-C skips the wait.",
+        "The result of acme/api is unchanged.",
+    ]
 
 
 def test_ctrl_c_ends_the_wait_and_needs_a_yes():
