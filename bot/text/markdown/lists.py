@@ -15,8 +15,8 @@ _LIST_MARKER = compile_lazily(r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(
 _NAME_AMID_WORDS = compile_lazily(r"(?<=\w __)[a-z_]+__|[a-z_]+__ [\w=]")
 _REST_OF_PATH = compile_lazily(r"__(?:[/(]|\.\w)")
 _HEADING_HASHES = compile_lazily(r"(#{1,6})[ \t]+\Z")
-_MAX_INDEX_CHARS = 100
-_INDEX = compile_lazily(r"(?<=[\w)\]*`])<(?P<name>su[pb])>(?P<text>[^<>\n]{1,80})</(?P=name)>", re.IGNORECASE)
+_MAX_SUP_OR_SUB_CHARS = 100
+_SUP_OR_SUB = compile_lazily(r"(?<=[\w)\]*`])<(?P<name>su[pb])>(?P<text>[^<>\n]{1,80})</(?P=name)>", re.IGNORECASE)
 """Matches raised or lowered text that is attached to a word, as an exponent is."""
 
 
@@ -97,15 +97,15 @@ def render_piece_as_plain_text(piece: LinePiece, source: str) -> str:
         case InlineKind.BREAK:
             return " "
         case InlineKind.TAG | InlineKind.MARK:
-            return " " if raw_text.lower().startswith("<br") else _render_index_tag(piece, source)
+            return " " if raw_text.lower().startswith("<br") else _render_sup_or_sub_tag(piece, source)
 
 
-def _render_index_tag(tag: LinePiece, source: str) -> str:
+def _render_sup_or_sub_tag(tag: LinePiece, source: str) -> str:
     """Return the signs that keep ``2<sup>80</sup>`` from becoming 280, or nothing for any other tag."""
     is_closing = source.startswith("</", tag.start)
-    start = source.rfind("<", max(tag.start - _MAX_INDEX_CHARS, 0), tag.start) if is_closing else tag.start
-    index = _INDEX.match(source, start) if start >= 0 else None
-    if index is None or (is_closing and index.end() != tag.end):
+    start = source.rfind("<", max(tag.start - _MAX_SUP_OR_SUB_CHARS, 0), tag.start) if is_closing else tag.start
+    element = _SUP_OR_SUB.match(source, start) if start >= 0 else None
+    if element is None or (is_closing and element.end() != tag.end):
         return ""
-    opening, closing = ("", "") if index["text"].isalnum() else ("(", ")")
-    return closing if is_closing else ("^" if index["name"].lower() == "sup" else "_") + opening
+    opening, closing = ("", "") if element["text"].isalnum() else ("(", ")")
+    return closing if is_closing else ("^" if element["name"].lower() == "sup" else "_") + opening
