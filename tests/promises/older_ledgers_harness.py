@@ -21,6 +21,7 @@ LEFT = {
     "84d507c3-review": "ledger",
     "84d507c3-notes": "ledger",
     "ad2be073-batches": "ledger",
+    "f2230186-orders": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 LEDGERS = OWN_DATA / "ledgers"

@@ -10,7 +10,7 @@ import pytest
 
 from tests.end_to_end.process import ROOT
 
-LAST_RELEASE = "ad2be073"
+LAST_RELEASE = "f2230186"
 """The commit of the newest release."""
 RELEASED = (sys.executable, "-P", "-m", "bot")
 """With the variables of ``unpack_release``, it runs the release."""

@@ -21,20 +21,21 @@ from tests.promises.releases_harness import LAST_RELEASE, unpack_release
 from tests.promises.shapes import describe_type
 
 DESCRIBE_KINDS = """
-import importlib, json, runpy, sys
+import json, runpy, sys
 from bot.cluster.group.versions import get_own_version
+from bot.features.feature_list import register_features
 from bot.record.kind import CLASS_BY_KIND
 
-importlib.import_module(sys.argv[2]).register_features()
+register_features()
 describe_type = runpy.run_path(sys.argv[1])["describe_type"]
 types = {f"{kind}@{version}": CLASS_BY_KIND[kind] for kind, version in get_own_version().kinds}
 print(json.dumps({name: describe_type("", shape, defaults=True) for name, shape in types.items()}))
 """
 
 
-def describe_kinds(variables: dict[str, str], feature_list: str) -> dict[str, list[str]]:
+def describe_kinds(variables: dict[str, str]) -> dict[str, list[str]]:
     """Return the lines of ``describe_type`` for each kind and its version, in the code that ``variables`` select."""
-    command = (sys.executable, "-P", "-c", DESCRIBE_KINDS, ROOT / "tests/promises/shapes.py", feature_list)
+    command = (sys.executable, "-P", "-c", DESCRIBE_KINDS, ROOT / "tests/promises/shapes.py")
     return json.loads(subprocess.run(command, env=os.environ | variables, stdout=subprocess.PIPE, check=True).stdout)
 
 
@@ -68,8 +69,8 @@ def list_unreadable(old_lines: Iterable[str], new_lines: Iterable[str]) -> list[
 
 @pytest.mark.slow
 def test_kind_has_a_new_version_if_the_last_release_cannot_read_it(tmp_path: Path) -> None:
-    released = describe_kinds(unpack_release(LAST_RELEASE, tmp_path), "bot.feature_list")
-    current = describe_kinds({"PYTHONPATH": str(ROOT)}, "bot.features.feature_list")
+    released = describe_kinds(unpack_release(LAST_RELEASE, tmp_path))
+    current = describe_kinds({"PYTHONPATH": str(ROOT)})
 
     unraised = released.keys() & current.keys()
     assert "received@1" in unraised

@@ -1,6 +1,7 @@
 """Ledgers written by earlier releases are read without loss, by terminal commands and by a bot that continues them."""
 
 import json
+import re
 import sqlite3
 import tarfile
 from collections.abc import Iterable
@@ -33,7 +34,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
-POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3", "ad2be073"))]
+POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3", "ad2be073", "f2230186"))]
 """Left by a bot with a user's token. They have claims, questions, splits, runs, reviews and a request to merge."""
 
 
@@ -120,7 +121,8 @@ async def test_old_ledger_passes_rebuild_check(data: Path) -> None:
 
     assert (code, err) == (0, "")
     assert " entries, all intact\n" in out
-    assert "\nnot compared: the state, " in out
+    # The state is compared only while the fold has the version that the release had.
+    assert "\nnot compared: the state, " in out or re.search(r"(?m)^snapshot at entry \d+: same$", out)
 
 
 @pytest.mark.parametrize("left", marked(ALONE))

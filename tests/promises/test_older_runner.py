@@ -23,7 +23,7 @@ from tests.runner.attempts_harness import list_attempt_endings
 
 pytestmark = pytest.mark.anyio
 
-RULES_VERSION_BY_RELEASE = {"259d1766": 9, "84d507c3": 10, "ad2be073": 11}
+RULES_VERSION_BY_RELEASE = {"259d1766": 9, "84d507c3": 10, "ad2be073": 11, "f2230186": 12}
 CREATE, REDEEM, SELL = ISSUES = "shop/api#2", "shop/api#3", "shop/web#1"
 API_PULL, WEB_PULL = "shop/api#4", "shop/web#2"
 REPAIR = {"rounding.py": 'ROUNDING = "half to even"\n'}

@@ -77,11 +77,15 @@ class Group:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("commit", "version"), [("72cb5ce3", 7), ("259d1766", 9), ("84d507c3", 10), ("ad2be073", 11)])
+@pytest.mark.parametrize(
+    ("commit", "fold", "rules"),
+    [("72cb5ce3", 7, 7), ("259d1766", 9, 9), ("84d507c3", 10, 10), ("ad2be073", 11, 11), ("f2230186", 13, 12)],
+)
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
-    tmp_path: Path, commit: str, version: int
+    tmp_path: Path, commit: str, fold: int, rules: int
 ) -> None:
     release = unpack_release(commit, tmp_path / "release")
+    released, current = f"(fold {fold}, rules {rules})", f"(fold {FOLD_VERSION}, rules {RULES_VERSION})"
     commands = {
         "a": ("/ecos link FLUENCE#20 as uses", "Linked"),
         "b": ("/ecos help mute", "/ecos mute"),
@@ -93,17 +97,18 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
         for name in MEMBERS:
             await running.enter_async_context(group.stacks[name])
             await group.start(name, old=True)
-        assert await group.versions_when_healthy() == [f"(fold {version}, rules {version})"] * 3
+        assert await group.versions_when_healthy() == [released] * 3
 
         for upgraded, name in enumerate(MEMBERS, 1):
             await group.stacks[name].aclose()
             await group.start(name, old=False)
             versions = await group.versions_when_healthy()
-            assert versions.count(f"(fold {FOLD_VERSION}, rules {RULES_VERSION})") == upgraded
+            waiting = len(MEMBERS) - upgraded
+            assert sorted(versions) == sorted([released] * waiting + [current] * upgraded)
             await group.command(name, *commands[name])
             # A member of the release leads until all are upgraded, so nothing books a job in a way that it cannot read.
             refusal = await group.find_refusal_of_jobs(name)
-            leader_lacks_jobs = upgraded < len(MEMBERS) and version < FIRST_VERSION_WITH_JOBS
+            leader_lacks_jobs = waiting > 0 and rules < FIRST_VERSION_WITH_JOBS
             assert "try again" in refusal if leader_lacks_jobs else not refusal
 
     for _, reply in commands.values():

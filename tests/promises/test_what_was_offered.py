@@ -16,6 +16,7 @@ from typing import Any
 
 import click
 import httpx
+import msgspec
 import pytest
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
@@ -280,9 +281,9 @@ async def live(folder: Path) -> AsyncIterator[Live]:
 
 
 def _fields(params: type) -> tuple[set[str], set[str]]:
-    """All fields, and those without a default."""
-    known = inspect.signature(params).parameters
-    return {*known}, {name for name, parameter in known.items() if parameter.default is parameter.empty}
+    """Return the names in JSON of all fields, and of those without a default."""
+    fields = msgspec.inspect.type_info(params).fields
+    return {field.encode_name for field in fields}, {field.encode_name for field in fields if field.required}
 
 
 def story(line: str) -> bool:
@@ -386,7 +387,7 @@ async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier
     assert sorted(released - await collect_fields(tmp_path)) == []
 
 
-@pytest.mark.parametrize("commit", ["84d507c3", "ad2be073"])
+@pytest.mark.parametrize("commit", ["84d507c3", "ad2be073", "f2230186"])
 def test_nested_json_fields_in_the_surface_of_a_release_still_exist(commit: str) -> None:
     """Another test compares today's ``surface/`` with a running bot, but ``REWRITE=1`` would accept a lost field."""
     path = "tests/promises/surface/json.txt"

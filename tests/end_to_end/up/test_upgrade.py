@@ -28,11 +28,12 @@ from tests.runner.planning_harness import build_answer, build_issue
 
 pytestmark = pytest.mark.anyio
 
-COMMIT_BY_RELEASE = {"0.2.0": "259d1766", "0.3.0": "84d507c3", "0.4.0": "ad2be073"}
+COMMIT_BY_RELEASE = {"0.2.0": "259d1766", "0.3.0": "84d507c3", "0.4.0": "ad2be073", "0.5.0": "f2230186"}
 REVIEW_LINE_BY_RELEASE = {
     "0.2.0": "app#2 `Harvest diary` waits for your review",
     "0.3.0": "waits for your review, in",
     "0.4.0": "waits for your review, in",
+    "0.5.0": "waits for your review, in",
 }
 PLAN = "noor/core#1"
 STORE, ADD_UP, DRAW = ISSUES = "noor/core#2", "noor/core#3", "noor/app#1"
