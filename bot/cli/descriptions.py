@@ -91,7 +91,7 @@ DESCRIPTIONS = {
         Stop tracking ITEM, which `ecos track` made a master issue, and delete its roll-up comment.
     """,
     "link": """
-        Link two items. The link reads like a sentence: ITEM depends-on OTHER.
+        Link two items. The link reads like a sentence: ITEM depends-on OTHER. OTHER may be several items.
 
         Common relations are depends-on, part-of, implements and relates; docs/reference/commands.md#relations
         lists all. The form of comments works too, and means the same: OTHER as RELATION from ITEM.

@@ -84,9 +84,7 @@ class LazyCommandGroup(click.Group):
         """
         name = args[0]
         if not (ctx.resilient_parsing or name.startswith("-") or self.get_command(ctx, name)):
-            from difflib import get_close_matches  # noqa: PLC0415
-
-            closest_names = " or ".join(get_close_matches(name.lower(), COMMANDS_BY_NAME, 2))
+            closest_names = " or ".join(_suggest_commands(name))
             suggestion = f" Did you mean {closest_names}?" if closest_names else ""
             raise click.UsageError(f"No such command {name!r}.{suggestion}", ctx)
         return super().resolve_command(ctx, args)
@@ -105,6 +103,17 @@ class LazyCommandGroup(click.Group):
         matching_entries = (entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete))
         completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
         return completions + click.Command.shell_complete(self, ctx, incomplete)
+
+
+def _suggest_commands(word: str) -> list[str]:
+    """Return at most two commands that were perhaps meant by the unknown ``word``."""
+    from difflib import get_close_matches  # noqa: PLC0415
+
+    from bot.commands.hints import is_safe_hint, suggest_reading_command  # noqa: PLC0415
+
+    names = [name for name in get_close_matches(word.lower(), COMMANDS_BY_NAME, 2) if is_safe_hint(word, name)]
+    reading_command = suggest_reading_command(word, names[0] if names else None)
+    return [reading_command] if reading_command else names
 
 
 def _describe_all_commands(formatter: click.HelpFormatter) -> None:

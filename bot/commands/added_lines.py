@@ -3,6 +3,8 @@
 Somebody else wrote the other lines, perhaps without the right to run them.
 """
 
+from collections import Counter
+
 from bot.commands.parser import ParsedLine
 from bot.text.bot_address import strip_hidden_characters
 
@@ -18,6 +20,23 @@ def find_added_commands(commands: tuple[ParsedLine, ...], source: str, before: s
         for command in commands
         if any(_normalize_line(line) not in old_lines for line in source[command.start : command.end].splitlines())
     )
+
+
+def drop_items_listed_before(
+    added: tuple[ParsedLine, ...], commands_before: tuple[ParsedLine, ...]
+) -> tuple[ParsedLine, ...]:
+    """Return the ``added`` commands without those that were there before, and whose list of items has only changed.
+
+    A list counts like one line for each item, so an edit runs the items that it adds.
+    """
+    old_keys = {command.key for command in commands_before}
+    listed_keys = _find_keys_of_listed_items(added) | _find_keys_of_listed_items(commands_before)
+    return tuple(command for command in added if command.key not in old_keys or command.key not in listed_keys)
+
+
+def _find_keys_of_listed_items(commands: tuple[ParsedLine, ...]) -> set[str]:
+    count_by_line = Counter(command.start for command in commands)
+    return {command.key for command in commands if count_by_line[command.start] > 1}
 
 
 def find_reworded_remarks(commands: tuple[ParsedLine, ...], before: tuple[ParsedLine, ...]) -> tuple[ParsedLine, ...]:

@@ -80,6 +80,10 @@ class CommandSpec(Generic[AnyCommand]):
     """Returns whether this form of an acting command only answers. Such forms need only read rights."""
     opens_gate: bool = False
     """Whether the command opens a gate, approves or merges. A hint leads to it only from an obvious typo."""
+    closes_items: bool = False
+    """Whether the command closes issues or pull requests. A hint leads to it only from an obvious typo."""
+    takes_lists: bool = False
+    """Whether a list may stand in the place of an item. The line then means one command for each of its items."""
     common: bool = False
     """Whether ``/ecos help`` shows the command outside the collapsed part of its reply."""
     aliases: tuple[str, ...] = ()

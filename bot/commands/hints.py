@@ -4,12 +4,15 @@ import re
 from collections.abc import Iterable
 from difflib import SequenceMatcher
 
+from bot.basics.vocabulary import Relation
 from bot.commands.arguments import suggest_similar_word
 from bot.commands.catalogue import find_command_spec, list_command_specs, map_spellings_to_names
-from bot.text.relations import strip_accents
+from bot.commands.reading_words import COMMANDS_BY_READING_WORD
+from bot.text.relations import get_default_relation_words, normalize_words, strip_accents
 
-_MIN_SIMILARITY_TO_FRENCH_NAME = 0.75
-"""It is higher than for English names, so that an English word, such as "cancel", does not lead to "lance"."""
+_MIN_SIMILARITY_TO_RARER_WORD = 0.75
+"""It holds for French names and for words that ask to read, so that "cancel" does not lead to "lance"."""
+_CLOSING_RELATIONS = (Relation.CLOSES, Relation.DUPLICATES)
 _MIN_LONG_NAME_LENGTH = 7
 """Shorter names are one letter away from other words: "wave", "mere", "marge"."""
 _REPEATED_LETTER_PATTERN = re.compile(r"(.)\1+")
@@ -18,20 +21,43 @@ _REPEATED_LETTER_PATTERN = re.compile(r"(.)\1+")
 def suggest_command(word: str, other_words: Iterable[str] = ()) -> str | None:
     """Return the name of a command, or one of ``other_words``, that was perhaps meant by ``word``.
 
-    A command that opens a gate is suggested only for an obvious typo, since people copy a hint unread.
+    For a word that asks to read, return the whole line to write, such as ``/ecos docs --summary``.
     """
     bare_word = strip_accents(word.lower())
     french_names = {strip_accents(name): name for spec in list_command_specs() for name in spec.french_names}
     english_names = (name for spec in list_command_specs() for name in (spec.name, *spec.aliases))
     english = suggest_similar_word(bare_word, (*english_names, *other_words))
-    french = suggest_similar_word(bare_word, french_names, min_similarity=_MIN_SIMILARITY_TO_FRENCH_NAME)
+    french = suggest_similar_word(bare_word, french_names, min_similarity=_MIN_SIMILARITY_TO_RARER_WORD)
     nearest = max(filter(None, (english, french)), key=lambda name: _measure_similarity(name, bare_word), default=None)
-    if nearest is None:
+    if nearest is not None and not is_safe_hint(word, nearest):
+        nearest = None
+    if reading_command := suggest_reading_command(word, nearest):
+        return f"/ecos {reading_command}"
+    return french_names.get(nearest, nearest) if nearest else None
+
+
+def suggest_reading_command(word: str, nearest_name: str | None = None) -> str | None:
+    """Return the command that shows what ``word`` asks to read, or None if ``word`` is more like ``nearest_name``."""
+    bare_word = strip_accents(word.lower())
+    similar = suggest_similar_word(bare_word, COMMANDS_BY_READING_WORD, min_similarity=_MIN_SIMILARITY_TO_RARER_WORD)
+    if similar is None:
         return None
-    spec = find_command_spec(map_spellings_to_names().get(nearest, ""))
-    if spec is not None and spec.opens_gate and not _is_obvious_typo(word.lower(), nearest):
+    if nearest_name and _measure_similarity(nearest_name, bare_word) >= _measure_similarity(similar, bare_word):
         return None
-    return french_names.get(nearest, nearest)
+    return COMMANDS_BY_READING_WORD[similar]
+
+
+def is_safe_hint(word: str, name: str) -> bool:
+    """Return whether the command or relation ``name`` may be suggested for ``word``.
+
+    What closes an item or opens a gate is suggested only for an obvious typo, since people copy a hint unread.
+    """
+    if spec := find_command_spec(map_spellings_to_names().get(name, "")):
+        is_grave = spec.opens_gate or spec.closes_items
+    else:
+        meaning = get_default_relation_words().get(normalize_words(name))
+        is_grave = meaning is not None and meaning.relation in _CLOSING_RELATIONS
+    return not is_grave or _is_obvious_typo(word.lower(), name)
 
 
 def _measure_similarity(name: str, word: str) -> float:

@@ -22,6 +22,8 @@ from bot.commands.catalogue import (
 from bot.commands.command import Command, CommandMistake, CommandText, Help, has_free_text
 from bot.commands.command_spec import CommandSpec
 from bot.commands.hints import suggest_command
+from bot.commands.item_lists import expand_item_lists
+from bot.commands.reading_words import COMMANDS_BY_READING_WORD
 from bot.commands.remarks import Remark, RemarkOpening, find_remarks
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
 from bot.commands.words import (
@@ -45,7 +47,7 @@ from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import GrammarSettings, normalize_words
 
 MAX_COMMANDS_PER_TEXT = 10
-"""The maximum number of commands and mistakes in one text. One further mistake stands for all the rest."""
+"""The maximum number of lines to the bot in one text. One further mistake stands for all the rest."""
 MAX_COMMAND_LINE_LENGTH = 1_000
 """The maximum length of a command line, in code points."""
 _MAX_CLOSING_POLITENESSES = 3
@@ -62,9 +64,13 @@ _IMPERATIVE_RELATION_WORDS = {
 """Relation words that do not begin a command: ``/ecos fix #3`` does not ask for a link."""
 
 
+LineCommands = tuple[Command | CommandMistake, ...]
+"""What one line means: one command or mistake, or one for each item of its list."""
+
+
 @dataclass(frozen=True, slots=True)
 class ParsedLine:
-    """The command or mistake that was parsed from the line ``source[start:end]``."""
+    """A command or mistake that was parsed from the line ``source[start:end]``. A list of items gives several."""
 
     command: Command | CommandMistake
     start: int
@@ -79,7 +85,7 @@ def parse_commands(source: str | MarkdownDocument, grammar: GrammarSettings) -> 
     """Return the commands of a text in their order, and the mistakes in lines that address the bot."""
     document = parse_markdown(source) if isinstance(source, str) else source
     spans = list(_find_command_spans(document, grammar))
-    parsed = [_parse_span(document.source, span, grammar) for span in spans[:MAX_COMMANDS_PER_TEXT]]
+    parsed = [line for span in spans[:MAX_COMMANDS_PER_TEXT] for line in _parse_span(document.source, span, grammar)]
     if len(spans) > MAX_COMMANDS_PER_TEXT:
         start = spans[MAX_COMMANDS_PER_TEXT][0]
         end = spans[-1][1]
@@ -104,7 +110,7 @@ def _open_remark(line: ParsedLine, source: str, grammar: GrammarSettings) -> Rem
     if isinstance(command, CommandMistake):
         # A line that is refused for its form does not run, but its words must not pass for a plain comment.
         beginning = source[line.start : line.end][:MAX_COMMAND_LINE_LENGTH].partition("\n")[0]
-        command = _parse_command_line(strip_hidden_characters(beginning).strip(), line.start, grammar)
+        command = _parse_command_line(strip_hidden_characters(beginning).strip(), line.start, grammar)[0]
     if isinstance(command, CommandMistake):
         return None
     open_remark = get_command_spec(command).open_remark
@@ -112,13 +118,18 @@ def _open_remark(line: ParsedLine, source: str, grammar: GrammarSettings) -> Rem
 
 
 def parse_terminal_command(argv: Sequence[str], grammar: GrammarSettings) -> Command | CommandMistake:
-    """Parse one command from a terminal's arguments, which use the same language without ``/ecos``.
+    """Parse a terminal's arguments for a command that takes no list of items."""
+    return parse_terminal_line(argv, grammar)[0]
+
+
+def parse_terminal_line(argv: Sequence[str], grammar: GrammarSettings) -> LineCommands:
+    """Parse a terminal's arguments, which use the same language without ``/ecos``.
 
     Offsets in the result refer to ``" ".join(argv)``.
     """
     joined = " ".join(argv)
     if strip_hidden_characters(joined) != joined:
-        return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined))
+        return (_build_mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined)),)
     return _parse_words(split_argv(argv), CommandText(joined, 0, len(joined)), grammar)
 
 
@@ -152,12 +163,13 @@ def _find_unread_command_spans(document: MarkdownDocument, grammar: GrammarSetti
             yield line.span()
 
 
-def _parse_span(source: str, span: tuple[int, int], grammar: GrammarSettings) -> ParsedLine:
+def _parse_span(source: str, span: tuple[int, int], grammar: GrammarSettings) -> Iterator[ParsedLine]:
     start, end = span
-    command = _parse_command_line(source[start:end], start, grammar)
-    if isinstance(command, CommandMistake):
-        return _build_mistake_line(source, span, command)
-    return ParsedLine(command, start, end, format_canonical_command(command))
+    for command in _parse_command_line(source[start:end], start, grammar):
+        if isinstance(command, CommandMistake):
+            yield _build_mistake_line(source, span, command)
+        else:
+            yield ParsedLine(command, start, end, format_canonical_command(command))
 
 
 def _build_mistake_line(source: str, span: tuple[int, int], mistake: CommandMistake) -> ParsedLine:
@@ -166,28 +178,26 @@ def _build_mistake_line(source: str, span: tuple[int, int], mistake: CommandMist
     return ParsedLine(mistake, start, end, f"{mistake.kind}: {words}")
 
 
-def _parse_command_line(line: str, start: int, grammar: GrammarSettings) -> Command | CommandMistake:
+def _parse_command_line(line: str, start: int, grammar: GrammarSettings) -> LineCommands:
     """Parse one line that addresses the bot. ``start`` is the line's offset in its text."""
     if len(line) > MAX_COMMAND_LINE_LENGTH:
-        return _build_mistake(MistakeKind.TOO_LONG, start, start + len(line))
+        return (_build_mistake(MistakeKind.TOO_LONG, start, start + len(line)),)
     if strip_hidden_characters(line) != line:
-        return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line))
+        return (_build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line)),)
     prefix_length = find_command_prefix_length(line, grammar.slug) or 0
-    command = _parse_line_as_typed(line, start, prefix_length, grammar)
+    commands = _parse_line_as_typed(line, start, prefix_length, grammar)
     for _ in range(_MAX_CLOSING_POLITENESSES):
         shorter_line = strip_closing_politeness(line)
-        if has_free_text(command) or not prefix_length < len(shorter_line) < len(line):
+        if has_free_text(commands[0]) or not prefix_length < len(shorter_line) < len(line):
             break
-        shorter_command = _parse_line_as_typed(shorter_line, start, prefix_length, grammar)
-        if isinstance(shorter_command, CommandMistake) and not isinstance(command, CommandMistake):
+        shorter_commands = _parse_line_as_typed(shorter_line, start, prefix_length, grammar)
+        if isinstance(shorter_commands[0], CommandMistake) and not isinstance(commands[0], CommandMistake):
             break  # The command needs that word, as in `--label thanks`.
-        line, command = shorter_line, shorter_command
-    return command
+        line, commands = shorter_line, shorter_commands
+    return commands
 
 
-def _parse_line_as_typed(
-    line: str, start: int, prefix_length: int, grammar: GrammarSettings
-) -> Command | CommandMistake:
+def _parse_line_as_typed(line: str, start: int, prefix_length: int, grammar: GrammarSettings) -> LineCommands:
     """Parse all words of ``line`` after the ``/ecos`` or ``@slug``, which has ``prefix_length`` characters."""
     words = split_words(line[prefix_length:], start + prefix_length)
     if isinstance(words, UnclosedQuote):
@@ -196,19 +206,33 @@ def _parse_line_as_typed(
         assert not isinstance(words, UnclosedQuote)
         spec, _ = _identify_command(words, grammar)
         if spec is None or spec.read is None:
-            return _build_mistake(MistakeKind.UNCLOSED_QUOTE, unclosed_quote.start, unclosed_quote.end)
+            return (_build_mistake(MistakeKind.UNCLOSED_QUOTE, unclosed_quote.start, unclosed_quote.end),)
     return _parse_words(words, CommandText(line, start, start + len(line)), grammar)
 
 
-def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: GrammarSettings) -> Command | CommandMistake:
-    """Parse the words after ``/ecos`` into a command or a mistake. No words at all mean ``help``."""
+def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: GrammarSettings) -> LineCommands:
+    """Parse the words after ``/ecos`` into commands or mistakes. No words at all mean ``help``."""
     if not words:
-        return Help()
+        return (Help(),)
     words = strip_final_punctuation(words)
-    first = words[0]
     spec, rest = _identify_command(words, grammar)
     if spec is None:
-        return _explain_unknown_command(words, _list_relation_hints(first.text, grammar))
+        return (_explain_unknown_command(words, _list_relation_hints(words[0].text, grammar)),)
+    argument_lists = expand_item_lists(rest, line, grammar) if spec.takes_lists else [rest]
+    if argument_lists is None:
+        return (_build_mistake(MistakeKind.TOO_LONG, line.start, line.end),)
+    commands = (_parse_arguments(spec, words, arguments, line, grammar) for arguments in argument_lists)
+    return tuple(dict.fromkeys(commands))
+
+
+def _parse_arguments(
+    spec: CommandSpec[Any],
+    words: Sequence[CommandWord],
+    rest: Sequence[CommandWord],
+    line: CommandText,
+    grammar: GrammarSettings,
+) -> Command | CommandMistake:
+    """Parse ``rest`` as the arguments of the command ``spec``. ``words`` are all words after ``/ecos``."""
     argument_parser = ArgumentParser(
         command=spec.name,
         slots=frozenset(spec.slots),
@@ -226,10 +250,10 @@ def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: Gramm
     except CommandSyntaxError as error:
         if error.mistake.kind is MistakeKind.UNKNOWN_COMMAND:  # the topic of `help`
             return _explain_unknown_command(rest[argument_parser.at :], ())
-        return _find_terminal_command(words) or error.mistake
+        return _find_terminal_command(words) or _find_hyphenated_reading_word(words) or error.mistake
     missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
-        return CommandMistake(MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value)
+        return CommandMistake(MistakeKind.MISSING_ARGUMENT, words[0].start, words[-1].end, spec.name, missing[0].value)
     command = spec.build(parsed_arguments)
     return command
 
@@ -273,6 +297,14 @@ def _find_terminal_command(words: Sequence[CommandWord]) -> CommandMistake | Non
         return None
     name, word_count = match
     return replace(_build_mistake(MistakeKind.UNKNOWN_COMMAND, words[0].start, words[word_count - 1].end), command=name)
+
+
+def _find_hyphenated_reading_word(words: Sequence[CommandWord]) -> CommandMistake | None:
+    """Return the mistake for ``link theory``, which begins with a command but asks to read; otherwise None."""
+    joined = "-".join(word.text for word in words[:2])
+    if joined.lower() not in COMMANDS_BY_READING_WORD:
+        return None
+    return _build_mistake(MistakeKind.UNKNOWN_COMMAND, words[0].start, words[:2][-1].end, suggest_command(joined))
 
 
 def _list_relation_hints(word: str, grammar: GrammarSettings) -> Iterable[str]:

@@ -85,7 +85,8 @@ def test_new_catalogue_entry_automatically_becomes_cli_command(monkeypatch: pyte
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"), [("doctr", "doctor or docs"), ("Stauts", "status"), ("sandbix", "sandbox")]
+    ("typed", "meant"),
+    [("doctr", "doctor or docs"), ("Stauts", "status"), ("sandbix", "sandbox"), ("résumé", "docs --summary")],
 )
 def test_misspelt_command_suggests_closest_matches(ecos: Ecos, typed: str, meant: str) -> None:
     told = ecos(typed)

@@ -38,6 +38,12 @@ In the commands below, `<item>` is an issue or pull request. Write it as `#12`, 
 dashes (`as uses`) or with them (`--as uses`, `--as=uses`). WAZAA and FLUENCE in the examples are
 repositories of the demo.
 
+`link`, `unlink` and `confirm` also take a list of up to 50 items, as in `/ecos blocked by #2, #3 and web#7`.
+Separate them by commas, spaces, "and" or "et". A list counts like one line for each item: a wrong item gets its own
+answer and the others are linked, and an edit runs only the items that it adds. `/ecos undo` takes back all links of
+the comment's commands, and `/ecos undo link #3` one of them. To say that one of two items is enough, write "Blocked
+by #2 or #3" without `/ecos`.
+
 Each command needs one of GitHub's roles in the repository, or a higher one. From the lowest to the highest,
 the roles are read, triage, write, maintain and admin.
 
@@ -45,8 +51,10 @@ A line may end in "please", "thanks", "stp", "svp", "s'il te plaît", "s'il vous
 `/ecos statut, merci !`. ecos ignores that, except where the command passes your words on, as `repair`, `split`,
 `reject`, `waive` and a session's note do. The everyday commands also have [French names](#french-names).
 
-For an unknown word, ecos suggests the nearest command. It suggests one that opens a gate, approves or merges only
-for an obvious typo, such as `mrege`. For a command that only the terminal has, such as `brief`, it says so.
+For an unknown word, ecos suggests the nearest command. It suggests one that closes, opens a gate, approves or
+merges only for an obvious typo, such as `mrege`. For a word that asks to read, such as `summary`, `résumé` or
+`progress`, it names the command that shows this. For a command that only the terminal has, such as `brief`, it says
+so.
 
 ## On the terminal
 

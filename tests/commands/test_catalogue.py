@@ -21,7 +21,7 @@ from bot.commands.catalogue import (
 )
 from bot.commands.command import Help
 from bot.commands.command_spec import CommandSpec
-from bot.commands.parser import parse_commands, parse_terminal_command
+from bot.commands.parser import parse_commands, parse_terminal_line
 from bot.features.plans.drafts.commands import Docs
 from bot.features.plans.drafts.handlers import AUTO_UPDATE_PERMISSION
 from bot.text.relations import build_grammar_settings, strip_accents
@@ -52,10 +52,11 @@ def test_commands_with_side_effects_need_more_than_read_permission_except_agent(
 @pytest.mark.parametrize("row", list_command_specs(), ids=lambda spec: spec.name)
 def test_catalogue_examples_parse_the_same_in_comments_cli_and_canonical_form(row: CommandSpec[Any]) -> None:
     for example in (*row.examples, *row.natural):
-        (placed,) = parse_commands(example, GRAMMAR)
-        assert get_command_spec(placed.command) is row  # type: ignore[arg-type]
-        assert parse_terminal_command(example.split()[1:], GRAMMAR) == placed.command
-        assert parse_commands(f"/ecos {format_canonical_command(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
+        lines = parse_commands(example, GRAMMAR)
+        assert parse_terminal_line(example.split()[1:], GRAMMAR) == tuple(placed.command for placed in lines)
+        for placed in lines:
+            assert get_command_spec(placed.command) is row  # type: ignore[arg-type]
+            assert parse_commands(f"/ecos {format_canonical_command(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
 
 
 def test_exactly_eight_commands_are_marked_common_for_the_short_help() -> None:

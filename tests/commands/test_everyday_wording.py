@@ -12,6 +12,7 @@ from bot.commands.catalogue import list_command_specs, map_spellings_to_names
 from bot.commands.command import CommandMistake
 from bot.commands.french_names import FRENCH_NAMES
 from bot.commands.parser import ParsedLine, parse_commands
+from bot.commands.reading_words import COMMANDS_BY_READING_WORD
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
 from bot.orchestrator.inputs.quoted_input import build_mistake_message
 from bot.orchestrator.say.audience import Audience
@@ -131,12 +132,42 @@ def test_another_word_leads_to_the_help_and_not_to_a_gate(word: str) -> None:
     assert render_reply_to_mistake(word).endswith("`/ecos help` lists the commands.")
 
 
+def test_commands_that_close_items_declare_it() -> None:
+    assert {spec.name for spec in list_command_specs() if spec.closes_items} == {"close", "done", "drop"}
+
+
+@pytest.mark.parametrize("word", ["closure", "dose", "dump", "reste", "resolution", "duplicata"])
+def test_another_word_does_not_lead_to_what_closes(word: str) -> None:
+    assert parse_mistake(word).suggestion is None
+
+
+@pytest.mark.parametrize(
+    ("words", "meant"),
+    [
+        (["summary", "sumary", "--summary", "help summary", "recap stp"], "docs --summary"),
+        (["résumé", "Résumé", "resume", "resumé", "résumer #3", "rsumé", "synthèse"], "docs --summary"),
+        (["link-theory", "link theory", "linktheory", "link-thoery", "--link-theory"], "docs --link-theory"),
+        (["progress", "progess", "progrès", "avancement", "avencement", "results", "donne", "lire"], "status"),
+    ],
+)
+def test_reply_to_a_word_that_asks_to_read_names_the_command_that_shows_it(words: list[str], meant: str) -> None:
+    for word in words:
+        assert render_reply_to_mistake(word).endswith(f"Did you mean `ecos {meant}`?"), word
+
+
+def test_each_reading_word_is_no_command_and_leads_to_a_valid_one() -> None:
+    for word, command in COMMANDS_BY_READING_WORD.items():
+        assert parse_mistake(word).suggestion == f"/ecos {command}"
+        assert parse(command).key == command
+
+
 @pytest.mark.parametrize(
     ("typo", "meant"),
     [
         *(("mrege", "merge"), ("merg", "merge"), ("mergge", "merge"), ("wavie", "waive"), ("aprove", "approve")),
         *(("apprive", "approve"), ("approvetext", "approve-text"), ("fusioner", "fusionner"), ("aied", "aide")),
         *(("arrète", "arrête"), ("pourqoi stp", "pourquoi"), ("stauts", "status"), ("stp", "stop")),
+        *(("clsoe", "close"), ("dorp", "drop"), ("resolvs", "resolves")),
     ],
 )
 def test_typo_gets_a_hint(typo: str, meant: str) -> None:

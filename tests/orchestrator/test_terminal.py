@@ -55,3 +55,10 @@ def test_terminal_error_message_quotes_the_invalid_input(line: str, said: str) -
 )
 def test_terminal_reports_missing_argument_that_is_implicit_in_a_thread(line: str, lacks: str) -> None:
     assert answered(*line.split()).startswith(f"An argument is missing: {lacks}")
+
+
+def test_list_of_items_on_the_terminal_links_each_and_names_the_missing_one() -> None:
+    linked, refused = answered("link", "WAZAA#2", "uses", "FLUENCE#1,", "FLUENCE#999").split("\n\n")
+
+    assert linked.startswith("Linked:")
+    assert refused.startswith("`FLUENCE#999`: There is no such issue")

@@ -50,6 +50,7 @@ from bot.system.clock import wall_clock
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
+_COMMA_AFTER_NUMBER = re.compile(r"(?<=[0-9]),\s*")
 _CONFIRMATIONS = {
     "repair": "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start.",
     "reject": "The proposal is rejected. Its issue stays open, and `ecos drop ITEM` gives it up with all its work.",
@@ -101,7 +102,9 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
 
     def run(environment: Mapping[str, str], words: Sequence[str]) -> int:
         has_items = bool(_ITEM_SLOTS & {*spec.slots})
-        words = _complete_items(environment, words, len(_ITEM_SLOTS & {*spec.slots}))
+        if spec.takes_lists:
+            words = [piece for word in words for piece in _COMMA_AFTER_NUMBER.split(word) if piece]
+        words = _complete_items(environment, words, len(words if spec.takes_lists else _ITEM_SLOTS & {*spec.slots}))
         line = (spec.name, *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words))
         send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
         execute = send_to_bot if spec.acting else _answer_from_ledger

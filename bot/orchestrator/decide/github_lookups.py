@@ -22,7 +22,7 @@ from bot.basics.vocabulary import (
     Visibility,
 )
 from bot.commands.command import Command, CommandMistake, list_command_mentions
-from bot.commands.parser import parse_terminal_command
+from bot.commands.parser import parse_terminal_line
 from bot.github import reader
 from bot.github.comment import build_comment_call, read_comment_body
 from bot.github.objects import FetchedItem
@@ -123,11 +123,11 @@ class GitHubLookups:
             if need.people:
                 self._actors |= dict.fromkeys(need.people(inbound, state))
         if isinstance(inbound, TerminalCommandSubmitted):
-            command = parse_terminal_command(inbound.words, name_lookup.get_thread_grammar(state, app, None))
-            self._add_command_lookups(command, None, None)
+            for command in parse_terminal_line(inbound.words, name_lookup.get_thread_grammar(state, app, None)):
+                self._add_command_lookups(command, None, None)
         if isinstance(inbound, DashboardCommandSubmitted):
-            command = parse_terminal_command(inbound.words, name_lookup.get_thread_grammar(state, app, None))
-            self._add_command_lookups(command, inbound.item, inbound.by)
+            for command in parse_terminal_line(inbound.words, name_lookup.get_thread_grammar(state, app, None)):
+                self._add_command_lookups(command, inbound.item, inbound.by)
             self._actors[inbound.by] = None
         self._actors.pop(DASHBOARD_OPERATOR, None)  # GitHub has no such account
         if self._has_same_second_conflict() and not _is_own_edit_of_stored_body(inbound, state):

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
-from bot.commands.added_lines import find_added_commands, find_reworded_remarks
+from bot.commands.added_lines import drop_items_listed_before, find_added_commands, find_reworded_remarks
 from bot.commands.command import CommandMistake
 from bot.commands.parser import ParsedLine
 from bot.orchestrator.inputs import edit_conflict
@@ -313,8 +313,9 @@ def _find_added_commands(
     old_content = parsed_texts.contents.get(incoming.replaced) if incoming.replaced is not None else None
     if new_content is None or old_content is None or incoming.replaced is None:
         return ()
-    added_commands = find_added_commands(parsed.placed, new_content, old_content)
     old_commands = parsed_texts.results[incoming.replaced].placed
+    commands_of_new_lines = find_added_commands(parsed.placed, new_content, old_content)
+    added_commands = drop_items_listed_before(commands_of_new_lines, old_commands)
     old_keys = {placed.key for placed in old_commands}
     if not incoming.has_other_author:
         added_commands += find_reworded_remarks(parsed.placed, old_commands)

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import Permission, TextId
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command_spec import CommandGroup
-from bot.commands.parser import ParsedLine, parse_terminal_command
+from bot.commands.parser import ParsedLine, parse_terminal_line
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker, build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -173,13 +173,8 @@ def _has_effect(placed: ParsedLine) -> bool:
 
 
 def _handle_terminal_command(inbound: TerminalCommandSubmitted, situation: Situation) -> Decision:
-    grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
-    parsed_command = parse_terminal_command(inbound.words, grammar)
-    if isinstance(parsed_command, syntax.CommandMistake):
-        return Decision((TerminalCommandAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),))
     speaker = Speaker(Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID)
-    answered = _run_and_record_command(parsed_command, speaker, situation)
-    return Decision((*answered.facts, TerminalCommandAnswered(_collect_messages((answered,)))))
+    return _answer_submitted_line(inbound.words, speaker, situation)
 
 
 def _handle_dashboard_command(inbound: DashboardCommandSubmitted, situation: Situation) -> Decision:
@@ -199,11 +194,15 @@ def _handle_dashboard_command(inbound: DashboardCommandSubmitted, situation: Sit
         shown=inbound.shown,
         remark=inbound.remark,
     )
-    parsed_command = parse_terminal_command(
-        inbound.words, name_lookup.get_thread_grammar(state, situation.observed.app, None)
-    )
-    answered = _check_and_run_command(parsed_command, speaker, situation)
-    return Decision((*answered.facts, TerminalCommandAnswered(_collect_messages((answered,)))))
+    return _answer_submitted_line(inbound.words, speaker, situation)
+
+
+def _answer_submitted_line(words: Sequence[str], speaker: Speaker, situation: Situation) -> Decision:
+    """Carry out a line from the terminal or the dashboard, and record its answer."""
+    grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
+    answers = [_check_and_run_command(command, speaker, situation) for command in parse_terminal_line(words, grammar)]
+    facts = (fact for answered in answers for fact in answered.facts)
+    return Decision((*facts, TerminalCommandAnswered(_collect_messages(answers))))
 
 
 def _answer_commands(

@@ -67,10 +67,22 @@ MAX_COMMENT_CHARS = 60_000
 MAX_LISTED_NAMES = 10
 """The maximum number of names or texts that a notice in a reply lists."""
 
+_MISTAKES_ABOUT_AN_ITEM = (
+    MistakeKind.NO_SUCH_ITEM,
+    MistakeKind.NO_SUCH_LINK,
+    MistakeKind.NOTHING_UNCONFIRMED,
+    MistakeKind.SELF_LINK,
+    MistakeKind.LINK_ELSEWHERE,
+)
+
 
 def render_reply(messages: tuple[Message, ...], audience: Audience) -> str:
     """Render ``messages`` as one comment that answers all commands of one text."""
-    answers = (str(_render_message(message, audience)) for message in messages)
+    answers = [str(_render_message(message, audience)) for message in messages]
+    if len(messages) > 1:
+        answers = [
+            _name_refused_item(message, answer, audience) for message, answer in zip(messages, answers, strict=True)
+        ]
     unique = list(dict.fromkeys(answers))  # equal answers once
     if audience.where is None:
         return "\n\n".join(unique)
@@ -78,6 +90,22 @@ def render_reply(messages: tuple[Message, ...], audience: Audience) -> str:
     left_out = len(unique) - len(fitting)
     left_out_note = TEXTS[audience.language].unanswered(count=left_out)
     return "\n\n".join([*fitting, left_out_note] if left_out else fitting)
+
+
+def _name_refused_item(message: Message, answer: str, audience: Audience) -> str:
+    """Return ``answer``, with the item as it was typed in front if it is a refusal that does not name that item."""
+    if not isinstance(message, MistakeNoted) or message.kind not in _MISTAKES_ABOUT_AN_ITEM:
+        return answer
+    typed = _get_wrong_words(message, audience)
+    if not typed:
+        return answer
+    return str(TEXTS[audience.language].about_item(said=Markdown(quote_as_code(typed)), answer=Markdown(answer)))
+
+
+def _get_wrong_words(mistake: MistakeNoted, audience: Audience) -> str | None:
+    """Return the words that ``mistake`` is about, or None if it names none or their text is erased."""
+    text = audience.words(mistake.words.text) if mistake.words else None
+    return text[mistake.words.start : mistake.words.end] if text and mistake.words else None
 
 
 def _render_message(message: Message, audience: Audience) -> str:
@@ -442,10 +470,11 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if mistake.kind is MistakeKind.UNKNOWN_COMMAND and mistake.command in TERMINAL_ONLY_COMMANDS:
         return texts.terminal_only(command=f"ecos {mistake.command}")
-    words = audience.words(mistake.words.text) if mistake.words else None
-    wrong_words = words[mistake.words.start : mistake.words.end] if words and mistake.words else None
+    wrong_words = _get_wrong_words(mistake, audience)
     row = find_command_spec(mistake.command) if mistake.command else None
     suggestion = mistake.suggestion
+    if suggestion and audience.where is None:
+        suggestion = suggestion.removeprefix("/")
     usage = row.usage if row else ""
     if wrong_words and mistake.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
         suggestion = suggestion or suggest_reference(wrong_words, audience)

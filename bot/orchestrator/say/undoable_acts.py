@@ -41,6 +41,8 @@ class UndoHandler:
     """Whether a reply lists these acts as undoable."""
     enables: bool = False
     """Whether ecos's later acts for older links count as results of this act."""
+    take_back_command: Callable[[UndoableAct, Speaker, Situation], CommandAnswer] | None = None
+    """Undoes one act and the others that its command did. It is used if ``/ecos undo`` names no other item."""
 
 
 UNDO_HANDLERS = Registry[UndoHandler]()

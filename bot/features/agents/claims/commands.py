@@ -115,6 +115,7 @@ def _build_command_spec(command_class: Any, *aliases: str) -> CommandSpec[Any]:
         usage=f"{invocation} [<item>]",
         examples=(invocation, f"{invocation} acme/api#31"),
         has_more=command_class is Release,
+        closes_items=command_class is Done,
         aliases=aliases,
         natural=tuple(f"/ecos {alias}" for alias in aliases[:1]),
     )

@@ -135,7 +135,7 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
     if may_overrule and is_implied_only_by_order(order_link, speaker, situation.known):
         return CommandAnswer(OverrulingConfirmed(order_link), (OrderOverruled(order_link, speaker.provenance),))
     if not existing_links:
-        unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
+        unknown = _note_mistake(MistakeKind.NO_SUCH_LINK, command, speaker)
         return CommandAnswer(unknown, is_for_other_ledgers=True)
     matching_links = tuple(
         link
@@ -181,7 +181,7 @@ def _handle_confirm_command(command: syntax.Confirm, speaker: Speaker, situation
             if _matches_confirm_command(link, command, ends)
         )
         if not guessed:
-            return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
+            return CommandAnswer(_note_mistake(MistakeKind.NOTHING_UNCONFIRMED, command, speaker))
         declared = (LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at) for link in guessed)
         return CommandAnswer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
@@ -265,13 +265,20 @@ def _resolve_link_ends(
     if isinstance(target, MistakeNoted):
         return target
     repository = speaker.repository
-    name = get_command_spec(command).name
     if source == target:
-        return MistakeNoted(MistakeKind.SELF_LINK, command=name)
+        return _note_mistake(MistakeKind.SELF_LINK, command, speaker)
     if repository and repository.id not in (source.repo, target.repo):
         # the speaker's right is for this repository, and only its readers can see where the link came from
-        return MistakeNoted(MistakeKind.LINK_ELSEWHERE, command=name)
+        return _note_mistake(MistakeKind.LINK_ELSEWHERE, command, speaker)
     return source, target
+
+
+def _note_mistake(
+    mistake: MistakeKind, command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker
+) -> MistakeNoted:
+    """Return the message for a ``mistake`` about the two ends of a link, with the words that name its target."""
+    words = Span(speaker.text, command.target.start, command.target.end)
+    return MistakeNoted(mistake, words, get_command_spec(command).name)
 
 
 NEEDS = DecisionNeeds(

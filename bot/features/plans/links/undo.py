@@ -54,19 +54,44 @@ def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
 
 
 def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Remove the link, unless another thread that the readers may know states it too."""
+    assert act.link is not None, "each of these acts is a link"
+    return _remove_links((act.link,), act.item, speaker, situation.known)
+
+
+def _undo_links_of_command(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Remove the link of ``act``, and the other links of its item that the same comment or terminal line made."""
     assert act.link is not None, "each of these acts is a link"
     state = situation.known
-    record = situation.known.links[act.link]
-    stating_threads = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {act.item}
+    declaration = state.links[act.link].declaration
+    if declaration is None or declaration.at != act.at:
+        return _undo_link(act, speaker, situation)
+    links = tuple(
+        link
+        for link in state.list_links_in_effect(act.item)
+        if state.links[link].declaration == declaration
+        if speaker.repository is None or may_readers_know(state, get_other_end(link, act.item).repo, act.item.repo)
+    )
+    return _remove_links(links, act.item, speaker, state)
+
+
+def _remove_links(links: tuple[Link, ...], item: IssueId, speaker: Speaker, state: State) -> CommandAnswer:
+    """Remove those ``links`` of ``item`` that no other thread states too."""
+    removable = tuple(link for link in links if not _is_stated_elsewhere(link, item, state))
+    if not removable:
+        return CommandAnswer(LinkStatedElsewhere(links[0]))
+    stays = tuple(link for link in removable if state.links[link].native.is_made_by_others)
+    return CommandAnswer(UnlinkConfirmed(removable, stays), build_decline_facts(removable, speaker))
+
+
+def _is_stated_elsewhere(link: Link, item: IssueId, state: State) -> bool:
+    """Return whether another thread that the readers of ``item`` may know states ``link`` too."""
+    record = state.links[link]
+    stating_threads = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {item}
     declaration = record.declaration
-    other = get_other_end(act.link, act.item)
+    other = get_other_end(link, item)
     if declaration is not None and declaration.origin is not None and declaration.origin.item == other:
         stating_threads.add(other)
-    if any(may_readers_know(state, thread.repo, act.item.repo) for thread in stating_threads):
-        return CommandAnswer(LinkStatedElsewhere(act.link))
-    stays = (act.link,) if record.native.is_made_by_others else ()
-    return CommandAnswer(UnlinkConfirmed((act.link,), stays), build_decline_facts((act.link,), speaker))
+    return any(may_readers_know(state, thread.repo, item.repo) for thread in stating_threads)
 
 
 def _list_unlink_acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
@@ -87,11 +112,14 @@ def _explain_how_to_relink(act: UndoableAct, speaker: Speaker, situation: Situat
 
 
 def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
-    LAST_UNLINKS.put(branch, fact.item, LastUnlink(fact.links, fact.at), index)
+    last = LAST_UNLINKS.of(branch).get(fact.item)
+    earlier_links = last.links if last and last.at == fact.at else ()  # Each item of a list has its own fact.
+    links = tuple(dict.fromkeys((*earlier_links, *fact.links)))
+    LAST_UNLINKS.put(branch, fact.item, LastUnlink(links, fact.at), index)
 
 
 REVERSALS = (
-    UndoHandler(_list_undoable_links, _undo_link),
+    UndoHandler(_list_undoable_links, _undo_link, take_back_command=_undo_links_of_command),
     UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
 )
 FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)

@@ -153,6 +153,8 @@ def _handle_undo(command: Undo, speaker: Speaker, situation: Situation) -> Comma
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen_act.what}", needed_permission)
         )
+    if other_item is None and reversal.take_back_command is not None:
+        return reversal.take_back_command(chosen_act, speaker, situation)
     return reversal.take_back(chosen_act, speaker, situation)
 
 

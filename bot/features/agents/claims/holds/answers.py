@@ -184,9 +184,9 @@ def _evaluate_comment_as_answer(
     texts = [text for text in situation.heard if text.incoming.origin == origin]
     if question.unchanged_in and any(key.partition(" ")[0] == "close" for text in texts for key in text.keys):
         return  # "Agreed" beside `/ecos close` must not give the issue back to an agent.
-    command_count = sum(max(len(text.parsed.placed), len(text.keys)) for text in texts)
+    command_line_count = sum(len({command.start for command in text.commands}) for text in texts)
     answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body)
-    if not (_may_writers_answer(written, situation) and line_count and line_count.lines > command_count):
+    if not (_may_writers_answer(written, situation) and line_count and line_count.lines > command_line_count):
         yield from _withdraw_answer(written, question)
     elif question.answer is None:
         yield from (QuestionAnswered(item, answer), LapsesCleared(item))

@@ -116,6 +116,7 @@ def _handle_drop(command: Drop, speaker: Speaker, situation: Situation) -> Comma
 
 COMMAND_SPEC = CommandSpec(
     value=Drop,
+    closes_items=True,
     group=CommandGroup.WORK,
     permission=Permission.WRITE,
     acting=True,

@@ -59,6 +59,7 @@ COMMAND_SPECS = (
     ),
     CommandSpec(
         value=CloseCommand,
+        closes_items=True,
         group=CommandGroup.WORK,
         permission=Permission.WRITE,
         acting=True,
