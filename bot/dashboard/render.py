@@ -112,15 +112,8 @@ def get_template_environment(language: Language) -> Environment:
 
 def convert_to_page_data(record: object) -> PageData:
     """Convert the typed record of a page, which is a dataclass or a TypedDict, to the types of JSON."""
-    data: PageData = to_plain(record, convert_other=_convert_text)
+    data: PageData = to_plain(record)
     return data
-
-
-def _convert_text(value: object) -> str:
-    """Convert a subclass of ``str``, such as Markdown, to plain text, which templates escape."""
-    if not isinstance(value, str):
-        raise TypeError(f"a page cannot hold a {type(value).__name__}")
-    return str(value)
 
 
 def render_html_response(template: str, data: PageData, frame: PageFrame, status: int = 200) -> Response:

@@ -22,6 +22,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND, KIND_BY_CLASS
 from bot.record.observed import DecisionObservations
 from bot.record.payload import Decided, Payload, Read, Received, TermStarted, TextsErased
+from bot.record.plain import convert_text
 from bot.record.text import Text
 
 DocumentT = TypeVar("DocumentT")
@@ -87,11 +88,13 @@ Nearly half of all entries begin with them, so a replay compares these bytes ins
 _NO_DETAILS = Details()
 
 
-def _encode_details_or_actions(value: Any) -> tuple[KindTaggedJson, ...]:
-    """Encode ``Details`` or ``Actions`` as tagged values. This is msgspec's hook for the types that it does
-    not know.
+def _encode_other_type(value: Any) -> tuple[KindTaggedJson, ...] | str:
+    """Encode ``Details`` or ``Actions`` as tagged values, and a template's text as a string.
+
+    This is msgspec's hook for the types that it does not know.
     """
-    assert isinstance(value, Details | Actions), f"no noun holds a {type(value).__name__}"
+    if not isinstance(value, Details | Actions):
+        return convert_text(value)
     return _tag_all(value) if value else ()
 
 
@@ -105,7 +108,7 @@ def _decode_details_or_actions(shape: type, value: Any) -> Details | Actions:
     return Details(*_untag_all(_decode_tagged(_encoder.encode(value)))) if value else _NO_DETAILS
 
 
-_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_details_or_actions)
+_encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_other_type)
 _decode_reply = msgspec.json.Decoder(ReplyWire).decode
 _decode_answered = msgspec.json.Decoder(TerminalCommandAnsweredWire).decode
 _decode_tagged = msgspec.json.Decoder(tuple[KindTaggedJson, ...]).decode

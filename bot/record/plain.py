@@ -1,6 +1,5 @@
 """Converts between typed values and the types of JSON, for what is sent to other programs."""
 
-from collections.abc import Callable
 from typing import Any, TypeVar
 
 import msgspec
@@ -8,17 +7,24 @@ import msgspec
 ValueT = TypeVar("ValueT")
 
 
-def to_plain(value: Any, *, convert_other: Callable[[object], object] | None = None) -> Any:
-    """Convert a typed value to the built-in types of JSON: dicts, lists, strings and numbers.
+def convert_text(value: object) -> str:
+    """Convert a subclass of ``str``, such as a template's Markdown, to ``str``. Raises TypeError for other types.
 
-    ``convert_other`` gets each part of a type that has no such form.
+    The type checker takes such a text for a ``str``, but msgspec does not.
     """
-    return msgspec.to_builtins(value, enc_hook=convert_other)
+    if not isinstance(value, str):
+        raise TypeError(f"JSON cannot hold a {type(value).__name__}")
+    return str(value)
+
+
+def to_plain(value: Any) -> Any:
+    """Convert a typed value to the built-in types of JSON: dicts, lists, strings and numbers."""
+    return msgspec.to_builtins(value, enc_hook=convert_text)
 
 
 def to_plain_json(value: object) -> bytes:
     """Encode ``value`` as the JSON of :func:`to_plain`, without building the values in between."""
-    return msgspec.json.encode(value)
+    return msgspec.json.encode(value, enc_hook=convert_text)
 
 
 def from_plain(shape: type[ValueT], value: Any) -> ValueT:

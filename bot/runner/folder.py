@@ -16,6 +16,7 @@ from typing import Any, Literal
 
 import msgspec
 
+from bot.record.plain import to_plain_json
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.locks import FileLock
@@ -139,7 +140,7 @@ class IssueFiles:
         return SavedAttempt()
 
     def save_attempt(self, saved: SavedAttempt) -> None:
-        self._temporary_path.write_bytes(msgspec.json.encode(saved))
+        self._temporary_path.write_bytes(to_plain_json(saved))
         replace_file(self._temporary_path, self._saved_path)
 
     def save_failed_output(self, text: str) -> None:
@@ -252,7 +253,7 @@ class Folder:
     def record_profile_source(self, profile: str, file: Path | None, *, has_wrapper: bool) -> None:
         """Record where the runner has read ``profile``, for the commands that do its work without an agent."""
         source = ProfileSource(str(file.absolute()) if file else "", has_wrapper)
-        (self.root / "runners" / f"{profile}.source").write_bytes(msgspec.json.encode(source))
+        (self.root / "runners" / f"{profile}.source").write_bytes(to_plain_json(source))
 
     def list_recorded_profiles(self) -> list[str]:
         return sorted(path.stem for path in self.root.glob("runners/*.source"))

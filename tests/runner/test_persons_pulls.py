@@ -1,5 +1,6 @@
 """The repair of a pull request that a person has opened, with real git, from the request to the merge."""
 
+import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
@@ -7,14 +8,15 @@ from pathlib import Path
 
 import pytest
 
-from bot.basics.vocabulary import RepoName
+from bot.basics.vocabulary import Permission, RepoName
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
-from bot.lab.runs.lab import PROFILE, USER, shop
+from bot.lab.runs.lab import PROFILE, REVIEWER, USER, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.runner_api import runs
 from bot.runner_api.operations import NEXT
+from bot.system.tasks import wait_for
 from tests.runner.machine import RunnerMachine, open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -190,6 +192,29 @@ async def test_branch_of_an_earlier_repair_is_not_in_the_way_of_one_below_its_na
             assert await desk.run("echo new > b.txt") == ["pull-request"]
             await desk.do(acts.DeleteBranch(USER, API, desk.issue.at.number))
             desk.machine.lab.git.write_branches(desk.issue.at.repo)
+
+
+async def test_repair_whose_author_loses_write_rights_ends_without_a_push_and_says_why(tmp_path):
+    async with open_desk(tmp_path) as desk:
+        opened = await desk.do(acts.OpenPull(REVIEWER, API, "New totals", files={"a.txt": "two\n"}, head=BRANCH))
+        desk.pull = f"{API}#{opened.number}"
+        own_commit = desk.head.sha
+        await desk.comment("/ecos repair add b.txt")
+        desk.machine.lab.person.merges = False
+        started, go = tmp_path / "started", tmp_path / "go"
+        run = asyncio.create_task(
+            desk.run(f'echo new > b.txt; : > "{started}"; until [ -e "{go}" ]; do sleep 0.1; done')
+        )
+        await desk.machine.lab.until(lambda: started.exists() or run.done())
+        await desk.do(acts.SetRole(USER, API, REVIEWER, Permission.READ))
+        go.touch()
+
+        assert await wait_for(run, 20) == ["stopped"]
+
+        ended, idle = desk.machine.events[-2:]
+        assert "has no write rights, so ecos never runs its code. Change it by hand. The work is kept" in ended.detail
+        assert "has no write rights" in idle.detail
+        assert desk.head.sha == own_commit
 
 
 async def test_runner_that_might_rename_the_pull_request_does_not_get_it(tmp_path):

@@ -14,6 +14,7 @@ from bot.basics import frozen
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.findings.kinds import Verdict
+from bot.record.plain import to_plain_json
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once
@@ -50,7 +51,7 @@ def locate_report(folder: Folder, item: str, turn: int) -> Path:
 
 
 def save_report(folder: Folder, saved: SavedReport) -> None:
-    locate_report(folder, saved.job.item, saved.job.turn).write_bytes(msgspec.json.encode(saved))
+    locate_report(folder, saved.job.item, saved.job.turn).write_bytes(to_plain_json(saved))
 
 
 def read_report(path: Path) -> SavedReport | None:

@@ -2,10 +2,9 @@
 
 from dataclasses import replace
 
-import msgspec
-
 from bot.basics.errors import Outage
 from bot.record.draft import CrewFault
+from bot.record.plain import to_plain_json
 from bot.record.readings import ANSWER_FILE, PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
 from bot.runner.agents import launch
 from bot.runner.jobs.session import JobSession
@@ -74,7 +73,7 @@ class _Planner:
         result = replace(result, missing_checkouts=tuple(self._scratch.missing_checkouts))
         mask = self._launch_job.secrets.mask
         result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
-        if len(msgspec.json.encode(result)) > MAX_RESULT_BYTES:
+        if len(to_plain_json(result)) > MAX_RESULT_BYTES:
             detail = f"{ANSWER_FILE} is too large to be sent"
             return ReadingResult(order.number, fault=CrewFault.HUGE_ANSWER, detail=detail)
         return result

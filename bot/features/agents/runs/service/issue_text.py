@@ -120,7 +120,7 @@ class IssueChangeDetector:
         if hash_stored_issue_text(caller, item) not in ("", agent_text_digest):
             return _EDITED_MESSAGE
         if is_persons_pull(item, caller.state) and (refusal := await fetch_push_refusal(caller, item)):
-            return refusal
+            return refusal.rstrip(".")
         version = _get_stored_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
         label = None if lacks_required_label(item, caller.state) else caller.state.policy.agent_rules.runner_label

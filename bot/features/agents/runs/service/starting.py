@@ -219,7 +219,7 @@ class AttemptStarter:
             is_catching_up
             or filing
             or self.conflict_poller.find_next_poll_time(caller)
-            or self._postponements.map_postponed_starts(caller)
+            or self._postponements.may_start_soon(caller)
             or self.issue_changes.list_issues_with_unread_changes(caller)
         )
         if is_looking_for_work:
@@ -256,7 +256,7 @@ class AttemptStarter:
             return None
         try:
             if item == pull and (refusal := await fetch_push_refusal(caller, item)):
-                self._postponements.postpone_start(caller, item, refusal)
+                self._postponements.postpone_start(caller, item, refusal, is_lasting=True)
                 return None
             branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
             return await describe_job(caller, item, pull, branch)
