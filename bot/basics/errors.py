@@ -6,6 +6,7 @@
     ├── UserMistake      somebody asked for what cannot be done  → one friendly reply
     ├── Misconfigured    the operator's settings are wrong       → refuse to start, name the setting
     ├── Outage           GitHub, disk or network does not work   → try again later, nothing is lost
+    │   └── OperationFailed  the bot has failed at one call      → try a few times, then give that work up
     └── BrokenInvariant  a condition that must hold does not     → stop with an error, never act on it
 
 Raise the most specific type; never swallow an error. This file imports nothing of the project.
@@ -26,6 +27,10 @@ class Misconfigured(EcosError):
 
 class Outage(EcosError):
     """Something outside does not work at present; the caller may try again later."""
+
+
+class OperationFailed(Outage):
+    """The bot was reached, but has met a bug or parked the call. Waiting seldom helps, so the caller soon gives up."""
 
 
 class BrokenInvariant(EcosError):

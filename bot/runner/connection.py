@@ -8,12 +8,14 @@ from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params,
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.backoff import compute_backoff
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 
 INITIAL_BACKOFF_SECONDS = 0.1
 MAX_BACKOFF_SECONDS = 5.0
 """The longest pause between two tries of a call."""
+MAX_FAILED_CALLS = 3
+"""After this many calls that end with OperationFailed, a runner gives up the work that needs them."""
 REPORT_INTERVAL_SECONDS = 2
 """How often a job or a review tells the bot what it has used."""
 LAST_REPORT_TIMEOUT_SECONDS = 5
@@ -43,6 +45,9 @@ class BotConnection:
         """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``RpcCaller.call`` does."""
         try:
             result = await self._send(operation, params, token)
+        except OperationFailed:  # The bot answers. Whoever gives work up for this tells the user.
+            self._track_outage(None)
+            raise
         except Outage as outage:
             self._track_outage(outage)
             raise
@@ -50,15 +55,21 @@ class BotConnection:
         return result
 
     async def call_with_retry(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
-        """Call ``operation``, and retry with exponential backoff until the bot answers."""
-        failures = 0
+        """Call ``operation``, and retry with exponential backoff until the bot answers.
+
+        Raises OperationFailed if the bot has answered with that ``MAX_FAILED_CALLS`` times.
+        """
+        tries = 0
+        failed_calls = 0
         while True:
             try:
                 return await self.call(operation, params, token)
-            except Outage:
-                pause = compute_backoff(INITIAL_BACKOFF_SECONDS, failures, MAX_BACKOFF_SECONDS)
-                await asyncio.sleep(pause)
-                failures += 1
+            except Outage as outage:
+                failed_calls += isinstance(outage, OperationFailed)
+                if failed_calls == MAX_FAILED_CALLS:
+                    raise
+            await asyncio.sleep(compute_backoff(INITIAL_BACKOFF_SECONDS, tries, MAX_BACKOFF_SECONDS))
+            tries += 1
 
     async def call_if_offered(self, operation: Operation[Params, Result], params: Params) -> Result | None:
         """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from msgspec import structs
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import MAX_BACKOFF_SECONDS
 from bot.runner.jobs.offered_profiles import read_limits
@@ -71,6 +71,8 @@ class FallbackRequests:
         while profile.name not in self._enrolled:
             try:
                 await enroll_profile(parts.bot, profile, self._tell)
+            except OperationFailed as failure:
+                raise UserMistake(str(failure)) from None
             except Outage:
                 await asyncio.sleep(MAX_BACKOFF_SECONDS)
                 continue

@@ -11,13 +11,14 @@ from contextlib import nullcontext, suppress
 
 from msgspec.structs import replace
 
-from bot.basics.errors import Outage
+from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
+from bot.runner.connection import MAX_BACKOFF_SECONDS
 from bot.runner.disk.cleaning import FolderCleaner
 from bot.runner.disk.guard import DiskGuard
 from bot.runner.fallbacks import FallbackRequests
@@ -42,6 +43,7 @@ CLEANUP_INTERVAL_SECONDS = 60
 MAX_REMOVAL_DELAY_SECONDS = 2
 """How long the removal of a workspace leaves processor and disk to slots that are starting their agents."""
 _DISK_REASON = "disk"
+_FAILED_CALL_REASON = "failed-call"
 _RUNNER_STOPPED_RESULT = AttemptResult(AgentAttemptEnding.STOPPED, "the runner was stopped")
 
 
@@ -213,7 +215,12 @@ class AgentRunner:
             work_request = replace(work_request, limits=replace(work_request.limits, slots=0))
         elif shortage:
             work_request = replace(work_request, lacks_disk_space=True)
-        answer = await self._fallbacks.ask_for_work(self._parts, work_request)
+        try:
+            answer = await self._fallbacks.ask_for_work(self._parts, work_request)
+        except OperationFailed as failure:
+            await asyncio.sleep(min(wait_seconds, MAX_BACKOFF_SECONDS))
+            message = f"No work is started, since {str(failure).rstrip('.')}."
+            return runs.NextResult(slots=self._wanted_slots, reason=_FAILED_CALL_REASON, message=message)
         self._takes_disk_space = answer.takes_disk_space
         can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
@@ -288,7 +295,14 @@ class AgentRunner:
             self._last_idle_reason = answer.reason
             self._parts.report(RunnerEvent(event="idle", detail=answer.message))
         if is_finished:
-            self.fault_count += answer.reason in ("backoff", "paused", "stale", "stands-back", _DISK_REASON)
+            self.fault_count += answer.reason in (
+                "backoff",
+                "paused",
+                "stale",
+                "stands-back",
+                _DISK_REASON,
+                _FAILED_CALL_REASON,
+            )
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
@@ -365,10 +379,11 @@ class AgentRunner:
 
     async def _run_housekeeping(self) -> None:
         """Reopen the slots that still have attempts from before the runner's restart, then clean up regularly."""
-        for run in (await self._parts.bot.call_with_retry(LIST, runs.List())).runs:
-            runner, _, slot = (run.slot or "").rpartition("-")
-            if runner == self._work_request.runner:
-                self._open_slot(int(slot))
+        with suppress(OperationFailed):  # The claims of surplus slots then expire.
+            for run in (await self._parts.bot.call_with_retry(LIST, runs.List())).runs:
+                runner, _, slot = (run.slot or "").rpartition("-")
+                if runner == self._work_request.runner:
+                    self._open_slot(int(slot))
         while True:
             await post_overdue_reports(self._parts)
             await self._cleaner.remove_ended_issues_and_old_logs()

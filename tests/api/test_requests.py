@@ -14,17 +14,18 @@ from starlette.applications import Starlette
 from starlette.datastructures import Headers
 from starlette.requests import Request
 from starlette.routing import Route
+from structlog.testing import capture_logs
 
 from bot.api.operation import CallerRight, Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
 from bot.api.server import get_socket_url, open_listening_socket
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration
 from bot.messaging.group import ReplicaGroup
-from bot.messaging.jsonrpc import FORBIDDEN, MAX_DEADLINE_MS
+from bot.messaging.jsonrpc import FORBIDDEN, INTERNAL_ERROR, MAX_DEADLINE_MS
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from tests.webhooks.serving import serve_app
@@ -50,6 +51,10 @@ class Echo:
             raise Outage("not now")
         if words == ["hang"]:
             await asyncio.Event().wait()
+        if words == ["bug"]:
+            raise KeyError("a private name")
+        if words == ["no JSON"]:
+            return print
         if not words:
             raise UserMistake("say something")
         return words[0]
@@ -99,6 +104,20 @@ def test_only_read_only_rpc_calls_are_retried_after_outage(echo: Echo, repeatabl
     with pytest.raises(Outage, match="not now"):
         call(echo.url, "a", repeatable=repeatable)
     assert len(echo.calls) == tries
+
+
+@pytest.mark.parametrize(("word", "error_type"), [("bug", "KeyError"), ("no JSON", "TypeError")])
+def test_bug_in_an_operation_is_logged_once_and_its_caller_learns_only_the_type(
+    echo: Echo, word: str, error_type: str
+) -> None:
+    with capture_logs() as logs:
+        with pytest.raises(OperationFailed, match=f"echo has met a bug in ecos .{error_type}.") as raised:
+            call(echo.url, word, repeatable=False)
+        answer = httpx.post(f"{echo.url}/rpc", content=request(params=[word]), headers=LONG_TIMEOUTS)
+
+    assert "private" not in str(raised.value)
+    assert (answer.status_code, answer.json()["error"]["code"]) == (500, INTERNAL_ERROR)
+    assert [entry["subject"] for entry in logs] == ["echo"]
 
 
 def test_rpc_call_is_not_retried_after_user_mistake(echo: Echo) -> None:

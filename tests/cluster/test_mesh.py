@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import uvloop
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh import mesh as module
 from bot.cluster.mesh.certificates import CertificateAuthority
@@ -88,7 +88,7 @@ def test_mesh_request_returns_the_response_or_raises_on_error_or_lost_connection
         assert await asyncio.gather(*both) == [b"2", b"4"]
         for body, error, words in (
             (b"wrong", UserMistake, "no"),
-            (b"bug", Outage, "see the log of b"),
+            (b"bug", OperationFailed, "see the log of b"),
             (b"stop", Outage, "connection to b was lost"),
             (b"1", Outage, "cannot be reached"),
         ):

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, is_typeddict
 
 from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation, Params, Result
-from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
+from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
 from bot.messaging import jsonrpc
@@ -126,7 +126,9 @@ def build_response_error(response: HttpResponse) -> EcosError:
     except (ValueError, LookupError, TypeError):
         code = None
         text = None
-    if status >= 500 or status in (408, 429) or code == jsonrpc.UNAVAILABLE:
+    if status == 500:  # A proxy that cannot reach the bot answers 502, 503 or 504.
+        return OperationFailed(text or f"{url} answered 500: the bot's log may say why")
+    if status > 500 or status in (408, 429) or code == jsonrpc.UNAVAILABLE:
         return Outage(text or f"{url} answered {status}")
     if text is None and status != 413:
         return Misconfigured(

@@ -10,6 +10,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Scope
 
+from bot.api.bugs import convert_bugs
 from bot.api.http import (
     HEADERS_BY_STATUS,
     RequestBody,
@@ -19,14 +20,14 @@ from bot.api.http import (
     run_while_connected,
 )
 from bot.api.operation import CallerRight, Operation
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.values import quote_for_error
 from bot.messaging import jsonrpc
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
-from bot.record.plain import from_plain
+from bot.record.plain import from_plain, to_plain
 from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 MAX_NON_WORKER_BODY_BYTES = 256_000
@@ -91,6 +92,9 @@ class RpcEndpoint:
             await upload.discard()
             status = refused.status
             outcome = _build_error_member(jsonrpc.get_error_code(refused.status), str(refused))
+        except OperationFailed as failure:
+            status = 500  # With 200, an older runner would take this error for a refusal, and stop all its agents.
+            outcome = _build_error_member(jsonrpc.INTERNAL_ERROR, str(failure))
         except TimeoutError:
             outcome = _build_error_member(jsonrpc.UNAVAILABLE, DEADLINE_PASSED_MESSAGE)
         except asyncio.CancelledError:
@@ -110,7 +114,7 @@ class RpcEndpoint:
     ) -> dict[str, Any]:
         """Check the method, the right and the parameters of a request, and run its operation.
 
-        Returns the ``result`` or ``error`` member of the JSON-RPC response.
+        Returns the ``result`` or ``error`` member of the JSON-RPC response. Raises OperationFailed.
         """
         if not _is_jsonrpc_request(document):
             return _build_error_member(
@@ -128,8 +132,10 @@ class RpcEndpoint:
         except ValueError as error:
             return _build_error_member(jsonrpc.INVALID_PARAMS, f"wrong params: {str(error)[:200]}")
         try:
-            with extend_deadline_for_wait(params, scope, deadline):
-                return {"result": await self._run_operation(operation, grant, params)}
+            with extend_deadline_for_wait(params, scope, deadline), convert_bugs(operation.name):
+                return {"result": to_plain(await self._run_operation(operation, grant, params))}
+        except OperationFailed:
+            raise
         except UserMistake as mistake:
             return _build_error_member(jsonrpc.USER_MISTAKE, str(mistake))
         except Outage as outage:

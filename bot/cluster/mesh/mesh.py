@@ -13,7 +13,7 @@ from urllib.parse import urlsplit
 
 import structlog
 
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.connection import Frame, FrameKind, PeerConnection
@@ -38,6 +38,9 @@ MAX_CONCURRENT_REQUESTS = 1_024
 _REMOVED_REASON = "removed from the group"
 
 log = structlog.get_logger()
+
+_BUG_PREFIX = "a bug in ecos: "
+"""Marks an outage that waiting will not end. It has no kind of frame, which older members would not know."""
 
 
 class Mesh:
@@ -93,7 +96,10 @@ class Mesh:
             del connection.pending_requests[number]
         if answer.kind == FrameKind.ANSWER:
             return answer.body
-        raise (UserMistake if answer.kind == FrameKind.MISTAKE else Outage)(answer.body.decode())
+        message = answer.body.decode()
+        if answer.kind == FrameKind.MISTAKE:
+            raise UserMistake(message)
+        raise (OperationFailed if message.startswith(_BUG_PREFIX) else Outage)(message)
 
     def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
         self._request_handlers[topic] = handler
@@ -226,12 +232,14 @@ class Mesh:
             if request.topic not in self._request_handlers or len(connection.handler_tasks) > MAX_CONCURRENT_REQUESTS:
                 raise Outage(f"{self.me.name} does not answer this at present; try again")
             kind, body = (FrameKind.ANSWER, await self._request_handlers[request.topic](peer, request.body))
+        except OperationFailed as failure:
+            kind, body = FrameKind.OUTAGE, f"{_BUG_PREFIX}{failure}".encode(errors="replace")
         except (Outage, UserMistake) as error:
             kind = FrameKind.OUTAGE if isinstance(error, Outage) else FrameKind.MISTAKE
             body = str(error).encode(errors="replace")
         except Exception:
             log.exception("a request of another member failed", topic=request.topic)
-            kind, body = FrameKind.OUTAGE, f"a bug in ecos: see the log of {self.me.name}".encode()
+            kind, body = FrameKind.OUTAGE, f"{_BUG_PREFIX}see the log of {self.me.name}".encode()
         if not connection.send(Frame(kind, body, number=request.number)):
             connection.transport.abort()  # else the other side would wait for ever
 

@@ -8,12 +8,13 @@ from dataclasses import replace
 
 from msgspec import structs
 
-from bot.basics.errors import Outage
+from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.attempt.transcript import TranscriptSender
+from bot.runner.connection import MAX_FAILED_CALLS
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
@@ -34,6 +35,8 @@ MAX_UNRENEWED_FRACTION = 0.7
 
 The rest of the time is needed for a last heartbeat and for ending the agent.
 """
+GIVE_BACK_INTERVAL_SECONDS = 15
+"""The pause between two tries to give back an attempt whose end the bot cannot record."""
 _MENDING = "mending"
 
 
@@ -47,6 +50,18 @@ def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[fl
     dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
     unsaved_seconds = HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
     return max(job.seconds, saved.seconds + unsaved_seconds), dollars
+
+
+def _add_answer_to_detail(detail: str, answer: runs.EndResult) -> str:
+    """Add to the words about an attempt's end what the user must know of the bot's ``answer``."""
+    if answer.asked:
+        detail += f". {answer.message.rstrip('.')}"
+    if answer.assumed_dollars:
+        detail += (
+            f". The agent reported no cost, so ecos assumes ${answer.assumed_dollars:.2f}, "
+            "which is all that it was allowed to spend"
+        )
+    return detail
 
 
 class AttemptClaim:
@@ -122,6 +137,15 @@ class AttemptClaim:
     def _is_past_agent(self) -> bool:
         return self.stage in ("judge", "push") or not self.has_allowance
 
+    def describe_failed_call(self, failure: OperationFailed) -> AttemptResult:
+        """Return the result of an attempt that is given up after ``failure``.
+
+        Its ending keeps the work, uses up no attempt, and lets the repository wait for a growing time.
+        """
+        has_finished_work = self.stage in ("judge", "push")
+        ending = AgentAttemptEnding.PUSH_FAILED if has_finished_work else AgentAttemptEnding.CLONE_FAILED
+        return AttemptResult(ending, str(failure).rstrip("."), cause="outage")
+
     def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
         """Tell the attempt to stop with this ending, unless it is publishing.
 
@@ -155,18 +179,38 @@ class AttemptClaim:
             script_failure=result.script_failure if self.job.takes_script_causes else None,
             foreign_head=(result.foreign_head or None) if self.job.takes_script_causes else None,
         )
-        answer = await self._parts.bot.call_with_retry(END, request)
-        detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
-        if answer.assumed_dollars:
-            detail += (
-                f". The agent reported no cost, so ecos assumes ${answer.assumed_dollars:.2f}, "
-                "which is all that it was allowed to spend"
-            )
+        try:
+            answer = await self._parts.bot.call_with_retry(END, request)
+        except OperationFailed as failure:
+            self._report_end(result, f"{result.detail}. That was not recorded, since {str(failure).rstrip('.')}")
+            await self._give_back_as_lost()
+        else:
+            self._report_end(result, _add_answer_to_detail(result.detail, answer))
+        # The bot may have been away until now, or much was left.
+        await self.transcript.send_rest(timeout_seconds=60)
+
+    async def _give_back_as_lost(self) -> None:
+        """Report only the attempt's time and cost, so that the bot ends it as it would if its runner had died.
+
+        If even that fails, wait until the claim has expired. Before that, the slot would get this attempt again.
+        """
+        request = runs.End(
+            profile=self._parts.profile.name,
+            token=self.job.token,
+            ending=AgentAttemptEnding.VANISHED,
+            seconds=self.seconds_used,
+            dollars=self.dollars_spent,
+        )
+        for _ in range(CLAIM_LIFETIME_SECONDS // GIVE_BACK_INTERVAL_SECONDS + 1):
+            with suppress(OperationFailed):
+                await self._parts.bot.call_with_retry(END, request)
+                return
+            await asyncio.sleep(GIVE_BACK_INTERVAL_SECONDS)
+
+    def _report_end(self, result: AttemptResult, detail: str) -> None:
         if self.unpublished_work_path and result.pull_request is None and self.unpublished_work_path not in detail:
             detail += f". The work is kept in {self.unpublished_work_path}"
         self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
-        # The bot may have been away until now, or much was left.
-        await self.transcript.send_rest(timeout_seconds=60)
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""
@@ -189,6 +233,7 @@ class AttemptClaim:
     async def renew_forever(self) -> None:
         """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
         renewed_at = time.monotonic()
+        failed_calls = 0
         while True:
             with suppress(TimeoutError):
                 await wait_for(self._heartbeat_requested.wait(), HEARTBEAT_INTERVAL_SECONDS)
@@ -202,7 +247,14 @@ class AttemptClaim:
             try:
                 await wait_for(self._send_heartbeat(), CLAIM_LIFETIME_SECONDS / 20)
                 renewed_at = sent_at
-            except (Outage, TimeoutError):
+                failed_calls = 0
+            except (Outage, TimeoutError) as error:
+                # Finished work may go on: the heartbeat before its push decides.
+                if isinstance(error, OperationFailed) and self.stage in ("prepare", "agent"):
+                    failed_calls += 1
+                    if failed_calls == MAX_FAILED_CALLS:
+                        result = self.describe_failed_call(error)
+                        self.stop(result.ending, result.detail)
                 if time.monotonic() - renewed_at > MAX_UNRENEWED_FRACTION * CLAIM_LIFETIME_SECONDS:
                     self.stop(AgentAttemptEnding.STOPPED, "the claim could not be renewed")
 

@@ -11,7 +11,7 @@ from contextlib import closing, suppress
 from dataclasses import replace
 from typing import Any
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import IssueRef
 from bot.record.clients import FAILURES_OF_WORK, INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents import launch, supervise
@@ -154,6 +154,8 @@ class AttemptExecutor:
         except tuple(_ENDINGS_BY_EXCEPTION) as error:
             ending = next(_ENDINGS_BY_EXCEPTION[kind] for kind in _ENDINGS_BY_EXCEPTION if isinstance(error, kind))
             return AttemptResult(ending, str(error))
+        except OperationFailed as failure:
+            return self.claim.describe_failed_call(failure)
         except Outage as error:
             return self._describe_outage(error)
 

@@ -4,7 +4,7 @@ import re
 from contextlib import suppress
 
 from bot.api.arguments import MAX_TEXT_LENGTHS
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
@@ -43,7 +43,7 @@ async def post_question(parts: RunnerParts, job: RunnerJob, workspace: Workspace
     question = sanitize_text(parts, job, workspace, words)[: MAX_TEXT_LENGTHS["question"]]
     try:
         outcome = await parts.bot.call_with_retry(ASK, Ask(job.item, question), job.issue_token)
-    except (Misconfigured, UserMistake) as refusal:
+    except (Misconfigured, OperationFailed, UserMistake) as refusal:
         add_to_log(parts.folder.get_issue_files(job.item).log, f"The question was not posted: {refusal}")
         return False
     if outcome["ok"] and says_no_change_is_needed(words):

@@ -6,7 +6,7 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.agents.log import LogReader, add_to_log, read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs
@@ -91,7 +91,7 @@ class TranscriptSender:
             if self._is_wanted:
                 try:
                     self._is_wanted = await self._parts.bot.call(APPEND_TRANSCRIPT, self._unsent[0])
-                except (Misconfigured, UserMistake):
+                except (Misconfigured, OperationFailed, UserMistake):
                     self._is_wanted = False
             text = self.tail + self._unsent.popleft().text
             self.tail = text[-runs.MAX_OUTPUT_CHARS :]

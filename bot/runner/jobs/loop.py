@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from msgspec.structs import replace
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.jobs import kinds
@@ -32,6 +32,8 @@ OUTAGE_POLL_SECONDS = 0.5
 MAX_OUTAGE_SECONDS = 30
 """How long a request for jobs is repeated while no job runs. That is enough for a restart or a new leader."""
 MAX_WAIT_FOR_COMING_JOB_SECONDS = 180
+PAUSE_AFTER_UNRECORDED_END_SECONDS = 300
+"""How long no job is taken after the bot has failed at the end of one. It would hand that job out again at once."""
 SHUTDOWN_TIMEOUT_SECONDS = 10
 _OLD_BOT_MESSAGE = "The bot is older than this runner, and gives it no tests, pins or reviews of plans: upgrade it."
 _WORDS_BY_OBSTACLE = {
@@ -68,6 +70,7 @@ class JobLoop:
         """The running jobs, by their leases."""
         self._memories: dict[tuple[str, str], dict[type, Any]] = {}
         self._told: set[str] = set()
+        self._paused_until = 0.0
         self._has_news = asyncio.Event()
 
     def wake(self) -> None:
@@ -120,11 +123,13 @@ class JobLoop:
 
     async def _ask_for_job(self) -> TakeResult:
         self._has_news.clear()
+        if time.monotonic() < self._paused_until:
+            return TakeResult()
         profiles = await self._profiles.list_offered_profiles(self.waiting)
         request = replace(self._request, profiles=tuple(profiles), held=tuple(self._tasks))
         try:
             return await self._bot.call(TAKE_JOB, request)
-        except (Misconfigured, UserMistake) as refusal:
+        except (Misconfigured, OperationFailed, UserMistake) as refusal:
             is_bot_old = "has no method" in str(refusal)
             self._tell_once(_OLD_BOT_MESSAGE if is_bot_old else f"The bot gives this runner no jobs: {refusal}")
             return TakeResult()
@@ -164,7 +169,14 @@ class JobLoop:
 
     async def _do_job(self, job: LeasedJob) -> None:
         session = JobSession(self._bot, job, self._memories.setdefault((job.kind, job.subject), {}))
-        await session.keep_lease(self._run_code(session))
+        try:
+            await session.keep_lease(self._run_code(session))
+        except OperationFailed as failure:
+            self._paused_until = time.monotonic() + PAUSE_AFTER_UNRECORDED_END_SECONDS
+            self._tell_fault(job, str(failure))
+        else:
+            if session.failure:
+                self._tell_fault(job, str(session.failure))
 
     async def _run_code(self, session: JobSession) -> str:
         """Run the code of the job's kind, and return the fault that has kept it from its end, if any."""
@@ -179,12 +191,15 @@ class JobLoop:
                     await module.run_job(session)
         except (Outage, OSError, Misconfigured, UserMistake) as error:
             fault = mask(str(error))
-            self._tell_once(f"{job.profile} cannot do its job for {job.subject} now: {fault}")
+            self._tell_fault(job, fault)
             return fault
         except Exception as error:  # noqa: BLE001 one job must not end the others and the attempts, on each runner in turn
             self._tell_once(mask(f"The job for {job.subject} has met a bug in ecos:\n{traceback.format_exc()}"))
             return mask(f"its runner has met a bug in ecos: {error!r}")
         return ""
+
+    def _tell_fault(self, job: LeasedJob, fault: str) -> None:
+        self._tell_once(f"{job.profile} cannot do its job for {job.subject} now: {fault}")
 
     def _tell_once(self, words: str) -> None:
         if words not in self._told:

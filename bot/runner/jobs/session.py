@@ -5,9 +5,9 @@ from collections.abc import AsyncIterator, Coroutine
 from contextlib import asynccontextmanager, closing, suppress
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
-from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS, BotConnection
+from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
 from bot.runner.jobs.leftovers import clean_up_job
 from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
 from bot.runner_api.operations import REPORT_JOB
@@ -46,6 +46,8 @@ class JobSession:
 
     def __init__(self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any]) -> None:
         self.job = job
+        self.failure: OperationFailed | None = None
+        """The error with which the bot has answered the renewals of the lease, if the job was given up for it."""
         self._bot = bot
         self._order = job.order
         self._memory = memory
@@ -99,26 +101,38 @@ class JobSession:
                 await clean_up_job(files, profile, parts.environment)
 
     async def keep_lease(self, work: Coroutine[Any, Any, str]) -> None:
-        """Run ``work``, which returns its fault, until it ends or the bot stops it. Then end the lease."""
+        """Run ``work``, which returns its fault, until it ends or the bot stops it. Then end the lease.
+
+        Raises OperationFailed if the bot cannot even record the end.
+        """
         task = asyncio.create_task(work)
         fault = ""
         try:
             if await self._renew_until_done(task):
                 fault = task.result()
+            elif self.failure:
+                fault = str(self.failure)
         finally:
             await cancel_and_wait(task, repeat_seconds=5)
             last_report = self._build_report(is_last=True, fault=fault[:MAX_OUTPUT_CHARS])
-            with suppress(Outage, Misconfigured, UserMistake, TimeoutError):  # The lease then expires.
+            with suppress(Misconfigured, UserMistake, TimeoutError):  # The lease then expires.
                 await wait_for(self._bot.call_with_retry(REPORT_JOB, last_report), LAST_REPORT_TIMEOUT_SECONDS)
 
     async def _renew_until_done(self, task: asyncio.Task[str]) -> bool:
         failed_reports = 0
+        failed_calls = 0
         while failed_reports < MAX_FAILED_REPORTS:
             await asyncio.wait([task], timeout=REPORT_INTERVAL_SECONDS)
             if task.done():
                 break
             try:
                 answer = await self._bot.call(REPORT_JOB, self._build_report())
+            except OperationFailed as failure:
+                failed_calls += 1
+                if failed_calls == MAX_FAILED_CALLS:
+                    self.failure = failure
+                    break
+                continue
             except Outage:
                 failed_reports += 1
                 continue
@@ -126,7 +140,7 @@ class JobSession:
                 answer = ReportResult()
             if not answer.may_go_on:
                 break
-            failed_reports = 0
+            failed_reports = failed_calls = 0
         return task.done()
 
     def _build_report(self, result: object = None, *, is_last: bool = False, fault: str = "") -> ReportJob:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.errors import Outage
+from bot.basics.errors import OperationFailed
 from bot.features.agents.runs.operations import PREVIEW
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide import decision_worker
@@ -18,7 +18,7 @@ def park_call(send_call, monkeypatch):
     """Send a call whose decision is too large for the log."""
     with monkeypatch.context() as patch:
         patch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
-        with pytest.raises(Outage, match="ecos parked retry"):
+        with pytest.raises(OperationFailed, match="ecos parked retry"):
             send_call()
 
 

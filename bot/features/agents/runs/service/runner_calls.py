@@ -1,7 +1,7 @@
 """Writes the calls of runners into the log, so that a call that is parked holds up only its own issue."""
 
 from bot.api.calls import Calls
-from bot.basics.errors import Outage, RequestParked
+from bot.basics.errors import OperationFailed, RequestParked
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
 from bot.features.agents.runs.jobs.booking import JobStartCalled, JobUseCalled
@@ -44,18 +44,18 @@ class RunnerCalls:
     async def submit(self, call: RunnerCall, *texts: Text) -> None:
         """Write ``call`` into the log, and wait for the decision about it.
 
-        Raises Outage if it is parked, since a runner stops all its agents at a UserMistake. The runner then
-        repeats the call, which is not written again while the first one waits.
+        Raises OperationFailed if it is parked, since a runner stops all its agents at a UserMistake. A call that
+        the runner repeats is not written again while the first one waits.
         """
         key = _build_key(call)
         self._forget_settled_calls()
         if key in self._parked:
-            raise Outage(str(self._parked[key]))
+            raise OperationFailed(str(self._parked[key]))
         try:
             await self._calls.submit_and_await_decision(call, *texts)
         except RequestParked as parked:
             self._parked[key] = parked
-            raise Outage(str(parked)) from None
+            raise OperationFailed(str(parked)) from None
 
     def map_parked_issues(self) -> dict[IssueId, str]:
         """Return the issues that have a parked call, each with the message that says what to do."""

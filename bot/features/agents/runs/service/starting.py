@@ -7,10 +7,11 @@ from dataclasses import replace as replace_fields
 
 from msgspec.structs import replace as replace_struct
 
+from bot.api.bugs import convert_bugs
 from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, IssueId
 from bot.features.agents.claims.barriers import AgentBarrier, find_runner_barrier
@@ -248,18 +249,23 @@ class AttemptStarter:
         """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
-        result is None, so that other work goes on. So is an issue whose joint pull request was just closed.
+        result is None, so that other work goes on. So is an issue whose joint pull request was just closed,
+        or whose job meets a bug.
         """
         if pull is None and (closed_pull := await _find_just_closed_joint_pull(caller, item)):
             name = caller.format_item_name(closed_pull)
             self._postponements.postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
             return None
         try:
-            if item == pull and (refusal := await fetch_push_refusal(caller, item)):
-                self._postponements.postpone_start(caller, item, refusal, is_lasting=True)
-                return None
-            branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
-            return await describe_job(caller, item, pull, branch)
+            with convert_bugs(f"The start of {caller.format_item_name(item)}"):
+                if item == pull and (refusal := await fetch_push_refusal(caller, item)):
+                    self._postponements.postpone_start(caller, item, refusal, is_lasting=True)
+                    return None
+                branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
+                return await describe_job(caller, item, pull, branch)
+        except OperationFailed as failure:
+            self._postponements.postpone_start(caller, item, f"{failure}.", is_lasting=True)
+            return None
         except Outage as outage:
             if pull is None:
                 raise

@@ -90,6 +90,22 @@ def test_jobs_that_are_due_again_and_again_do_not_starve_a_later_one(harness):
     assert subjects == "abcab"
 
 
+class _JobsWithBug(_EndlessJobs):
+    pause = None
+
+    async def build_order(self, caller, lease):
+        return {"b": {}, "c": {}}[lease.job.subject]
+
+
+def test_job_whose_order_meets_a_bug_holds_up_no_other_and_counts_as_tried(harness):
+    harness.job_service.add_kind(_JobsWithBug)
+
+    assert harness.take_job().subject == "b"
+
+    (taker,) = harness.board.takers
+    assert harness.board.has_failed(taker, Job(kind="pin", subject="a", owners=(PROFILE,)))
+
+
 def test_token_needs_the_grant_and_all_repositories_and_hears_nothing_of_a_job_without_them(harness):
     harness.post(WEB)
     issue_token = replace(GRANTED_ADA, only=harness.get_item_id(harness.issue))

@@ -4,9 +4,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any, TypeVar
 
+from bot.api.bugs import convert_bugs
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.frozen import replace
 from bot.features.agents.runs.jobs.booking import JobUseCalled
 from bot.features.agents.runs.jobs.watcher import restore_leases
@@ -130,7 +131,14 @@ class JobService:
         self.board.add_lease(lease)
         leased = None
         try:
-            leased = await self.describe_lease(caller, lease)
+            with convert_bugs(f"the job for {job.subject}"):
+                leased = await self.describe_lease(caller, lease)
+        except OperationFailed as failure:
+            if not find_job_booking(token, caller.state):  # Then the job pauses, and its wait names the faults.
+                self.board.end_try(lease, caller.ports.now(), has_fault=True)
+            if lease.posted:
+                lease.posted.end(CrewFault.AGENT_FAILED, str(failure))
+            raise
         finally:
             if leased is None and find_job_booking(token, caller.state):
                 self.board.mark_lost(lease)
