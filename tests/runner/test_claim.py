@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.errors import Outage
+from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
@@ -45,7 +45,10 @@ class ClaimHarness:
 
     async def answer(self, _, request):
         self.requests.append(request)
-        return self.answers.pop(0)
+        answer = self.answers.pop(0)
+        if isinstance(answer, Exception):
+            raise answer
+        return answer
 
     def claim(self, **job):
         named = {"item": ITEM, "repository": "acme/api", "number": 1, "title": "", "url": "", "language": "en"}
@@ -215,3 +218,25 @@ async def test_token_that_reached_the_log_is_masked_in_the_transcript(harness):
     await transcript.send_rest(timeout_seconds=600)
 
     assert "pushed with ***" in harness.requests[-1].text
+
+
+async def test_end_that_the_bot_cannot_record_still_charges_time_and_cost(harness):
+    claim = harness.claim()
+    run_agent(claim, 9, 2)
+    harness.answers = [OperationFailed("runs.end has met a bug"), EndResult("It is given back.")]
+
+    await claim.end(AttemptResult(Ending.NO_CHANGE, "nothing was changed"))
+
+    last = harness.requests[-1]
+    assert (last.ending, last.seconds, last.dollars) == (Ending.VANISHED, 9, 2)
+
+
+async def test_failed_heartbeat_allows_no_push(harness):
+    claim = harness.claim()
+    claim.begin_stage("push", "pushing")
+    harness.answers = [OperationFailed("runs.beat has met a bug")]
+
+    with pytest.raises(OperationFailed) as raised:
+        await claim.ensure_still_valid()
+
+    assert claim.describe_failed_call(raised.value).ending is Ending.PUSH_FAILED

@@ -75,7 +75,6 @@ async def resume(machine):
     await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))
 
 
-@pytest.mark.guard
 async def test_failed_heartbeat_before_a_push_pushes_nothing_and_keeps_the_work(machine):
     async with fail_calls(machine, "runs.beat", lambda params: params.get("pushing")):
         assert await run_once(machine, "echo one > table.txt") == ["push-failed"]
