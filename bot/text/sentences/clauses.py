@@ -21,7 +21,8 @@ from bot.text.phrases import (
 )
 from bot.text.relations import DirectedRelation, GrammarSettings
 from bot.text.sentences import sentence_patterns
-from bot.text.sentences.parents import parse_parent_or_child_relation
+from bot.text.sentences.parent_subjects import is_own_item_the_subject
+from bot.text.sentences.parents import is_kinship_about_own_item, parse_parent_or_child_relation
 from bot.text.sentences.relation_phrases import (
     RelationPhraseMatch,
     find_phrase_before_items,
@@ -112,6 +113,8 @@ class _SentenceAroundItems:
     """Whether a relation was found for the items that the line mentions before these."""
     continues: bool
     """Whether the sentence follows a semicolon."""
+    previous: Sequence[str]
+    """The words of the sentence before this one in the line."""
 
 
 def find_stated_relations(words: Sequence[Token], grammar: GrammarSettings) -> Iterator[StatedRelation | None]:
@@ -122,6 +125,7 @@ def find_stated_relations(words: Sequence[Token], grammar: GrammarSettings) -> I
     is_duplicate_closure = _closes_as_duplicate(words, spellings)
     quoted_indices = _find_indices_of_quoted_words(spellings)
     sentence_start = 0
+    previous: Sequence[str] = ()
     has_subject = False
     sentence_ends = [
         index for index, word in enumerate(spellings) if word in SENTENCE_ENDS and _is_sentence_end(words, index)
@@ -138,7 +142,9 @@ def find_stated_relations(words: Sequence[Token], grammar: GrammarSettings) -> I
             if not (is_question and _is_question_about_relation(before, rest)) and not (
                 item_index in quoted_indices and item_index - 1 in quoted_indices
             ):
-                sentence = _SentenceAroundItems(before, rest, words[item_index].naming, has_subject, continues)
+                sentence = _SentenceAroundItems(
+                    before, rest, words[item_index].naming, has_subject, continues, previous
+                )
                 relation = _find_sentence_relation(sentence, words[begin : item_index + 1], grammar)
             if is_duplicate_closure and (relation is None or relation.word == _MEANS_DUPLICATES):
                 relation = StatedRelation(_MEANS_DUPLICATES, relation.begin if relation else words[item_index].begin)
@@ -147,6 +153,7 @@ def find_stated_relations(words: Sequence[Token], grammar: GrammarSettings) -> I
             else:
                 has_subject = relation is not None
             yield relation
+        previous = spellings[max(sentence_start, sentence_end - MAX_CONTEXT_WORDS) : sentence_end]
         sentence_start = sentence_end + 1
 
 
@@ -163,7 +170,7 @@ def _find_sentence_relation(
         return None
     kinship = parse_parent_or_child_relation(before, rest) if sentence.naming in _WHOLE_ITEM_NAMINGS else None
     if kinship is not None and not sentence_patterns.says_relation_ended(rest):
-        return StatedRelation(kinship, words[0].begin)
+        return StatedRelation(kinship, words[0].begin, is_kinship_about_own_item(before, sentence.previous))
     phrase = find_phrase_before_items(before, grammar)
     may_be_construction = sentence.naming not in _NON_ITEM_NAMINGS or not (
         ORDERING_WORDS.isdisjoint(before) and ORDERING_WORDS.isdisjoint(rest)
@@ -172,6 +179,7 @@ def _find_sentence_relation(
         meaning = sentence_patterns.match_relation_sentence_pattern(before, rest)
         if meaning is not None and (meaning.sure or phrase is None):
             is_certain = meaning.sure and sentence.naming is not ReferenceStyle.ADDRESS
+            is_certain = is_certain and _has_subject_that_relation_needs(meaning.word, meaning.subject, sentence)
             return StatedRelation(meaning.word, words[-1].begin, is_certain)
     if phrase is None or not _is_phrase_current_and_about_own_item(sentence, phrase):
         return None
@@ -240,6 +248,8 @@ def _is_relation_certain(
         return False
     if _introduces_sub_issues(before, phrase):
         return True
+    if not _has_subject_that_relation_needs(phrase.word, before[: phrase.begin], sentence):
+        return False
     if list(before[: phrase.begin][-2:]) == [ITEM, "("] and before[0] not in _CLOSING_VERBS:
         return False  # "Follow-up of #3 (depends on #5)" may be said of either
     if not _REBASE_WORDS.isdisjoint(extract_last_clause(before)):
@@ -256,6 +266,19 @@ def _is_relation_certain(
         return False  # "Tighter warnings; solved by #3"
     namings = (ReferenceStyle.PLAIN,) if wording in CREDIT_PHRASES else _WHOLE_ITEM_NAMINGS
     return subject is OwnItemSubjectCertainty.NAMED and sentence.naming in namings and not phrase.described
+
+
+def _has_subject_that_relation_needs(
+    word: DirectedRelation, preceding: Sequence[str], sentence: _SentenceAroundItems
+) -> bool:
+    """Return whether ``word`` makes no parent, or is said of the text's own item by the words ``preceding`` it."""
+    if word.relation is not Relation.PART_OF:
+        return True
+    if word.inverse:  # Only a plan has parts, so "it" can hardly be anything else.
+        return is_own_item_the_subject(extract_last_clause(preceding))
+    if sentence.has_subject and ITEM in preceding:  # In "Fixes #3 and is part of #1", the subject stays the same.
+        return is_own_item_the_subject(preceding[len(preceding) - preceding[::-1].index(ITEM) :])
+    return is_own_item_the_subject(preceding, sentence.previous, sentence.rest)
 
 
 def _are_items_not_object_of_phrase(sentence: _SentenceAroundItems, phrase: RelationPhraseMatch) -> bool:

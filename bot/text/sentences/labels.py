@@ -3,9 +3,10 @@
 from collections.abc import Sequence
 
 from bot.basics.vocabulary import Relation
-from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, RELATION_LABELS, RELATION_PHRASES
+from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, MEANS_PART_OF, RELATION_LABELS, RELATION_PHRASES
 from bot.text.relations import DirectedRelation, GrammarSettings, get_default_relation_words
 from bot.text.sentences import sentence_patterns
+from bot.text.sentences.parent_subjects import is_own_item_the_subject
 from bot.text.sentences.subjects import has_own_item_as_subject
 from bot.text.sentences.tokens import ITEM, NEW_LINE, Token
 from bot.text.sentences.word_lists import (
@@ -83,6 +84,8 @@ def _match_relation_phrase_at_end(words: Sequence[str], grammar: GrammarSettings
         phrase = " ".join(words[begin:])
         word = look_up_relation_of_phrase(phrase, grammar) or RELATION_LABELS.get(phrase)
         if word is not None:
+            if word == MEANS_PART_OF and phrase in RELATION_PHRASES and not is_own_item_the_subject(words[:begin]):
+                return None
             parts = word == MEANS_CONTAINS  # "We split it into these sub-tasks", "The work consists of"
             return word if parts or has_own_item_as_subject(words[:begin]) else None
     if len(words) > 1 and words[-1] in OWN_ITEM_WORDS and NEGATIONS.isdisjoint(words):  # "Duplicates of this"

@@ -12,6 +12,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import MEANS_CONTAINS, MEANS_PART_OF
 from bot.text.relations import DirectedRelation
 from bot.text.sentences.groups import GroupMember, LineWithItemGroups
+from bot.text.sentences.parent_subjects import is_own_item_the_subject, may_describe_own_item
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import (
     ARTICLES,
@@ -107,8 +108,10 @@ _PARENT_IN_PASSING = compile_lazily(
     rf"(?:parent (?:epic |issue |ticket |task |story )?|(?:ticket|issue|epic|epopee|tache) parente? )(?:[:(] )?{ITEM} "
 )
 """Matches a pointer to the parent anywhere in a sentence, as in ``(see parent issue #1)``."""
+_AS_PART_OF_WORDS = r"(?:as (?:a )?part of|dans le cadre d[eu])"
+_AS_PART_OF = compile_lazily(_AS_PART_OF_WORDS)
 _AS_PART_OF_PLAN = compile_lazily(
-    rf"(?:{_SUBJECT}|[\w ]* (?:, )?)(?:as (?:a )?part of|dans le cadre d[eu]) "
+    rf"(?:{_SUBJECT}|[\w ]* (?:, )?){_AS_PART_OF_WORDS} "
     rf"(?:{_WORK_PIECE_NOUN}{_NUMBERS}{_OF})?"
     rf"(?=(?:[\w(.]+ ){{0,6}}{_PLAN_NOUN}|{_PROJECT_NOUN}|{ITEM} , we (?:need|should|must|want) ){_PARENT}"
 )
@@ -146,6 +149,14 @@ def parse_parent_or_child_relation(before: Sequence[str], rest: Sequence[str]) -
     if _PARENT_SENTENCE.match(sentence) or _PARENT_IN_PASSING.match(sentence):
         return MEANS_PART_OF
     return MEANS_CONTAINS if _CHILDREN_SENTENCE.match(sentence) else None
+
+
+def is_kinship_about_own_item(before: Sequence[str], previous_sentence: Sequence[str]) -> bool:
+    """Return whether the words ``before`` a parent or children have no other subject than the text's own item."""
+    if before and before[0] in ("it", "c"):
+        return is_own_item_the_subject(before[:1], previous_sentence)
+    planned_work, *plan = _AS_PART_OF.split(" ".join(before))
+    return not plan or may_describe_own_item(planned_work.split())
 
 
 def find_item_marked_as_parent(named: LineWithItemGroups) -> GroupMember | None:

@@ -45,6 +45,8 @@ class SentencePatternMatch(NamedTuple):
     """Whether the text's own item is one end of the relation and the named items are the other, with no noun
     between them.
     """
+    subject: Sequence[str] = ()
+    """The words of the sentence before those that state the relation. It is empty if the items are the subject."""
 
 
 _CLOSES = DirectedRelation(Relation.CLOSES)
@@ -170,7 +172,7 @@ _RULES_AFTER_ITEMS = (
         ),
         MEANS_BLOCKS,
     ),
-    (r"is (?:the|its|our) (?:parent|epic)\b", MEANS_PART_OF),
+    (rf"is (?:the|its|our) (?:parent|epic)\b(?!(?: \w+)? (?:of|for) (?!{_THIS}))", MEANS_PART_OF),
     (r"en (?:a|ont)(?: aussi)? besoin", MEANS_BLOCKS),
     (r"en est un doublon", DirectedRelation(Relation.DUPLICATES, inverse=True)),
 )  # fmt: skip
@@ -267,7 +269,8 @@ def match_relation_sentence_pattern(before: Sequence[str], after: Sequence[str])
                 has_clear_subject = (
                     rate_whether_subject_is_own_item(before[:verb_index]) is not OwnItemSubjectCertainty.UNCLEAR
                 )
-                return SentencePatternMatch(word, has_clear_subject and not match.groupdict().get("noun"))
+                is_sure = has_clear_subject and not match.groupdict().get("noun")
+                return SentencePatternMatch(word, is_sure, before[:verb_index])
         for pattern_before, pattern_after, word, sure in _COMPILED_RULES_AROUND:
             if pattern_after.match(text_after) and pattern_before.search(clause_text):
                 return SentencePatternMatch(word, sure and direct)
