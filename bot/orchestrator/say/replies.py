@@ -54,6 +54,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quote_as_code
 from bot.text.relations import list_canonical_relation_words
+from bot.text.sentence_quotes import extract_sentence
 from bot.text.templates import Markdown
 from bot.work.endings import get_end_reason
 from bot.work.plan import compute_progress, is_finished_plan
@@ -392,6 +393,7 @@ def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
         part
         for part in (
             link_section,
+            _render_guesses(item, audience.list_visible_links(item), audience),
             _explain_order(item, audience),
             _render_partly_read_notice(item, audience),
             feature_lines,
@@ -451,8 +453,6 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
 def _render_proof(proof: Proof, audience: Audience) -> Markdown:
     texts = TEXTS[audience.language]
     comment = proof.origin.comment
-    words = audience.words(proof.words.text)
-    quote = quote_as_code(words[proof.words.start : proof.words.end]) if words is not None else ""
     if proof.clue:
         place = texts.inferred_place(clue=proof.clue.value)
     else:
@@ -460,10 +460,25 @@ def _render_proof(proof: Proof, audience: Audience) -> Markdown:
     return texts.proof(
         login=proof.provenance.login,
         right=proof.provenance.right.name.lower(),
-        words=Markdown(quote),
+        words=Markdown(_quote_proof(proof, audience)),
         place=place,
         name=audience.render_item_link(proof.origin.item),
     )
+
+
+def _quote_proof(proof: Proof, audience: Audience) -> str:
+    """Quote the sentence that ``proof`` is in, or nothing once its text is erased.
+
+    Readers who may only know of its repository, by ``trust``, get no more than the words that make the link.
+    """
+    source = audience.words(proof.words.text)
+    if source is None:
+        return ""
+    start, end = proof.words.start, proof.words.end
+    if not audience.may_read_code(proof.origin.item.repo):
+        return quote_as_code(source[start:end])
+    sentence = extract_sentence(source, start, end, hides_repositories=not _may_quote_references(audience))
+    return quote_as_code(sentence, len(sentence))
 
 
 def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
