@@ -34,7 +34,7 @@ from bot.record.message import MistakeNoted
 from bot.record.payload import Received, TextsErased, UnparkChoice, Unparked
 from bot.replica.assembly import Replica
 from bot.system.tasks import wait_for
-from bot.work.plan import compute_progress
+from bot.work.count import count_plan
 
 ANSWER_TIMEOUT_SECONDS = 30.0
 """How long the terminal waits for its answer."""
@@ -49,7 +49,7 @@ async def report_item_status(caller: Caller, params: types.StatusArguments) -> t
     description = await caller.describe_item(item)
     state = caller.state
     work = caller.build_work_model()
-    counts = compute_progress(item, work)
+    count = count_plan(item, work)
     links = sorted(
         link
         for link in state.list_links_in_effect(item)
@@ -59,7 +59,7 @@ async def report_item_status(caller: Caller, params: types.StatusArguments) -> t
         "ok": True,
         **description,
         **caller.describe_status(item, work),
-        "progress": {"done": counts.done, "total": counts.total, "dropped": counts.dropped},
+        "progress": {"done": count.done, "total": count.total, "dropped": count.dropped, "also_open": count.also_open},
         "links": [
             {
                 "source": str(caller.format_item_name(link.source)),

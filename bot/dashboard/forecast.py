@@ -33,6 +33,7 @@ from bot.work.activity import (
     assess_plan_activity,
     find_closed_parts_of_dropped_items,
 )
+from bot.work.count import count_plan
 from bot.work.plan import (
     combine_final_statuses,
     compute_progress,
@@ -130,8 +131,9 @@ def forecast_completion(
         return Forecast(translate(message("This plan is closed.")))
     work = audience.work
     contained_items = find_contained_work(master, work)
-    plans = [master, *(item for item in contained_items if has_own_work_items(item, work))]
-    items = {item for plan in plans for item in compute_progress(plan, work).items} - {master}
+    own_items = count_plan(master, work).items
+    inner_plans = (item for item in contained_items if has_own_work_items(item, work))
+    items = own_items.union(*(compute_progress(plan, work).items for plan in inner_plans)) - {master}
     open_items = set(filter(work.is_open, items))
     items |= find_closed_parts_of_dropped_items(items, work)
     unticked = [task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks]
@@ -163,7 +165,7 @@ def forecast_completion(
     result = _build_forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
         result = _add_track_record(result, history, work.today, language)
-    if not (sub_items := items - compute_progress(master, work).items):
+    if not (sub_items := items - own_items):
         return result
     note = translate(_SUB_ITEMS_TEXT) % {"open": len(sub_items & open_items), "closed": len(sub_items - open_items)}
     return replace(result, details=(*result.details, note))
@@ -181,9 +183,8 @@ def count_progress_on_days(ends: Iterable[Instant], master: IssueId, audience: A
 
     Checklists have no dates, so they count as they are today.
     """
-    plan_progress = compute_progress(master, audience.work)
-    pieces = (piece.items for piece in plan_progress.pieces if piece.items)
-    tasks = plan_progress.counted_tasks
+    pieces = (piece.items for piece in count_plan(master, audience.work).pieces if piece.items)
+    tasks = compute_progress(master, audience.work).counted_tasks
     history = _build_history(pieces, audience)
     ticked = sum(bool(task.ticked) for task in tasks)
     counts = ((end, *history.count_progress_at(end // DAY)) for end in ends)

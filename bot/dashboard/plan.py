@@ -62,10 +62,12 @@ class PlanPresenter:
             item: end.value for end in ends for item in chain(*self.rollup.list_ended_pieces(end))
         }
 
-    @property
+    @cached_property
     def contained_items(self) -> Mapping[IssueId, IssueId]:
         """The plan's work at any depth, each item mapped to its parent nearest to the plan."""
-        return find_contained_work(self.master, self.audience.work)
+        parents = find_contained_work(self.master, self.audience.work)
+        named_pulls = sorted(self.rollup.count.items - parents.keys())
+        return {**parents, **dict.fromkeys(named_pulls, self.master)}
 
     @cached_property
     def forecast(self) -> Forecast:

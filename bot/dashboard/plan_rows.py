@@ -18,6 +18,13 @@ class DoneOfTotal(TypedDict):
     total: int
 
 
+class CountRow(DoneOfTotal):
+    """The numbers of a progress bar."""
+
+    also_open: int
+    """The open tasks that ``total`` does not show."""
+
+
 class WorkRow(TypedDict):
     """An item of a plan, as a row of a list or a node of a graph."""
 

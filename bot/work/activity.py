@@ -11,6 +11,7 @@ from bot.basics.vocabulary import DAY, Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.claims import CLAIMS
+from bot.work.count import count_plan
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
@@ -73,7 +74,9 @@ def assess_plan_activity(plan: IssueId, work: WorkModel) -> PlanActivity:
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
         liveness = PlanLiveness.CLOSED
-    elif not (own_progress.total or work.find_direct_dependencies(plan) or work.find_reasons_against_closing(plan)):
+    elif not (
+        count_plan(plan, work).total or work.find_direct_dependencies(plan) or work.find_reasons_against_closing(plan)
+    ):
         liveness = PlanLiveness.EMPTY
     elif idle_days >= 7 * DORMANT_AFTER_WEEKS:
         liveness = PlanLiveness.DORMANT

@@ -1,4 +1,4 @@
-"""Computes the work of a plan: its pieces, how many of them are done, and the open items that it still waits for."""
+"""Computes the work of a plan: its pieces, and the open items that it still waits for."""
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
@@ -53,31 +53,17 @@ class PlanProgress:
     @property
     def open_count(self) -> int:
         """The number of open pieces and of unticked checkboxes outside the total."""
-        return self.total - self.done + sum(not task.ticked for task in self.uncounted_tasks)
+        return sum(piece.end is None for piece in self.pieces) + sum(not task.ticked for task in self.uncounted_tasks)
 
     @property
     def ticked_criteria_count(self) -> int:
         """The number of acceptance criteria that are ticked."""
         return sum(bool(criterion.ticked) for criterion in self.criteria)
 
-    def list_pieces_with_status(self, final_status: WorkStatus | None) -> list[Piece]:
-        """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
-        return [piece for piece in self.pieces if piece.end is final_status]
-
     @property
-    def done(self) -> int:
-        """The number of pieces that are done."""
-        return len(self.list_pieces_with_status(WorkStatus.DONE))
-
-    @property
-    def dropped(self) -> int:
-        """The number of pieces that were dropped."""
-        return len(self.list_pieces_with_status(WorkStatus.DROPPED))
-
-    @property
-    def total(self) -> int:
-        """The number of pieces, not counting dropped ones."""
-        return len(self.pieces) - self.dropped
+    def has_work(self) -> bool:
+        """Whether the plan has a piece that was not dropped."""
+        return any(piece.end is not WorkStatus.DROPPED for piece in self.pieces)
 
     @property
     def items(self) -> set[IssueId]:
@@ -114,19 +100,9 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     originals = {item: work.resolve_duplicate(item) for item in known_work_items}
     pulls = {item for item in originals if is_pull_request(item, work)}
     issues = {*originals, *originals.values()} - pulls
-    solving_pulls = _find_pulls_that_solve_issues(pulls, issues, work)
-    pieces: list[Piece] = []
-    counted_items = {plan}
-    for entry in entries:
-        named_items = [item for item in entry.items if item in work.state.items]
-        items = tuple(dict.fromkeys(work.resolve_duplicate(item) for item in named_items if item not in solving_pulls))
-        if items:
-            # One pull request may do what several entries ask for.
-            if not counted_items.issuperset(items) or all(is_pull_request(item, work) for item in items):
-                pieces.append(Piece(items, combine_final_statuses(items, work), entry))
-                counted_items.update(items)
-        elif not named_items and (entry.ticked is not None or entry.unresolved):
-            pieces.append(Piece((), WorkStatus.DONE if entry.ticked else None, entry))
+    solving_pulls = find_pulls_that_solve_issues(pulls, issues, work)
+    pieces = _build_pieces_of_entries(plan, solving_pulls, work)
+    counted_items = {plan}.union(*(piece.items for piece in pieces))
     solving_pulls |= pulls.intersection(item for entry in entries for item in entry.cites)
     # A pull request that names several of the issues delivers them, although it may not close them.
     solving_pulls.update(pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1)
@@ -150,6 +126,23 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     )
 
 
+def _build_pieces_of_entries(plan: IssueId, solving_pulls: set[IssueId], work: WorkModel) -> list[Piece]:
+    """Build the pieces that the entries of ``plan`` stand for, in their order. No item is in two of them."""
+    entries = work.list_plan_work_entries(plan)
+    pieces: dict[int, Piece] = {}
+    counted_items = {plan}
+    # An item belongs to its own entry rather than to one that names several, whichever of them comes first.
+    for position, entry in sorted(enumerate(entries), key=lambda numbered: len(numbered[1].items)):
+        named_items = [item for item in entry.items if item in work.state.items]
+        originals = dict.fromkeys(work.resolve_duplicate(item) for item in named_items if item not in solving_pulls)
+        if items := tuple(item for item in originals if item not in counted_items):
+            pieces[position] = Piece(items, combine_final_statuses(items, work), entry)
+            counted_items.update(items)
+        elif not named_items and (entry.ticked is not None or entry.unresolved):
+            pieces[position] = Piece((), WorkStatus.DONE if entry.ticked else None, entry)
+    return [pieces[position] for position in sorted(pieces)]
+
+
 def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
     return any(
         part in work.state.items
@@ -159,7 +152,7 @@ def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
     )
 
 
-def _find_pulls_that_solve_issues(pulls: set[IssueId], issues: set[IssueId], work: WorkModel) -> set[IssueId]:
+def find_pulls_that_solve_issues(pulls: set[IssueId], issues: set[IssueId], work: WorkModel) -> set[IssueId]:
     """Return the ``pulls`` that close or implement one of ``issues``, and so form a single piece with that issue."""
     return {
         pull
@@ -254,7 +247,7 @@ def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId,
 def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``plan`` is still open although it has work, all of that work is done, and nothing blocks it."""
     plan_progress = compute_progress(plan, work)
-    is_finished = work.is_open(plan) and plan_progress.total > 0 and not plan_progress.open_count
+    is_finished = work.is_open(plan) and plan_progress.has_work and not plan_progress.open_count
     if (
         not is_finished
         or work.is_blocked(plan)

@@ -25,6 +25,11 @@ def render_status(status: WorkStatus, language: Language) -> Markdown:
     return TEXTS[language].status(value=status.value)
 
 
+def render_also_open(also_open: int, language: Language) -> Markdown:
+    """Render the words that follow "3 of 3 done" while ``also_open`` tasks are open beside that total."""
+    return Markdown(", ") + TEXTS[language].also_open(count=also_open) if also_open else Markdown("")
+
+
 def describe_left_out(repos: Iterable[RepoId], work: Graph, language: Language) -> Iterator[Markdown]:
     """Yield a phrase for each reason why a batch goes on without some of ``repos``. Hidden ones are not named."""
     names_by_reason = defaultdict[ReasonKind, set[str]](set)

@@ -72,7 +72,7 @@ def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(visi
         "Think: done",
         "Ask, see WAZAA#30: done",
     ]
-    assert found["rows"][1]["progress"] == {"done": 0, "total": 2}
+    assert found["rows"][1]["progress"] == {"done": 0, "total": 2, "also_open": 0}
     assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
     html = visitor.html(PAGE)
     for words in ("non prévue", "FLUENCE#21, abandonnée", "@anna", "ce plan attend", "Terminé : 2 sur 5"):
@@ -242,7 +242,7 @@ def test_pull_request_fixing_a_sub_issue_counts_as_inside_the_plan_in_all_views(
 
     assert contents.outside_items == plan.list_items_with_status(INDIRECT_LIST) == []
     assert [*map(name, convert_to_page_data(tree.build_tree(contents, None, 1))["rows"])] == [solved, waiting, pull]
-    assert plan.rollup.progress.total == count_plan_contents(contents)["open"]["own"] == 2
+    assert plan.rollup.count.total == count_plan_contents(contents)["open"]["own"] == 2
 
 
 @pytest.mark.slow

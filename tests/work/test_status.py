@@ -78,7 +78,7 @@ def test_original_issue_replaces_closed_duplicate_as_blocker_and_as_plan_part() 
     harness.comment_and_settle("anna", TOOLS, f"Depends on {CHORE}")
     harness.act_and_settle(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, TOOLS) == f"blocked; waits for {FLUENCE}"
-    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
+    assert "0 of 1 done · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
     harness.act_and_settle(acts.CloseIssue, "anna", FLUENCE)
     assert (standing(harness, TOOLS), harness.list_labels(TOOLS)) == ("ready", [])
@@ -163,7 +163,7 @@ def test_plan_entry_written_before_its_issue_exists_counts_once_in_rollup() -> N
     harness.settle()
     harness.comment_and_settle("anna", harness.create_issue("anna", "FLUENCE", "Agent"), f"Part of {PLAN}")
 
-    assert "0 of 1 done · 0 waiting · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
+    assert "0 of 1 done · 1 ready · changed" in harness.list_roll_up_texts(PLAN)[0]
 
 
 def test_declaring_pull_request_part_of_its_blocker_does_not_unblock_it() -> None:
@@ -251,7 +251,7 @@ def test_a_transferred_issue_keeps_its_claim_its_notes_and_its_place_in_a_plan()
     told = harness.call("ada", tools.Context("FLUENCE#21"))
 
     assert (told["holder"], [note["text"] for note in told["notes"]]) == ("ada", ["Half done"])
-    assert "0 of 1 done · 0 waiting · 1 in progress" in harness.list_roll_up_texts(PLAN)[0]
+    assert "0 of 1 done · 1 in progress" in harness.list_roll_up_texts(PLAN)[0]
     assert harness.call("ada", tools.Release(CHORE, token))["ok"]
 
 

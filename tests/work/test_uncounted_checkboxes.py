@@ -20,10 +20,9 @@ def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticke
     harness = PlanHarness(TEXT, sub_issues=(STORE,))
     harness.close(STORE)
     roll_up = harness.read_rollup()
-    assert "1 of 1 done" in roll_up
-    assert "checkboxes outside the total: 1 of 2 ticked" in roll_up
+    assert "`██████░░░░░░` 1 of 1 done · 1 open task without an issue · changed" in roll_up
     assert "**Without an issue**\n\n- Add a banner" in roll_up
-    assert "Ticked, outside the total: 1</summary>\n\n- Choose a printer" in roll_up
+    assert "Ticked tasks without an issue: 1</summary>\n\n- Choose a printer" in roll_up
     assert "can be closed" not in roll_up
 
     visitor = Visitor(harness)
@@ -32,7 +31,7 @@ def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticke
     assert expected.items() <= summary.items()
     assert summary["trend"][-1] == {"done": 1, "total": 1}
     assert expected.items() <= visitor.json("/review/gerivdb/WAZAA/29").items()
-    assert visitor.html(PAGE).count("<span>outside the total</span>") == 2
+    assert visitor.html(PAGE).count("<span>not counted</span>") == 2
 
     harness.edit_body("anna", PLAN, TEXT.replace("[ ] Add", "[x] Add"))
     assert "can be closed" in harness.read_rollup()

@@ -193,7 +193,7 @@ def _name_status(key: str) -> str:
 
 
 def _format_counts(result: ReadyList) -> str:
-    counts = (f"{count} {_name_status(key)}" for key, count in result["counts"].items())
+    counts = (f"{count} {_name_status(key)}" for key, count in result["counts"].items() if count or key == "ready")
     return ", ".join(counts) + (f". {result['message']}" if "message" in result else "")
 
 

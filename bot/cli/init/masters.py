@@ -4,12 +4,13 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import IssueRef, ItemKind, RepoId
+from bot.basics.vocabulary import IssueRef, ItemKind, Language, RepoId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import align_columns, collapse_whitespace, format_count
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.rows import ScannedPlan
 from bot.system.terminal import get_program_name
+from bot.work.texts import render_also_open
 
 MAX_LISTED_PLANS = 20
 MAX_PROPOSED_PLANS = 5
@@ -41,7 +42,7 @@ class PlanMenu:
         plans = [*self._describe_unlisted_plans(named), *self.listed]
         yield f"\n{format_count(len(plans), 'open plan')}{':' if plans else '.'}"
         rows = [
-            (f"{row_number:>3}", plan["item"], f"{plan['done']} of {plan['total']} done", _shorten_title(plan))
+            (f"{row_number:>3}", plan["item"], _describe_count(plan), _shorten_title(plan))
             for row_number, plan in enumerate(plans[:MAX_LISTED_PLANS], start=1)
         ]
         if rows:
@@ -97,9 +98,13 @@ class PlanMenu:
         return ref
 
 
+def _describe_count(plan: ScannedPlan) -> str:
+    return f"{plan['done']} of {plan['total']} done{render_also_open(plan['also_open'], Language.ENGLISH)}"
+
+
 def _is_worth_proposing(plan: ScannedPlan) -> bool:
     """Return whether the plan has open work and is not known to be written by an outsider."""
-    return bool(plan["trusted"] and plan["done"] < plan["total"])
+    return bool(plan["trusted"] and (plan["done"] < plan["total"] or plan["also_open"]))
 
 
 def _shorten_title(plan: ScannedPlan) -> str:

@@ -186,8 +186,6 @@ def _show_work_left_out(review: Review) -> None:
             print_safe_text(f"    {issue.turn['words']}")
     for line in review.lines_without_issue:
         print_safe_text(f"  {line}: no issue yet")
-    if review.uncounted:
-        print_safe_text(f"\nCheckboxes outside the total: {review.uncounted_ticked} of {review.uncounted} ticked")
 
 
 def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:

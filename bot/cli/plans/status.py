@@ -61,6 +61,7 @@ from bot.state.views import (
 )
 from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name
+from bot.work.count import count_plan
 from bot.work.plan import compute_progress
 from bot.work.texts import list_reason_texts
 
@@ -278,6 +279,7 @@ class ProgressCounts(TypedDict):
     done: int
     total: int
     dropped: int
+    also_open: int
 
 
 class ItemWork(TypedDict):
@@ -294,11 +296,12 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
     row = _build_item_status(ledger, item)
     audience = ledger.build_audience()
     plan_progress = compute_progress(item, audience.work)
+    count = count_plan(item, audience.work)
     explained = audience.work.explain_status(item) if row.seen else None
     work: ItemWork = {
         "status": explained.status.value if explained else None,
         "reasons": list_reason_texts(explained, audience.render_short_name, audience.words) if explained else [],
-        "progress": {"done": plan_progress.done, "total": plan_progress.total, "dropped": plan_progress.dropped},
+        "progress": {"done": count.done, "total": count.total, "dropped": count.dropped, "also_open": count.also_open},
         "uncounted": len(plan_progress.uncounted_tasks),
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
     }
@@ -313,7 +316,7 @@ def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None
     row = _build_item_status(ledger, item)
     audience = ledger.build_audience()
     is_plan = bool(row.seen) and (
-        item in find_master_issues(ledger.state) or bool(compute_progress(item, audience.work).pieces)
+        item in find_master_issues(ledger.state) or bool(count_plan(item, audience.work).pieces)
     )
     if is_plan:
         headline = format_headline(stage, sum_plan_usage(item, audience.work)) if stage else ""

@@ -134,6 +134,7 @@ class PlanReport:
                 *(WorkTask(title=title) for title in ticked),
             ],
             "uncounted_ticked": [WorkTask(title=title) for title in ticked_uncounted],
+            "uncounted_pulls": [*map(self._describe_item, summary.count.uncounted_pulls)],
             "dropped": self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DROPPED)),
         }
         activity = assess_plan_activity(item, self._audience.work)

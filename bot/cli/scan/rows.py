@@ -50,7 +50,9 @@ class ScannedPlan(ScannedItem, PlanCounts):
     last_progress: str | None
 
 
-WorkGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "done", "uncounted_ticked", "dropped"]
+WorkGroup = Literal[
+    "waiting", "in_progress", "on_hold", "ready", "tasks", "done", "uncounted_ticked", "uncounted_pulls", "dropped"
+]
 
 
 class PlanRollUp(ScannedPlan):

@@ -4,10 +4,13 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
+from itertools import chain
+from typing import Literal
 
 from rich.progress import BarColumn, Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 from rich.text import Text
 
+from bot.basics.vocabulary import Language
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text, replace_hidden_characters
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
@@ -16,7 +19,9 @@ from bot.features.upkeep.plan_finder.facts import ListGapReason
 from bot.features.upkeep.plan_finder.report import PlanFileLink
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
+from bot.work.count import count_filled_cells
 from bot.work.reasons import WorkStatus
+from bot.work.texts import render_also_open
 
 Row = tuple[str | Text, ...]
 MAX_PLANS_SHOWN = 12
@@ -26,7 +31,8 @@ MAX_PLAN_FILES_SHOWN = 12
 BAR_WIDTH = 10
 MAX_FOLDED_NAMES = 3
 """How many dormant plans, and how many empty ones, are named in the line that stands for them all."""
-_GROUP_LABELS: dict[WorkGroup, str] = {
+_CountedGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "dropped"]
+_GROUP_LABELS: dict[_CountedGroup, str] = {
     "waiting": "blocked",
     "in_progress": "in progress",
     "on_hold": "on hold",
@@ -34,10 +40,10 @@ _GROUP_LABELS: dict[WorkGroup, str] = {
     "tasks": "without an issue",
     "dropped": "dropped",
 }
-_ALL_GROUP_LABELS: dict[WorkGroup, str] = {
-    **_GROUP_LABELS,
+_FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
     "done": "done",
-    "uncounted_ticked": "ticked, outside the total",
+    "uncounted_ticked": "ticked tasks without an issue",
+    "uncounted_pulls": "pull requests that name the plan in their title or branch",
 }
 _OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS.items() if key in ("waiting", "in_progress", "ready")}
 _TABLE_GROUP_ORDER: tuple[WorkGroup, ...] = (
@@ -48,6 +54,7 @@ _TABLE_GROUP_ORDER: tuple[WorkGroup, ...] = (
     "tasks",
     "done",
     "uncounted_ticked",
+    "uncounted_pulls",
     "dropped",
 )
 _TASK_STATUS_BY_GROUP = {"tasks": "no issue", "done": "done", "uncounted_ticked": "ticked"}
@@ -226,7 +233,7 @@ def _render_roll_up(plan: PlanRollUp, headline: str, width: int | None) -> Itera
     yield from _render_plan(plan, width, headline)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
-    for key, label in _ALL_GROUP_LABELS.items():
+    for key, label in chain(_GROUP_LABELS.items(), _FURTHER_GROUP_LABELS.items()):
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
@@ -325,11 +332,10 @@ def _render_progress(plan: ScannedPlan) -> Text:
     done = plan["done"]
     total = plan["total"]
     parts = [f"{done} of {total} done" if total else "no work is linked yet"]
-    parts += [f"{plan[key]} {label}" for key, label in _GROUP_LABELS.items() if plan[key]]
-    if plan["uncounted"]:
-        parts.append(f"checkboxes outside the total: {plan['uncounted_ticked']} of {plan['uncounted']} ticked")
+    labels = _GROUP_LABELS | {"tasks": f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"}
+    parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
     if plan["criteria"]:
-        parts.append(f"criteria: {plan['criteria_met']} of {plan['criteria']}")
+        parts.append(f"criteria met: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == PlanLiveness.DORMANT:
         parts.append("dormant")
     if plan["state"] != "open":
@@ -340,9 +346,11 @@ def _render_progress(plan: ScannedPlan) -> Text:
 def _render_bar(plan: ScannedPlan, label: str = "") -> Text:
     done = plan["done"]
     total = plan["total"]
-    filled = done * BAR_WIDTH // max(1, total)
+    also_open = plan["also_open"]
+    filled = count_filled_cells(BAR_WIDTH, done=done, total=total, also_open=also_open)
+    label = label or f"{done}/{total}{render_also_open(also_open, Language.ENGLISH)}"
     empty = "░" * (BAR_WIDTH - filled)
-    return Text.assemble(("█" * filled, "green"), (empty, "dim"), f" {label or f'{done}/{total}'}")
+    return Text.assemble(("█" * filled, "green"), (empty, "dim"), f" {label}")
 
 
 def _render_heading(title: str, detail: str) -> Text:

@@ -34,8 +34,8 @@ from bot.dashboard.paging import FirstRows
 from bot.features.upkeep.plan_finder.uses.report import describe_uses
 from bot.state.feature_tables.uses import list_uses
 from bot.state.repo_settings import list_masters_in_order
+from bot.work.count import count_plan
 from bot.work.graph import find_reachable
-from bot.work.plan import compute_progress
 
 MAX_MAP_NODES = 30
 """The map has fewer nodes than a plan's graph, since repositories often depend on each other in both directions."""
@@ -245,12 +245,13 @@ class DependencyMap:
 
     def _describe_plan(self, plan: IssueId) -> MapPlan:
         item = self._viewer.describe_item(plan)
-        plan_progress = compute_progress(plan, self._work)
+        count = count_plan(plan, self._work)
         name = f"{item.repository}/{plan.number}"
         return {
             "item": item,
-            "done": plan_progress.done,
-            "total": plan_progress.total,
+            "done": count.done,
+            "total": count.total,
+            "also_open": count.also_open,
             "url": _build_map_url(plan=name),
             "path": f"/masters/{name}",
         }

@@ -4,14 +4,13 @@ from typing import TypedDict
 
 from bot.dashboard.graphs.drawing import Drawing, PlacedNode
 from bot.dashboard.paging import FirstRows
+from bot.dashboard.plan_rows import CountRow
 from bot.features.oversight.review.data import NamedItem
 from bot.features.upkeep.plan_finder.uses.report import UseRow
 
 
-class MapPlan(TypedDict):
+class MapPlan(CountRow):
     item: NamedItem
-    done: int
-    total: int
     url: str
     """The map of this plan."""
     path: str

@@ -35,8 +35,8 @@ def build_burn_up_chart(plan: PlanPresenter) -> BurnUpChart | None:
     audience = plan.audience
     prediction = plan.forecast
     state = audience.state
-    items = plan.rollup.progress.items
-    if not items or not plan.rollup.progress.total or plan.master not in state.items:
+    items = plan.rollup.count.items
+    if not items or not plan.rollup.count.total or plan.master not in state.items:
         return None
     last_day = (audience.now or state.recorded_at) // DAY
     if not audience.is_open(plan.master) and not plan.rollup.open:

@@ -10,12 +10,13 @@ from typing import NamedTuple, TypedDict
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.filters import ItemFilters, normalize_for_search
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
-from bot.dashboard.plan_rows import DoneOfTotal, FirstItems
+from bot.dashboard.plan_rows import CountRow, FirstItems
 from bot.features.oversight.review.data import NamedItem
 from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
+from bot.work.count import count_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
@@ -72,7 +73,7 @@ class ItemLine(_LinePlacement):
     waits_for: FirstItems
     blocks: int
     note: str
-    progress: DoneOfTotal | None
+    progress: CountRow | None
 
 
 PlanLine = TaskLine | ItemLine
@@ -114,7 +115,9 @@ class PlanContents:
         A pull request that solves another part has a line of its own only if something waits for it.
         """
         parts = list[PlanPart]()
-        for piece in whole_progress.pieces:
+        # An inner plan shows only the work that it brings into this one.
+        pieces = self.plan.rollup.count.pieces if whole == self.plan.master else whole_progress.pieces
+        for piece in pieces:
             parts += [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
         parts += (item for item in self.work.find_child_work_items(whole) if item in self._open_items)
         parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
@@ -154,7 +157,7 @@ class PlanContents:
                 "uncounted": self.progress[part.of].has_sub_issues and not part.entry.unresolved,
             }
         state = self.work.state
-        part_progress = self.progress.get(part)
+        count = count_plan(part, self.work) if part in self.progress or part in self.work.masters else None
         taken_by = find_taken_reason(part, state) if self.work.is_open(part) else None
         pull = taken_by.pull if taken_by else None
         blockers = (blocker.item for blocker in self.work.find_blockers(part))
@@ -172,7 +175,7 @@ class PlanContents:
             ),
             "blocks": self.plan.rollup.awaited[part] if status is WorkStatus.READY else 0,
             "note": self._explain_status(part),
-            "progress": {"done": part_progress.done, "total": part_progress.total} if part_progress else None,
+            "progress": {"done": count.done, "total": count.total, "also_open": count.also_open} if count else None,
         }
 
     def _explain_status(self, item: IssueId) -> str:

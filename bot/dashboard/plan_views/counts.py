@@ -16,6 +16,7 @@ class CountBreakdown(TypedDict):
     own: int
     shared: int
     repeated: int
+    """Always 0, since no item counts twice. Scripts may still read it."""
     below: int
     outside: int
 
@@ -35,7 +36,7 @@ def count_plan_contents(contents: PlanContents) -> ContentCounts:
     open_count, first_level_open_count = (
         sum(level[status] for status in (None, *OPEN_STATUSES)) for level in (all_levels, first_level)
     )
-    progress = contents.plan.rollup.progress
+    progress = contents.plan.rollup.count
     return {
         "statuses": {status.value: all_levels[status] for status in OPEN_STATUSES},
         "open": _break_down_count(
@@ -46,16 +47,15 @@ def count_plan_contents(contents: PlanContents) -> ContentCounts:
 
 
 def _break_down_count(count: int, first_level_count: int, progress_count: int, outside: int = 0) -> CountBreakdown:
-    """Break ``count`` down into the keys of the sum ``own`` + ``shared`` - ``repeated`` + ``below`` + ``outside``.
+    """Break ``count`` down into the keys of the sum ``own`` + ``shared`` + ``below`` + ``outside``.
 
-    ``first_level_count`` differs from ``progress_count`` if an entry names several items, or several entries
-    name one pull request.
+    ``first_level_count`` differs from ``progress_count`` if an entry names several items.
     """
     return {
         "count": count,
         "own": progress_count,
         "shared": max(first_level_count - progress_count, 0),
-        "repeated": max(progress_count - first_level_count, 0),
+        "repeated": 0,
         "below": count - first_level_count - outside,
         "outside": outside,
     }

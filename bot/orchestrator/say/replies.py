@@ -56,11 +56,12 @@ from bot.text.escape import quote_as_code
 from bot.text.relations import list_canonical_relation_words
 from bot.text.sentence_quotes import extract_sentence
 from bot.text.templates import Markdown
+from bot.work.count import count_plan
 from bot.work.endings import get_end_reason
-from bot.work.plan import compute_progress, is_finished_plan
+from bot.work.plan import is_finished_plan
 from bot.work.reasons import ReasonKind
 from bot.work.references import BlockerReference
-from bot.work.texts import describe_why_reference_is_unresolved, render_reasons, render_status
+from bot.work.texts import describe_why_reference_is_unresolved, render_also_open, render_reasons, render_status
 
 MAX_COMMENT_CHARS = 60_000
 """The maximum number of code points in one comment. GitHub refuses more than 65,536, and the marker needs room."""
@@ -250,10 +251,10 @@ def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
     """Render the status of ``item`` with its reasons, and the progress of its work."""
     standing = audience.work.explain_status(item)
     language = audience.language
-    work_progress = compute_progress(item, audience.work)
+    count = count_plan(item, audience.work)
     if is_finished_plan(item, audience.work):
-        return TEXTS[language].finished_plan(total=work_progress.total)
-    shows_total = work_progress.items or item in audience.work.masters
+        return TEXTS[language].finished_plan(total=count.total)
+    shows_total = count.items or item in audience.work.masters
     reasons = standing.reasons
     if not _may_quote_references(audience):
         reasons = tuple(
@@ -262,8 +263,9 @@ def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
     return TEXTS[language].standing(
         status=render_status(standing.status, language),
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
-        done=work_progress.done,
-        total=work_progress.total if shows_total else 0,
+        done=count.done,
+        total=count.total if shows_total else 0,
+        also_open=render_also_open(count.also_open, language),
     )
 
 

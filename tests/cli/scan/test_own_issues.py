@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration, RepoName
 from bot.lab.sandbox import acts
-from bot.work.plan import compute_progress
+from bot.work.count import count_plan
 from bot.work.status import build_work_for_readers
 from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import parse_form_fields, sign_in_with_key
@@ -49,9 +49,7 @@ def test_scan_reports_same_progress_as_bot_for_master_issue_created_from_plan_fi
     person(hub.world, "anna")
 
     def count_pieces():
-        return compute_progress(
-            harness.get_item_id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)
-        ).total
+        return count_plan(harness.get_item_id(f"WAZAA#{number}"), build_work_for_readers(harness.state, None)).total
 
     def scan():
         found = run.scan_into_new_folder("gerivdb/WAZAA")

@@ -33,8 +33,9 @@ from bot.state.feature_tables.repairs import (
     list_repairable_failures,
 )
 from bot.state.imports import get_link_times_known_since
+from bot.work.count import count_plan
 from bot.work.endings import is_dropped
-from bot.work.plan import can_be_closed, compute_progress
+from bot.work.plan import can_be_closed
 from bot.work.ranking import is_in_backlog
 from bot.work.reasons import WorkStatus
 
@@ -185,7 +186,7 @@ def find_closable_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | N
     if not can_be_closed(master, work.model):
         return None
     since = max(map(work.get_state_since, (master, *work.get_plan_items(master))))
-    return AwarenessSignal(AwarenessRuleId.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,))
+    return AwarenessSignal(AwarenessRuleId.CLOSABLE, master, since, (), (count_plan(master, work.model).total,))
 
 
 def _is_on_hold(item: IssueId, work: OpenWork) -> bool:

@@ -80,6 +80,7 @@ from bot.state.feature_tables.pull_tests import (
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
+from bot.work.count import count_plan
 from bot.work.endings import get_end_reason, is_left_out
 from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
 from bot.work.pulls import list_issues_worked_on
@@ -126,10 +127,12 @@ def describe_review(
         issue: question for issue in missing if (question := find_unconfirmed_no_change(issue, audience.state))
     }
     progress = compute_progress(plan, work)
+    count = count_plan(plan, work)
     return Review(
         item=name_item(plan, audience),
-        done=progress.done,
-        total=progress.total,
+        done=count.done,
+        total=count.total,
+        also_open=count.also_open,
         uncounted=len(progress.uncounted_tasks),
         uncounted_ticked=len(progress.ticked_uncounted_tasks),
         pull_requests=pulls,

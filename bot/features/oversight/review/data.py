@@ -286,6 +286,8 @@ class Review:
     item: NamedItem
     done: int
     total: int
+    also_open: int
+    """The number of open tasks that ``total`` does not show."""
     uncounted: int
     """The number of checkboxes outside ``total``."""
     uncounted_ticked: int

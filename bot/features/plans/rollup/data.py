@@ -15,6 +15,7 @@ from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
+from bot.work.count import count_plan
 from bot.work.plan import compute_progress, find_remaining_items, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, WorkStatus
@@ -29,6 +30,8 @@ class PlanCounts(TypedDict):
 
     done: int
     total: int
+    also_open: int
+    """The open tasks that ``total`` does not show."""
     waiting: int
     in_progress: int
     ready: int
@@ -59,8 +62,10 @@ class PlanSummary:
         self._audience = audience
         work = audience.work
         self.progress = compute_progress(item, work)
+        self.count = count_plan(item, work)
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
-        by_status = group_by_status(find_remaining_items(item, work), work)
+        open_items = find_remaining_items(item, work).union(filter(work.is_open, self.count.items))
+        by_status = group_by_status(open_items, work)
         blocked = [
             _build_blocked_item(blocked_item, audience)
             for blocked_item in by_status.list_with_status(WorkStatus.BLOCKED)
@@ -86,12 +91,13 @@ class PlanSummary:
         """Whether the lists show more than the plan's own open pieces: blockers, or the work of inner plans."""
         if any(tasks for plan, tasks in self.open_tasks.items() if plan != self.item):
             return True
-        return len(self.open) > sum(bool(piece.items) for piece in self.progress.list_pieces_with_status(None))
+        return len(self.open) > sum(bool(piece.items) for piece in self.count.list_pieces_with_status(None))
 
     def count_by_status(self) -> PlanCounts:
         return {
-            "done": self.progress.done,
-            "total": self.progress.total,
+            "done": self.count.done,
+            "total": self.count.total,
+            "also_open": self.count.also_open,
             "waiting": len(self.waits),
             "in_progress": len(self.in_progress),
             "ready": len(self.ready),
@@ -99,7 +105,7 @@ class PlanSummary:
             "tasks": sum(map(len, self.open_tasks.values())),
             "uncounted": len(self.progress.uncounted_tasks),
             "uncounted_ticked": len(self.progress.ticked_uncounted_tasks),
-            "dropped": self.progress.dropped,
+            "dropped": self.count.dropped,
             "criteria": len(self.progress.criteria),
             "criteria_met": self.progress.ticked_criteria_count,
         }
@@ -120,7 +126,7 @@ class PlanSummary:
         since = self._audience.get_state_change_time
         pieces = (
             tuple(item for item in piece.items if work.get_final_status(item) is end)
-            for piece in self.progress.list_pieces_with_status(end)
+            for piece in self.count.list_pieces_with_status(end)
             if piece.items
         )
         return tuple(sorted(pieces, key=lambda items: (-max(map(since, items)), items)))
@@ -132,10 +138,10 @@ class RollupData(PlanSummary):
     def __init__(self, item: IssueId, audience: Audience) -> None:
         super().__init__(item, audience)
         links = audience.list_visible_links(item)
-        counted_items = self.progress.items
+        counted_items = self.count.items
         links_by_item = {get_other_end(link, item): link for link in reversed(links)}
         mentions = {get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)}
-        listed_items = counted_items.union(self.open)
+        listed_items = counted_items.union(self.open, self.count.uncounted_pulls)
         relation_counts = _count_mirrorable_links(item, links)
         self.related = {
             linked_item: link for linked_item, link in links_by_item.items() if linked_item not in listed_items
@@ -154,7 +160,7 @@ class RollupData(PlanSummary):
 
     @property
     def is_empty(self) -> bool:
-        has_entries = self.progress.pieces or self.progress.criteria
+        has_entries = self.count.pieces or self.count.uncounted_pulls or self.progress.criteria
         return not (has_entries or self.open or self.related or self.mentions)
 
 

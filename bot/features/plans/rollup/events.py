@@ -1,14 +1,21 @@
 """Produces the event that the progress of a master issue changed: how many pieces of its work are done, of how many."""
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.work.count import PlanCount, list_pieces_named_after_plan
 from bot.work.events import compute_work_transition
-from bot.work.plan import PlanProgress, compute_progress, find_items_that_pull_solves_or_mentions, is_pull_request
+from bot.work.plan import (
+    Piece,
+    PlanProgress,
+    compute_progress,
+    find_items_that_pull_solves_or_mentions,
+    is_pull_request,
+)
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
@@ -20,16 +27,20 @@ _Sums = dict[str, Counter[RepoId]]
 
 @dataclass(frozen=True, slots=True)
 class _PieceCounts:
-    """The counts of a plan's pieces, for all readers."""
+    """The counts of a plan's pieces, for all readers.
 
-    with_checkboxes: _Sums
-    without_checkboxes: _Sums
-    sub_issue_repos: frozenset[RepoId]
-    """The hidden repositories whose sub-issues take the plan's checkboxes out of the total."""
+    Checkboxes, and pull requests that are named after the plan, are stand-ins: they count only for readers who see
+    no work that replaces them.
+    """
+
+    with_stand_ins: _Sums
+    without_stand_ins: _Sums
+    replacing_repos: frozenset[RepoId]
+    """The hidden repositories whose work takes the stand-ins out of the total."""
 
     def get_sums(self, seen: frozenset[RepoId]) -> _Sums:
         """Return the counts for a reader who sees the repositories ``seen``."""
-        return self.without_checkboxes if seen & self.sub_issue_repos else self.with_checkboxes
+        return self.without_stand_ins if seen & self.replacing_repos else self.with_stand_ins
 
 
 def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
@@ -41,11 +52,11 @@ def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
     for item in _find_affected_plans(work_change.items, work_change.after):
         before = _count_pieces_by_repository(item, work_change.before)
         after = _count_pieces_by_repository(item, work_change.after)
-        # Checkboxes leave the total once, however many repositories with sub-issues a reader sees. A sum
+        # Stand-ins leave the total once, however many repositories with other work a reader sees. A sum
         # cannot say that, so readers are grouped by the first such repository that they see.
         repos = [
-            *sorted(before.sub_issue_repos & after.sub_issue_repos),
-            *sorted(before.sub_issue_repos ^ after.sub_issue_repos),
+            *sorted(before.replacing_repos & after.replacing_repos),
+            *sorted(before.replacing_repos ^ after.replacing_repos),
         ]
         for position in range(len(repos) + 1):
             seen = frozenset(repos[position : position + 1])
@@ -82,13 +93,14 @@ def _find_affected_plans(items: Collection[IssueId], work: WorkModel) -> list[Is
 
 
 def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
-    """Count the done pieces and all pieces of ``plan`` by repository.
+    """Count the done pieces and all pieces of ``plan`` by repository, so that they add up to ``count_plan``.
 
     A piece that all readers see counts under its own repository, which may be hidden later. A repository that
     is hidden now gets the difference that seeing it makes.
     """
     state = work.state
     seen_progress = compute_progress(plan, work)
+    named_pulls = list_pieces_named_after_plan(plan, work)
     known_repos = {item.repo for item in work.items_read_so_far} & {*state.repositories}
     other_repos = (state.repositories[repo].snapshot for repo in known_repos - {plan.repo})
     hidden_repos = {snapshot.id for snapshot in other_repos if snapshot.visibility is not Visibility.PUBLIC}
@@ -99,28 +111,39 @@ def _count_pieces_by_repository(plan: IssueId, work: WorkModel) -> _PieceCounts:
             plan, WorkModel(state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__)
         )
 
-    are_independent = not hidden_repos or _are_pieces_independent(plan, work)
+    are_independent = not hidden_repos or (not named_pulls and _are_pieces_independent(plan, work))
     common_progress = seen_progress if are_independent else compute_progress_seeing()
-    done, total = (Counter(dict.fromkeys((plan.repo, *hidden_repos), 0)) for _ in range(2))
-    for piece in common_progress.pieces:
-        piece_repo = piece.items[0].repo if piece.items else plan.repo
-        done[piece_repo] += piece.end is WorkStatus.DONE
-        total[piece_repo] += piece.end is not WorkStatus.DROPPED
-    checkboxes = PlanProgress(tuple(piece for piece in common_progress.pieces if piece.is_checkbox))
+    common = PlanCount(common_progress.pieces)
+    sums = _sum_pieces(common.pieces, plan, hidden_repos)
+    checkboxes = PlanCount(tuple(piece for piece in common.pieces if piece.is_checkbox))
     sub_issue_repos = set()
     if not are_independent:
         for repo in hidden_repos:
             seen_progress = compute_progress_seeing(repo)
-            done[repo] = seen_progress.done - common_progress.done
-            total[repo] = seen_progress.total - common_progress.total
+            seen = PlanCount(seen_progress.pieces)
+            sums["done"][repo] = seen.done - common.done
+            sums["total"][repo] = seen.total - common.total
             if checkboxes.total and seen_progress.has_sub_issues:
                 sub_issue_repos.add(repo)
-                done[repo] += checkboxes.done
-                total[repo] += checkboxes.total
-    without_checkboxes = {"done": done.copy(), "total": total.copy()}
+                sums["done"][repo] += checkboxes.done
+                sums["total"][repo] += checkboxes.total
+    if named_pulls and not common.total:
+        repos_with_work = frozenset(repo for repo in hidden_repos if sums["total"][repo])
+        return _PieceCounts(_sum_pieces(named_pulls, plan, hidden_repos), sums, repos_with_work)
+    without_checkboxes = {name: by_repo.copy() for name, by_repo in sums.items()}
     without_checkboxes["done"][plan.repo] -= checkboxes.done
     without_checkboxes["total"][plan.repo] -= checkboxes.total
-    return _PieceCounts({"done": done, "total": total}, without_checkboxes, frozenset(sub_issue_repos))
+    return _PieceCounts(sums, without_checkboxes, frozenset(sub_issue_repos))
+
+
+def _sum_pieces(pieces: Iterable[Piece], plan: IssueId, hidden_repos: Collection[RepoId]) -> _Sums:
+    """Sum up ``pieces`` by repository. The plan's own repository and the hidden ones have a sum even without any."""
+    done, total = (Counter(dict.fromkeys((plan.repo, *hidden_repos), 0)) for _ in range(2))
+    for piece in pieces:
+        piece_repo = piece.items[0].repo if piece.items else plan.repo
+        done[piece_repo] += piece.end is WorkStatus.DONE
+        total[piece_repo] += piece.end is not WorkStatus.DROPPED
+    return {"done": done, "total": total}
 
 
 def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:

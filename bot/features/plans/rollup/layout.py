@@ -13,6 +13,7 @@ from bot.basics.registry import Registry
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.features.plans.rollup.data import BlockedItem, RollupData
 from bot.features.plans.rollup.texts import TEXTS
+from bot.github.writes.marker import hash_text
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS as CORE
@@ -21,13 +22,15 @@ from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
 from bot.state.feature_tables.ci_runs import explain_unstarted_run
+from bot.state.pending import WrittenAspect
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
+from bot.work.count import count_filled_cells, count_plan
 from bot.work.endings import is_dropped
-from bot.work.plan import compute_progress, is_plan_open_with_all_work_done, list_entries_keeping_plan_open
+from bot.work.plan import is_plan_open_with_all_work_done, list_entries_keeping_plan_open
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
-from bot.work.texts import render_reason, render_reasons, render_status, render_who_took_issue
+from bot.work.texts import render_also_open, render_reason, render_reasons, render_status, render_who_took_issue
 
 MAX_VISIBLE_ROWS = 10
 """The most rows of each list that are shown at once. The others are in a collapsed section."""
@@ -56,11 +59,11 @@ ROLL_UP_OPENINGS = Registry[Callable[[IssueId, Audience], str]]()
 
 
 def render_roll_up(
-    item: IssueId, audience: Audience, changed_at: Instant | None = None, proposal: str | None = None
+    item: IssueId, audience: Audience, last_write: WrittenAspect | None = None, proposal: str | None = None
 ) -> str | None:
-    """Render the roll-up comment of ``item``, dated ``changed_at`` or now. Return ``None`` if there is nothing to show.
+    """Render the roll-up comment of ``item``, or return ``None`` if there is nothing to show.
 
-    ``proposal`` replaces its last line.
+    It has the date of ``last_write``, or else today's. ``proposal`` replaces its last line.
     """
     data = RollupData(item, audience)
     if data.is_empty:
@@ -68,10 +71,13 @@ def render_roll_up(
     texts = TEXTS[audience.language]
     ticked = audience.get_entry_texts(item, [task for task in data.progress.counted_tasks if task.ticked])
     ticked_uncounted = audience.get_entry_texts(item, data.progress.ticked_uncounted_tasks)
-    done = data.progress.done
-    dropped = data.progress.dropped
+    done = data.count.done
+    dropped = data.count.dropped
+    pulls = data.count.uncounted_pulls
+    changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
+    heading = _render_heading(data, audience, changed_at)
     parts = (
-        _render_heading(data, audience, texts, changed_at or audience.now or audience.state.recorded_at),
+        heading,
         _render_master_status(item, audience, texts),
         _render_items_with_remarks(texts.in_progress(), data.in_progress, audience, texts),
         _render_blocked_table(data, audience, texts),
@@ -94,6 +100,12 @@ def render_roll_up(
             len(ticked_uncounted),
             texts,
         ),
+        _render_collapsed_section(
+            texts.uncounted_pulls(count=len(pulls)),
+            (f"- {_render_item(pull, audience)}{_render_state(pull, audience)}" for pull in pulls),
+            len(pulls),
+            texts,
+        ),
         _render_collapsed_section(texts.dropped(count=dropped), _render_dropped_rows(data, audience), dropped, texts),
         _render_collapsed_section(
             texts.related(count=len(data.related)),
@@ -111,17 +123,39 @@ def render_roll_up(
     )
     openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
     is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
-    return "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
+    text = "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
+    if last_write is None:
+        return text
+    # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
+    earlier_text = text.replace(heading, _render_heading(data, audience, changed_at, as_earlier=True), 1)
+    return earlier_text if hash_text(earlier_text) == last_write.text else text
 
 
-def _render_heading(data: RollupData, audience: Audience, texts: TemplateMacros, changed_at: Instant) -> str:
-    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
+def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *, as_earlier: bool = False) -> str:
+    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date.
+
+    With ``as_earlier``, the counts are worded as ecos 0.5 worded them.
+    """
+    texts = TEXTS[audience.language]
+    count = data.count
+    filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=count.also_open)
     counts = data.count_by_status()
-    filled = counts["done"] * PROGRESS_BAR_WIDTH // max(1, counts["total"])
+    render_states = texts.earlier_states if as_earlier and any(counts.values()) else texts.states
     return texts.head(
         name=audience.render_item_link(data.item),
-        bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled) if any(counts.values()) else "",
-        **counts,
+        bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled),
+        done=count.done,
+        total=count.total,
+        remainder=render_states(
+            waiting=counts["waiting"],
+            in_progress=counts["in_progress"],
+            ready=counts["ready"],
+            on_hold=counts["on_hold"],
+            tasks=counts["tasks"],
+            dropped=counts["dropped"],
+            criteria=counts["criteria"],
+            criteria_met=counts["criteria_met"],
+        ),
         changed=format_day(changed_at).replace("-", "\u2011"),  # no line breaks there
     )
 
@@ -245,8 +279,9 @@ def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) ->
     work = audience.work
     remarks = list[Markdown]()
     if work.find_child_work_items(item) or item in work.masters:
-        inner = compute_progress(item, work)
-        remarks += [texts.inner(done=inner.done, total=inner.total)] if inner.total else []
+        inner = count_plan(item, work)
+        also_open = render_also_open(inner.also_open, audience.language)
+        remarks += [texts.inner(done=inner.done, total=inner.total) + also_open] if inner.total else []
     for reason in work.explain_status(item).reasons:
         if reason.taken is not None:
             remarks += (
@@ -309,10 +344,15 @@ def _render_task_rows(tasks: Iterable[str], texts: TemplateMacros) -> Iterator[s
 
 def _render_related_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
     for related_item, link in sorted(data.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
-        item_state = audience.get_item_state(related_item)
-        suffix = f" · {CORE[audience.language].state(value=item_state.value)}" if item_state else ""
+        suffix = _render_state(related_item, audience)
         title = truncate_line((audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH)
         yield f"- {texts.item(name=render_link_phrase(data.item, link, audience), title=title)}{suffix}"
+
+
+def _render_state(item: IssueId, audience: Audience) -> str:
+    """Render the end of a row that says whether ``item`` is open, closed or merged."""
+    item_state = audience.get_item_state(item)
+    return f" · {CORE[audience.language].state(value=item_state.value)}" if item_state else ""
 
 
 def _render_mentions(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:

@@ -21,7 +21,7 @@ from bot.record.inbound import ItemRefreshSweepDue
 from bot.state import imports, repo_settings
 from bot.state.backlog import format_import_name
 from bot.state.model import State
-from bot.state.pending import is_beyond_clock_skew, is_recent
+from bot.state.pending import WrittenAspect, is_beyond_clock_skew, is_recent
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.templates import Markdown
 
@@ -37,8 +37,8 @@ A rendering may lead to no write, because the text is the same, GitHub refuses i
 IMPORT_STALL_TIMEOUT = Duration(2 * HOUR)
 """How long the proposal waits for the next page of an import. GitHub's rate limit may stop an import for an hour."""
 
-RollUpRenderer = Callable[[Instant | None], str | None]
-"""A function that renders the text of a roll-up, dated with the given time or now."""
+RollUpRenderer = Callable[[WrittenAspect | None], str | None]
+"""A function that renders the text of a roll-up, with the date of the given write or of today."""
 
 
 def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
@@ -156,7 +156,7 @@ def choose_roll_up_renderer(item: IssueId, audience: Audience) -> RollUpRenderer
 def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) -> str | None:
     """Return the text of the last write, with its old date, if nothing else has changed. Otherwise return ``None``."""
     own_comment = state.written_aspects.get((item, ROLL_UP_ASPECT))
-    text = render(own_comment.at) if own_comment is not None else None
+    text = render(own_comment) if own_comment is not None else None
     return text if own_comment is not None and text is not None and hash_text(text) == own_comment.text else None
 
 

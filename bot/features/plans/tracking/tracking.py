@@ -33,7 +33,7 @@ from bot.state.model import State
 from bot.state.repo_settings import list_configured_masters
 from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
-from bot.work.plan import compute_progress
+from bot.work.count import count_plan
 
 TEXTS = MessageTemplates(__file__)
 REQUIRED_PERMISSION = Permission.TRIAGE
@@ -147,7 +147,7 @@ def _render_tracking_reply(message: TrackingReply, audience: Audience) -> str:
         name=name,
         outcome=message.outcome.value,
         adopted=adopted,
-        idle=not compute_progress(message.item, audience.work).pieces,
+        idle=not count_plan(message.item, audience.work).pieces,
     )
 
 

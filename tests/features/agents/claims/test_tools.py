@@ -42,9 +42,7 @@ def test_ready_issues_are_ranked_by_priority_and_plan_and_can_be_filtered() -> N
     assert harness.list_ready_issues(plan="WAZAA#29", repository="wazaa") == [part]
     why = harness.call("ada", Ready())["ready"][1]["why"]
     assert why.startswith("2 wait for it, 3 steps from gerivdb/WAZAA#29, opened 20")
-    assert harness.list_reply_texts("WAZAA#29")[0].startswith(
-        "**2 ready** · 0 in progress · 2 blocked\n\n1. [Extension"
-    )
+    assert harness.list_reply_texts("WAZAA#29")[0].startswith("**2 ready** · 2 blocked\n\n1. [Extension")
     assert harness.call("ada", Claim(CHORE))["reason"] == "blocked"
 
 

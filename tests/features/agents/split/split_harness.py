@@ -7,6 +7,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import ProposedIssue
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.record.policy import Policy
+from bot.work.count import count_plan
 from bot.work.plan import compute_progress
 from bot.work.status import build_work_for_readers
 from tests.replica.harness import ReplicaHarness, build_test_policy
@@ -59,8 +60,8 @@ class SplitHarness(ReplicaHarness):
 
     def counts(self) -> tuple[int, int]:
         """Return the plan's total number of pieces of work, and how many of them have no issue or pull request."""
-        found = compute_progress(self.get_item_id(HERE), build_work_for_readers(self.state, None))
-        return found.total, len(found.tasks_without_issue)
+        plan, work = self.get_item_id(HERE), build_work_for_readers(self.state, None)
+        return count_plan(plan, work).total, len(compute_progress(plan, work).tasks_without_issue)
 
 
 def start_with_split_proposal(plan: str = PLAN, rules: Policy = POLICY) -> SplitHarness:

@@ -53,4 +53,4 @@ async def test_a_plan_in_prose_is_split_approved_and_merged(tmp_path: Path) -> N
             assert "le nombre de messages perdus" in lab.scripts.starts(items["N4"])[0].prompt
             (roll_up,) = (comment for comment in lab.comments(PLAN) if "<!-- ecos:links" in comment)
             assert "3 of 3 done" in roll_up  # two lines, and the coordinated issue
-            assert "outside the total: 4 of 4 ticked" in roll_up
+            assert "Ticked tasks without an issue: 4" in roll_up

@@ -57,8 +57,8 @@ def test_update_section_reports_issues_closed_as_not_planned_and_omits_unchanged
 @pytest.mark.parametrize(
     ("language", "order"),
     [
-        ("en", "as of.*Finished.*not planned.*A logo.*blocked by .DevTools#162.*except those"),
-        ("fr", "état au.*Terminé.*non planifié.*A logo.*bloquée par .DevTools#162.*sauf celles"),
+        ("en", "as of.*Finished.*not planned.*A logo.*blocked by .DevTools#162.*Open tasks without an issue"),
+        ("fr", "état au.*Terminé.*non planifié.*A logo.*bloquée par .DevTools#162.*Tâches ouvertes sans issue"),
     ],
 )
 def test_summary_lists_not_planned_work_and_changelog_omits_it(language: str, order: str) -> None:

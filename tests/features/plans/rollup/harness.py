@@ -1,5 +1,7 @@
 """Builds a state from facts, from which a roll-up is rendered."""
 
+from dataclasses import replace
+
 from bot.basics.vocabulary import (
     Index,
     InstallationId,
@@ -7,6 +9,7 @@ from bot.basics.vocabulary import (
     IssueId,
     ItemKind,
     ItemState,
+    Language,
     Permission,
     Relation,
     RepoId,
@@ -22,6 +25,7 @@ from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.state.fold import facts
 from bot.state.model import State
+from bot.state.pending import WrittenAspect
 
 DAY = 24 * 3_600_000
 ANNA = Provenance(UserId(1), "anna", Permission.ADMIN)
@@ -43,22 +47,28 @@ class RollUpScene:
             facts.apply_fact(self.state, fact, Index(1), Instant(0))
 
     def item(
-        self, number: int, title: str = "A title", state: ItemState = ItemState.OPEN, at: Instant = Instant(DAY)
+        self,
+        number: int,
+        title: str = "A title",
+        state: ItemState = ItemState.OPEN,
+        at: Instant = Instant(DAY),
+        kind: ItemKind = ItemKind.ISSUE,
     ) -> IssueId:
-        """Add or update the issue ``number``, and return its id."""
+        """Add or update the item ``number``, and return its id."""
         id_, text = IssueId(REPO.id, number), TextId(f"title {number}")
         self.titles[text] = title
         author = Actor(UserId(1), "anna")
-        item = ItemSnapshot(id_, ItemKind.ISSUE, state, text, None, author, at, at)
+        item = ItemSnapshot(id_, kind, state, text, None, author, at, at)
         self.tell(ItemObserved(item))
         return id_
 
     def link(self, source: IssueId, relation: Relation, target: IssueId, at: int = DAY) -> None:
         self.tell(LinkAddedByCommand(Link(source, relation, target), None, ANNA, Instant(at)))
 
-    def shown(self) -> str:
+    def shown(self, language: Language = Language.ENGLISH, last_write: WrittenAspect | None = None) -> str:
         """Render the roll-up of ``PLAN``."""
-        text = render_roll_up(PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO))
+        self.state.policy = replace(self.state.policy, language=language)
+        text = render_roll_up(PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO), last_write)
         assert text is not None
         return text
 

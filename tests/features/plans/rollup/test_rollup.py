@@ -6,11 +6,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.basics.vocabulary import Duration, Instant, ItemState, Language, Relation, TextId
+from bot.basics.vocabulary import Duration, Index, Instant, ItemState, Language, Relation, TextId
 from bot.config.policy import compute_policy_hash
 from bot.features.plans.rollup import layout as rollup
-from bot.features.plans.rollup.texts import TEXTS
-from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, strip_marker
+from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, hash_text, strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
@@ -22,6 +21,7 @@ from bot.record.link import Evidence, Link, Origin
 from bot.record.message import GraphShown, LinkOriginsShown, StatusShown
 from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
+from bot.state.pending import WrittenAspect
 from bot.text.markdown.reader import parse_markdown
 from tests.features.plans.rollup.harness import ANNA, DAY, PLAN, REPO, build_scene_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
@@ -76,7 +76,7 @@ def test_progress_counts_each_child_once_and_ignores_merely_related_items() -> N
     play.link(play.item(6), Relation.DEPENDS_ON, PLAN)
     text = play.shown()
 
-    assert "1 of 2 done · 0 waiting · 1 ready" in text
+    assert "1 of 2 done · 1 ready" in text
     assert "Done: 1" in text
     assert "Related: 3" in text
     assert [text.count(f"WAZAA\\#{number}]") for number in range(2, 7)] == [1] * 5
@@ -119,7 +119,7 @@ def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item(
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan))
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
-    assert "0 of 4 done · 0 waiting · 3 ready · 1 without an issue" in text
+    assert "0 of 4 done · 3 ready · 1 open task without an issue" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
@@ -187,21 +187,36 @@ def test_rollup_change_date_is_kept_after_a_timed_out_edit() -> None:
 
 
 def test_french_rollup_header_puts_each_count_after_its_label() -> None:
-    counts = {"done": 1, "total": 10, "waiting": 2, "in_progress": 3, "ready": 4}
-    head = TEXTS[Language("fr")].head(
-        name="x",
-        bar="x",
-        changed="x",
-        on_hold=0,
-        tasks=0,
-        dropped=0,
-        criteria=0,
-        criteria_met=0,
-        uncounted=0,
-        uncounted_ticked=0,
-        **counts,
-    )
-    assert "en cours : 3 · prêts : 4" in " ".join(head.split())
+    play = build_scene_with_plan()
+    for number in (2, 3):
+        play.link(play.item(number), Relation.PART_OF, PLAN)
+    play.link(play.item(3), Relation.DEPENDS_ON, play.item(2))
+
+    headline = " ".join(play.shown(Language.FRENCH).splitlines()[0].split())
+
+    assert "terminés : 0 sur 2 · en attente : 1 · prêts : 1 · modifié le" in headline
+
+
+@pytest.mark.parametrize(
+    ("language", "states", "earlier_states"),
+    [
+        (Language.ENGLISH, "· 1 ready ·", "· 0 waiting · 1 ready ·"),
+        (Language.FRENCH, "· prêts : 1 ·", "· en attente : 0 · prêts : 1 ·"),
+    ],
+)
+def test_rollup_written_by_earlier_version_keeps_its_headline_until_the_plan_changes(
+    language: Language, states: str, earlier_states: str
+) -> None:
+    play = build_scene_with_plan()
+    play.link(play.item(2), Relation.PART_OF, PLAN)
+    earlier_text = play.shown(language).replace(states, earlier_states)
+    assert earlier_states in earlier_text
+    last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
+
+    assert play.shown(language, last_write) == earlier_text
+
+    play.item(2, "Another title")
+    assert play.shown(language, last_write) == play.shown(language)
 
 
 def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> None:
@@ -284,7 +299,7 @@ def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_clo
 
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     harness.run_until_idle()
-    assert "0 of 1 done · 0 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "0 of 1 done · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 @pytest.mark.slow

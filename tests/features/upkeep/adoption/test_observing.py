@@ -151,7 +151,7 @@ def test_adoption_proposal_is_updated_for_indirect_changes_but_not_for_a_new_dat
     assert "1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
     harness.comment("anna", "DevTools#162", "/ecos claim")
     harness.run_until_idle()
-    assert "0 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "1 waiting · 1 in progress · changed" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     edits = len(_list_bot_effects(harness))
     harness.wait(25 * 3_600_000)

@@ -15,6 +15,7 @@ from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.imports import find_repos_in_first_import
 from bot.work import plan
+from bot.work.count import PlanCount, count_plan
 from bot.work.endings import get_end_reason, is_done
 from bot.work.reasons import ReasonKind
 
@@ -24,10 +25,7 @@ class MasterProgress:
     """The status of a master issue, and its work sorted by state."""
 
     status: MasterStatus
-    done: int
-    """The number of finished pieces, as in the roll-up."""
-    total: int
-    """The number of all pieces, as in the roll-up."""
+    count: PlanCount
     blockers: tuple[IssueId, ...]
     finished: tuple[IssueId, ...]
     """The finished work, newest first, without unmerged pull requests."""
@@ -44,9 +42,8 @@ class MasterProgress:
 def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     plan_progress = plan.compute_progress(item, audience.work)
     state = audience.state
-    work = plan_progress.items
-    done = plan_progress.done
-    total = plan_progress.total
+    count = count_plan(item, audience.work)
+    work = count.items
     left = tuple(sorted(filter(audience.is_open, work)))
     tasks = tuple(
         audience.get_entry_texts(item, [task for task in plan_progress.tasks_without_issue if not task.ticked])
@@ -67,11 +64,11 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     ended_dependencies = (
         needed_item for needed_item in needed if get_end_reason(needed_item, state) not in (None, ReasonKind.UNMERGED)
     )
-    ended = (*finished, *dropped, *ended_dependencies)
+    # A pull request that counts only by its title is no news, since that would propose an edit of other issues.
+    ended = (*filter(plan_progress.items.__contains__, (*finished, *dropped)), *ended_dependencies)
     return MasterProgress(
         status=status,
-        done=done,
-        total=total,
+        count=count,
         blockers=blockers,
         finished=finished,
         dropped=dropped,

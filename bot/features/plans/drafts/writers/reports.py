@@ -9,7 +9,7 @@ from dataclasses import replace
 from itertools import chain, groupby
 from textwrap import wrap
 
-from bot.basics.vocabulary import Instant, IssueId
+from bot.basics.vocabulary import Instant, IssueId, Language
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import MasterStatus
@@ -19,6 +19,7 @@ from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.master_progress import MasterProgress, compute_progress, find_linked_masters
 from bot.features.plans.drafts.writers.plan_comparison import render_model_sentences, render_signature
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.text.escape import escape_for_github
@@ -26,6 +27,7 @@ from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
+from bot.work.texts import render_also_open
 
 MAX_SHORT_LIST_ROWS = 5
 """The most rows of a short list. Further ones are only counted."""
@@ -73,8 +75,10 @@ class WorkReport:
         if not audience.is_open(item) and (ended_at := audience.get_state_change_time(item)):
             facts.append(f"since {format_day(ended_at)}")
         progress = compute_progress(item, audience)
-        if progress.total:
-            facts.append(f"{progress.done} of its {progress.total} pieces are done")
+        count = progress.count
+        if count.total:
+            also_open = render_also_open(count.also_open, Language.ENGLISH)
+            facts.append(f"{count.done} of its {count.total} pieces are done{also_open}")
         if blocker_ids := [fact.id for fact in brief.work if fact.item in progress.blockers]:
             facts.append(f"it waits for {' '.join(blocker_ids)}")
         if any(mark.item == item for mark in self._draft.news):
@@ -131,8 +135,9 @@ class WorkReport:
     def _render_status(self, item: IssueId, item_progress: MasterProgress) -> Markdown:
         return self._say.progress(
             status=self._refine_state_name(item, item_progress.status.value),
-            done=item_progress.done,
-            total=item_progress.total,
+            done=item_progress.count.done,
+            total=item_progress.count.total,
+            also_open=render_also_open(item_progress.count.also_open, self._audience.language),
             blockers=self._render_blockers(
                 item_progress.blockers if item_progress.status is MasterStatus.BLOCKED else ()
             ),
@@ -303,6 +308,7 @@ class SummaryReport(WorkReport):
         self._links = find_linked_masters(draft.item, audience)
         own = compute_progress(draft.item, audience)
         self._own_progress = own
+        self._uncounted_pulls = sorted(own.count.uncounted_pulls, key=audience.get_state_change_time, reverse=True)
         self._items_by_status = {
             "finished": [*own.finished],
             "not-planned": [*own.dropped],
@@ -311,7 +317,8 @@ class SummaryReport(WorkReport):
         }
 
     def list_subjects(self) -> Iterator[IssueId]:
-        for items in (self._own_progress.blockers, *self._items_by_status.values()):
+        own = self._own_progress
+        for items in (own.blockers, *self._items_by_status.values(), self._uncounted_pulls):
             yield from items[:MAX_SHORT_LIST_ROWS]
         for blocked_item in self._items_by_status["blocked"][:MAX_SHORT_LIST_ROWS]:
             yield from self._list_blockers(blocked_item)[:MAX_SHORT_LIST_ROWS]
@@ -319,7 +326,7 @@ class SummaryReport(WorkReport):
 
     def _render_lines(self) -> Iterator[str]:
         own = self._own_progress
-        if not own.total and not self._links:
+        if not (own.count.total or self._uncounted_pulls or self._links):
             return
         yield f"## {self._say.summary_title()}"
         yield f"\n{self._say.own_status(status=self._render_status(self._draft.item, own))}"
@@ -330,8 +337,14 @@ class SummaryReport(WorkReport):
         yield from self._render_titled_list(
             "tasks", [f"- {_quote_text(task)}" for task in own.tasks[:MAX_SHORT_LIST_ROWS]], len(own.tasks)
         )
+        pulls = [*map(self._render_pull_row, self._keep_briefed_items(self._uncounted_pulls[:MAX_SHORT_LIST_ROWS]))]
+        yield from self._render_titled_list("pulls", pulls, len(self._uncounted_pulls))
         masters = [*map(self._render_master_row, self._keep_briefed_items(self._links))]
         yield from self._render_titled_list("masters", masters, len(self._links))
+
+    def _render_pull_row(self, pull: IssueId) -> str:
+        state = CORE[self._audience.language].state(value=self._audience.state.items[pull].state.value)
+        return f"- {self._cite_item(pull)} · {state}"
 
     def _render_master_row(self, master: IssueId) -> str:
         status = self._render_status(master, compute_progress(master, self._audience))

@@ -1,0 +1,76 @@
+"""Counts how much of a plan is done. Every view takes its numbers from :func:`count_plan`.
+
+The count is only for showing. It may rest on the titles of pull requests, so whatever merges, closes or hands out
+work asks ``plan`` instead.
+"""
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
+from bot.work.plan import Piece, compute_progress, find_contained_work, find_pulls_that_solve_issues, is_pull_request
+from bot.work.reasons import WorkStatus
+from bot.work.status import WorkModel
+
+
+@dataclass(frozen=True, slots=True)
+class PlanCount:
+    """The pieces that count towards a plan's progress, and the work that is shown beside them."""
+
+    pieces: tuple[Piece, ...]
+    also_open: int = 0
+    """The number of open tasks that the total does not show. They keep a bar from being full."""
+    uncounted_pulls: tuple[IssueId, ...] = ()
+    """The pull requests that name the plan only in their title or branch, if they are not its pieces."""
+
+    def list_pieces_with_status(self, final_status: WorkStatus | None) -> list[Piece]:
+        """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
+        return [piece for piece in self.pieces if piece.end is final_status]
+
+    @property
+    def done(self) -> int:
+        """The number of pieces that are done."""
+        return len(self.list_pieces_with_status(WorkStatus.DONE))
+
+    @property
+    def dropped(self) -> int:
+        """The number of pieces that were dropped."""
+        return len(self.list_pieces_with_status(WorkStatus.DROPPED))
+
+    @property
+    def total(self) -> int:
+        """The number of pieces, not counting dropped ones."""
+        return len(self.pieces) - self.dropped
+
+    @property
+    def items(self) -> set[IssueId]:
+        """The items of all pieces."""
+        return {item for piece in self.pieces for item in piece.items}
+
+
+def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
+    """Count the pieces of ``plan``. A master issue without any counts the pull requests that are named after it."""
+    progress = compute_progress(plan, work)
+    pulls = list_pieces_named_after_plan(plan, work)
+    if plan in work.masters and not progress.has_work:
+        return PlanCount((*progress.pieces, *pulls))
+    also_open = sum(not task.ticked for task in progress.uncounted_tasks)
+    if all(piece.end for piece in progress.pieces):
+        also_open += _count_open_items(plan, work)
+    return PlanCount(progress.pieces, also_open, tuple(item for pull in pulls for item in pull.items))
+
+
+def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:
+    """List a piece for each pull request that only its title or its branch ties to ``plan``."""
+    pulls = work.get_neighbours(plan).implemented_by.keys() - work.find_child_work_items(plan).keys()
+    return [Piece((pull,), work.get_final_status(pull)) for pull in sorted(pulls)]
+
+
+def _count_open_items(plan: IssueId, work: WorkModel) -> int:
+    """Count the open items in ``plan`` at any depth. An issue and the pull request that solves it are one."""
+    items = set(filter(work.is_open, find_contained_work(plan, work)))
+    pulls = {item for item in items if is_pull_request(item, work)}
+    return len(items - find_pulls_that_solve_issues(pulls, items - pulls, work))
+
+
+def count_filled_cells(width: int, *, done: int, total: int, also_open: int) -> int:
+    """Count the filled cells of a progress bar that has ``width`` cells. It is full only if nothing is open."""
+    return done * width // max(1, total + also_open)

@@ -1,0 +1,178 @@
+"""Every view of a plan gives the same count, and none looks finished while a task is open."""
+
+import re
+from collections.abc import Callable, Iterator
+
+import pytest
+
+from bot.api.arguments import StatusArguments
+from bot.basics.vocabulary import FOREVER, Visibility
+from bot.cli.scan import screen
+from bot.cli.scan.report import PlanReport
+from bot.features.pulls.merging.selection import find_parts
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from tests.dashboard.visitor import Visitor
+from tests.messaging.heard import make_user_grant, read_event_lines
+from tests.replica.harness import parse_issue_name
+from tests.work.plans import PLAN, SELL, STORE, PlanHarness
+
+pytestmark = pytest.mark.slow
+
+PAGE = "/masters/gerivdb/WAZAA/29"
+Count = tuple[int, int, int]
+"""The done pieces, all pieces, and the open tasks beside them."""
+
+
+def open_pull(harness: PlanHarness, title: str, body: str = "", repo: str = "WAZAA") -> str:
+    opened = harness.act(acts.OpenPull("anna", parse_issue_name(f"{repo}#1").repo, title, body))
+    harness.settle()
+    return f"{repo}#{opened.number}"
+
+
+def merge_pull(harness: PlanHarness, title: str, body: str = "", repo: str = "WAZAA") -> str:
+    pull = open_pull(harness, title, body, repo)
+    harness.merge(pull)
+    return pull
+
+
+def name_one_pull_in_several_sections(harness: PlanHarness) -> None:
+    pull = merge_pull(harness, "Finish the basket")
+    harness.edit_body(
+        "anna", PLAN, f"## Phase 1\n- [x] {pull} Add\n- [x] {pull} Remove\n## Phase 2\n- [x] {pull} Share"
+    )
+
+
+def leave_a_task_beside_a_sub_issue(harness: PlanHarness) -> None:
+    harness.edit_body("anna", PLAN, "## Tasks\n- [x] #32\n- [x] Choose a printer\n- [ ] Warn before a card expires")
+    harness.act_and_settle(acts.AddSubIssue, "anna", STORE, parse_issue_name(PLAN))
+    pull = merge_pull(harness, "Keep the cards (#29)", "Closes #32")
+    assert f"title or branch: 1</summary>\n\n- [{pull}]" in harness.read_rollup().replace("\\", "")
+
+
+def leave_an_issue_below_a_closed_one(harness: PlanHarness) -> None:
+    harness.edit_body("anna", PLAN, "- [x] #32")
+    harness.edit_body("anna", SELL, "Part of #32")
+    harness.close(STORE)
+
+
+def name_the_plan_in_titles(harness: PlanHarness) -> None:
+    merge_pull(harness, "Move the orders (#29)")
+    merge_pull(harness, f"Move the customers (gerivdb/{PLAN})", repo="FLUENCE")
+    harness.close(open_pull(harness, "Move everything at once (#29)"))
+    open_pull(harness, "Move the invoices (#29)")
+
+
+def hide_the_only_sub_issue(harness: PlanHarness) -> None:
+    merge_pull(harness, "Move the orders (#29)")
+    merge_pull(harness, f"Move the keys (gerivdb/{PLAN})", repo="Vault")
+    harness.comment_and_settle("anna", "Vault#7", f"Part of gerivdb/{PLAN}")
+
+
+def parse_count(text: str) -> Count:
+    found = re.search(r"(\d+)(?: of |/)(\d+)(?: done)?(?:, plus (\d+) open task)?", text)
+    assert found, text
+    return int(found[1]), int(found[2]), int(found[3] or 0)
+
+
+def ask(harness: PlanHarness, command: str) -> str:
+    harness.comment_and_settle("anna", PLAN, command)
+    harness.settle()
+    return harness.list_reply_texts(PLAN)[-1]
+
+
+def read_counts(harness: PlanHarness) -> Iterator[tuple[str, Count]]:
+    """Yield the name and the count of each view that has all three numbers."""
+    visitor = Visitor(harness)
+    audience = Audience(
+        harness.state,
+        harness.history.get_text,
+        "",
+        harness.state.repositories[harness.get_item_id(PLAN).repo].snapshot,
+        harness.now,
+    )
+    scanned = PlanReport(audience, harness.state.repositories).build_roll_up(harness.get_item_id(PLAN))
+    rows = {
+        "tool": harness.call("ada", StatusArguments(f"gerivdb/{PLAN}"))["progress"],
+        "scan": scanned,
+        "page": visitor.json(PAGE)["summary"],
+        "home": next(row for row in visitor.json("/")["masters"] if row["path"] == PAGE),
+        "map": visitor.json("/map?plan=gerivdb/WAZAA/29")["plan"],
+        "review": visitor.json("/review/gerivdb/WAZAA/29"),
+    }
+    for view, row in rows.items():
+        yield view, (row["done"], row["total"], row["also_open"])
+    yield "terminal's table", parse_count(screen._render_table_progress(scanned).plain)
+    yield "page's text", parse_count(visitor.html(PAGE).partition('class="share"')[2])
+    yield "status", parse_count(ask(harness, "/ecos status"))
+    yield "summary", parse_count(ask(harness, "/ecos docs --summary").partition("This issue is")[2])
+
+
+def read_last_event(harness: PlanHarness, login: str) -> str:
+    return read_event_lines(harness, make_user_grant(harness, login), "type=plan.progressed")[-1].partition(f"{PLAN} ")[
+        2
+    ]
+
+
+@pytest.mark.parametrize(
+    ("prepare", "count"),
+    [
+        (name_one_pull_in_several_sections, (1, 1, 0)),
+        (leave_a_task_beside_a_sub_issue, (1, 1, 1)),
+        (leave_an_issue_below_a_closed_one, (1, 1, 1)),
+        (name_the_plan_in_titles, (2, 3, 0)),
+        (hide_the_only_sub_issue, (1, 1, 0)),
+    ],
+)
+def test_all_views_give_the_same_count_and_fill_their_bars_only_if_nothing_is_open(
+    prepare: Callable[[PlanHarness], None], count: Count
+) -> None:
+    harness = PlanHarness("")
+    prepare(harness)
+    done, total, also_open = count
+    headline, *lines = harness.read_rollup().splitlines()
+    rows = [line for line in lines if line.startswith("- ")]
+
+    assert f"{done} of {total} done" in headline
+    assert ("░" in headline) == (done < total + also_open)
+    assert "· 0 " not in headline
+    assert len(rows) == len(set(rows))
+    assert read_last_event(harness, "stranger") == f"done={done} total={total}"
+    assert Visitor(harness).json(PAGE)["summary"]["trend"][-1] == {"done": done, "total": total}
+    for path in ("/", PAGE, "/map?plan=gerivdb/WAZAA/29"):
+        assert f'<progress value="{done}" max="{total + also_open}"' in Visitor(harness).html(path), path
+    counts = dict(read_counts(harness))
+    assert counts == dict.fromkeys(counts, count)
+
+
+def test_progress_event_counts_titles_only_for_readers_who_see_no_other_work() -> None:
+    harness = PlanHarness("")
+    harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))
+    hide_the_only_sub_issue(harness)
+    harness.comment_and_settle("anna", "FLUENCE#20", f"Part of gerivdb/{PLAN}")
+
+    events = read_event_lines(harness, query="type=plan.progressed")
+
+    counts = [event.partition(f"{PLAN} ")[2] for event in events]
+    assert counts[-3:] == ["done=2 total=2", "done=0 total=1", "done=0 total=2"]
+    assert read_last_event(harness, "stranger") == "done=1 total=1"
+
+
+def test_open_pull_request_that_counts_by_its_title_is_in_progress_but_no_part_of_a_merge() -> None:
+    harness = PlanHarness("")
+    pull = open_pull(harness, "Move the invoices (#29)")
+    plan = harness.get_item_id(PLAN)
+
+    assert "0 of 1 done · 1 in progress · changed" in harness.read_rollup()
+    assert [row["item"]["name"] for row in Visitor(harness).json(PAGE)["tree"]["rows"]] == [pull]
+    assert find_parts(plan, Audience(harness.state, harness.history.get_text, ""), FOREVER) == {plan}
+
+
+def test_summary_lists_open_tasks_and_the_pull_requests_that_do_not_count() -> None:
+    harness = PlanHarness("")
+    leave_a_task_beside_a_sub_issue(harness)
+
+    summary = ask(harness, "/ecos docs --summary")
+
+    assert "**Open tasks without an issue**\n\n- “Warn before a card expires”" in summary
+    assert re.search(r"in their title or branch\*\*\n\n- .*Keep the cards.* · merged", summary)
