@@ -154,7 +154,7 @@ def check_what_is_asked(play: Play) -> None:
     assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
 
     harness.comment_and_settle("anna", "ECOYSTEM#236", f"/ecos status {plan}")
-    said = harness.list_reply_texts("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its work")[2]
+    said = harness.list_reply_texts("ECOYSTEM#236")[-1].partition("\n")[0].partition("Its ")[2]
     assert numbers(said, "of", "done") == progress, "status"
 
     events = read_event_lines(harness, make_user_grant(harness, "rita"), "type=plan.progressed") or ["done=0 total=0"]
