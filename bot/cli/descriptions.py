@@ -133,9 +133,10 @@ DESCRIPTIONS = {
         Propose a section for the description of the issue ITEM. Nothing changes there until you run `ecos
         approve`.
 
-        KIND says what the section holds. --link-theory compares the plan with its linked work. --updates
-        reports news from linked master issues. --summary sums up the work. --changelog lists what was finished,
-        with --since only from that DATE on. --findings collects the findings of the issue's sessions.
+        KIND says what the section holds. --link-theory compares the plan with its work, and searches for work that
+        nobody has linked, which the approval then links. --updates reports news from linked master issues.
+        --summary sums up the work. --changelog lists what was finished, with --since only from that DATE on.
+        --findings collects the findings of the issue's sessions.
 
         Two kinds change the plan's own lines instead. --lines proposes edits of them, and --tick lets ecos tick
         finished lines from now on.

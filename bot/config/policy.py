@@ -39,6 +39,7 @@ def parse_policy(document: Entry) -> Policy:
     reader = ConfigFileReader(document, FileKind.SERVER)
     owners = reader.parse_names("owners")
     agents = parse_agents(reader)
+    language = reader.parse_language()
     policy = Policy(
         owners=owners,
         aliases=reader.parse_aliases(),
@@ -51,7 +52,8 @@ def parse_policy(document: Entry) -> Policy:
         run_together=bool(reader.parse_flag("run_together")),
         test_pull_requests=bool(reader.parse_flag("test_pull_requests")),
         blocked_label=reader.parse_blocked_label(),
-        language=reader.parse_language() or Language.ENGLISH,
+        language=language or Language.ENGLISH,
+        sets_language=language is not None,
         adopted=tuple(_parse_adopted_owners(reader, owners)),
         checks=reader.parse_check_levels(),
         propose_updates=reader.parse_flag("propose_updates") is not False,
@@ -121,6 +123,7 @@ _DEFAULTS_OMITTED_FROM_HASH = (
     b'"merge":false',
     b'"run_together":false',
     b'"test_pull_requests":false',
+    b'"sets_language":false',
     b'"agent_rules":' + codec.encode_document(AgentRules()),
 )
 """The keys that were added to the policy later, serialized with their defaults.

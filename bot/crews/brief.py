@@ -5,7 +5,8 @@ treat them as data.
 """
 
 import re
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -43,7 +44,7 @@ class TheoryFact:
     ticked: bool | None = None
     """Whether the item's checkbox is ticked, or None if it has no checkbox."""
     refers: tuple[FactId, ...] = ()
-    """The work that the item's text names."""
+    """The work that the item's text names as its own."""
     under: FactId | None = None
     """The task or heading that the item belongs to."""
     text: str = ""
@@ -52,6 +53,8 @@ class TheoryFact:
     """Whether the item is a task that names only issues which are not in the brief."""
     heading: str = ""
     """The words of ``under``. Only a portion of a brief that lacks that item has them."""
+    cites: tuple[FactId, ...] = ()
+    """The work that the item's text only cites, as in "see #3"."""
 
     @property
     def names_its_work(self) -> bool:
@@ -61,7 +64,7 @@ class TheoryFact:
 
 @dataclass(frozen=True, slots=True)
 class WorkFact:
-    """An issue or pull request with a confirmed link to the master issue, or a part of such an issue.
+    """An issue or pull request that is linked to the master issue, is a part of such an issue, or was found for it.
 
     Its id is ``W1``, ``W2`` and so on, without those that people's texts in the brief have as words.
     """
@@ -83,7 +86,21 @@ class WorkFact:
     part_of: FactId | None = None
     """The linked issue that the work is a part of, if it has no link to the master issue itself."""
     status: str = ""
-    """What ecos knows of the work's progress, for a crew that sums it up."""
+    """What ecos knows of the work's progress, for a crew that sums it up, or when a candidate was opened."""
+    is_unlinked: bool = False
+    """Whether nobody has stated a relation to the master issue: the item is only mentioned, or a search found it."""
+
+
+@dataclass(frozen=True, slots=True)
+class WorkSearch:
+    """What a search for the unlinked work of a plan has read and found."""
+
+    item_count: int
+    repository_count: int
+    candidates: tuple[FactId, ...]
+    """The unlinked work that a draft may propose to link, the likeliest first."""
+    added: tuple[FactId, ...]
+    """Those ``candidates`` that are in the brief only because of the search."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,6 +135,10 @@ class Brief:
     """Whether ``text`` has a maintainer's own words, and not those of an agent, an outsider or a file."""
     status: str = ""
     """What ecos knows of the master issue's progress, for a crew that sums it up."""
+    search: WorkSearch | None = None
+    """The search for unlinked work. Only a comparison that a person has asked for has one."""
+    follows_plan_language: bool = False
+    """Whether a model writes in the language of the plan, since nobody has set ``language``."""
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:
@@ -130,6 +151,12 @@ class PlanWorkPair(NamedTuple):
 
     theory: FactId
     work: FactId
+
+
+def drop_unpaired_finds(brief: Brief, pairs: Iterable[PlanWorkPair]) -> Brief:
+    """Return ``brief`` without the work that only a search has added, except that in ``pairs``."""
+    dropped_ids = set(brief.search.added if brief.search else ()) - {pair.work for pair in pairs}
+    return replace(brief, work=tuple(work for work in brief.work if work.id not in dropped_ids))
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ does not fit gets only the facts of the pairs that it is about.
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from itertools import chain
 
 from bot.basics.vocabulary import FactId
 from bot.crews.answers import (
@@ -17,12 +18,33 @@ from bot.crews.answers import (
     parse_reviewed_pairs,
     serialize_answer,
 )
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftPurpose
 
 ANSWER_TOKENS_PER_ITEM = 40
 """An estimate of how much a model writes about one item of a document. Many items get no sentence."""
+MIN_CANDIDATES = 10
+"""The number of unlinked items that a model gets however small its context is."""
+
+
+def select_candidates(brief: Brief, role: Part, previous_answer: str | None, fits: Callable[[Brief], bool]) -> Brief:
+    """Return ``brief`` with those finds of its search that an agent gets after ``previous_answer``.
+
+    The first step gets the likeliest ones that fit into one call: a model with a small context would otherwise spend
+    its whole budget on them. Later steps get those that the previous answer is about.
+    """
+    if previous_answer is not None:
+        is_review = role is Part.REVIEW
+        pairs = parse_matched_pairs(previous_answer) if is_review else chain(*parse_reviewed_pairs(previous_answer))
+        return drop_unpaired_finds(brief, pairs)
+    candidate_ids = brief.search.added if brief.search else ()
+    while len(candidate_ids) > MIN_CANDIDATES and not fits(brief):
+        kept_count = max(MIN_CANDIDATES, len(candidate_ids) * 3 // 4)
+        dropped_ids = set(candidate_ids[kept_count:])
+        candidate_ids = candidate_ids[:kept_count]
+        brief = replace(brief, work=tuple(work for work in brief.work if work.id not in dropped_ids))
+    return brief
 
 
 def divide_brief(

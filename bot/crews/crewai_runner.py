@@ -17,7 +17,7 @@ from crewai.tasks import TaskOutput
 
 from bot.crews.answers import Matching, Part, Review, normalize_answer, render_answer_block
 from bot.crews.brief import Brief
-from bot.crews.chunking import divide_brief, merge_answers, narrow_answer
+from bot.crews.chunking import divide_brief, merge_answers, narrow_answer, select_candidates
 from bot.crews.llm.errors import PromptTooLong
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.metered import build_metered_llm
@@ -86,6 +86,8 @@ class _AgentStep:
 
         If the server finds a chunk too long after all, that chunk is divided again.
         """
+        previous_answer = self.before.answer if self.before else None
+        brief = select_candidates(brief, self.stage.part, previous_answer, self._fits_context)
         answers = list[tuple[Brief, str]]()
         pending_chunks = self._divide_into_chunks(brief)
         while pending_chunks:
@@ -120,12 +122,13 @@ class _AgentStep:
         """
 
         def fits_context(chunk: Brief) -> bool:
-            return chunk != too_long and self.client.fits_in_context(
-                self._render_task_description(chunk), PROMPT_OVERHEAD_TOKENS
-            )
+            return chunk != too_long and self._fits_context(chunk)
 
         previous_answer = self.before.answer if self.before else None
         return divide_brief(brief, self.stage.part, previous_answer, fits_context, self.client.model.answer_tokens)
+
+    def _fits_context(self, brief: Brief) -> bool:
+        return self.client.fits_in_context(self._render_task_description(brief), PROMPT_OVERHEAD_TOKENS)
 
     def _narrow_previous_answer(self, brief: Brief) -> str | None:
         """Return what the other agent's answer says about the facts of ``brief``, or None in the first step."""

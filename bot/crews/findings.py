@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
-from bot.basics.vocabulary import FactId, ItemState
+from bot.basics.vocabulary import FactId, ItemState, Relation
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 
 
@@ -25,8 +25,10 @@ class PlanItemStatus(StrEnum):
     """The item is a contradiction only if the work that has similar words really belongs to it."""
     OUTSIDE = "outside"
     """The item names work that is not in the brief: it is not linked, or unknown to the draft's readers."""
+    SKIPPED = "skipped"
+    """A model that names the gaps has said nothing about a task without a box, which may ask for no work at all."""
     UNPLANNED = "unplanned"
-    """Linked work for which no item of the plan was found."""
+    """Work of the plan for which no item of the plan was found."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +41,8 @@ class Found:
     works: tuple[WorkFact, ...]
     """All work that was found for ``item``. If ``item`` is None, this is the one piece of unplanned work."""
     explanation: Explanation | None = None
+    guess: WorkFact | None = None
+    """An item that may be the work of an ``item`` without any, although only words or a citation suggest that."""
 
     @property
     def contradicts_box(self) -> bool:
@@ -57,6 +61,13 @@ def counts_as_work(work: WorkFact) -> bool:
     nothing.
     """
     return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
+
+
+def _is_linked_as_work(work: WorkFact) -> bool:
+    """Return whether a link makes ``work`` a piece of the plan, unlike a mention, a blocker or the plan's parent."""
+    if work.inverse:
+        return work.relation is Relation.COORDINATES
+    return work.relation in (Relation.PART_OF, Relation.IMPLEMENTS, Relation.CLOSES)
 
 
 def compute_findings(
@@ -78,13 +89,17 @@ def compute_findings(
     matched_ids = {pair.work for pair in all_pairs}
     matched_ids.update([work.part_of for work in brief.work if work.part_of and work.id in matched_ids])
     unplanned_work = (
-        work for work in brief.work if work.id not in matched_ids and work.part_of is None and counts_as_work(work)
+        work for work in brief.work if work.id not in matched_ids and _is_linked_as_work(work) and counts_as_work(work)
     )
     explanation_by_item = {explanation.theory: explanation for explanation in explanations}
     work_to_do = _find_work_to_do(brief, guessed=guessed, names_gaps=names_gaps)
     item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item, work_to_do)
+    if guessed:
+        item_findings = map(_downgrade_unproven_contradiction, item_findings)
+    if names_gaps:
+        item_findings = map(_mark_skipped_task, item_findings)
     return (
-        *(map(_downgrade_unproven_contradiction, item_findings) if guessed else item_findings),
+        *item_findings,
         *(Found(PlanItemStatus.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
@@ -110,18 +125,16 @@ def _evaluate_plan_items(
 
 
 def _find_work_to_do(brief: Brief, *, guessed: bool, names_gaps: bool) -> set[FactId]:
-    """Return the items that are a gap if they have no work: the tasks, or else the headings, with nothing below.
+    """Return the items that are a gap if they have no work: the tasks without subtasks, or else the empty headings.
 
-    Prose counts as something below if a model has read it. If that model names the gaps, only a box or a named
-    item counts without its word.
+    A task counts whatever a model says, since a model may skip it. A heading does not count if a model has read
+    prose below it, or names the gaps itself.
     """
-    parent_ids = {item.under for item in brief.theory if item.kind is not PlanLineKind.PASSAGE or not guessed}
     tasks = [item for item in brief.theory if item.kind is PlanLineKind.TASK]
-    if names_gaps:
-        items = [task for task in tasks if task.ticked is not None or task.names_its_work]
-    else:
-        items = tasks or [item for item in brief.theory if item.kind is PlanLineKind.HEADING]
-    return {item.id for item in items if item.id not in parent_ids}
+    if tasks or names_gaps:
+        return {task.id for task in tasks} - {task.under for task in tasks}
+    parent_ids = {item.under for item in brief.theory if item.kind is not PlanLineKind.PASSAGE or not guessed}
+    return {item.id for item in brief.theory if item.kind is PlanLineKind.HEADING} - parent_ids
 
 
 def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
@@ -129,6 +142,16 @@ def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
     is_named = item_finding.item is not None and item_finding.item.names_its_work
     if item_finding.finding is PlanItemStatus.CONTRADICTION and not is_named:
         return replace(item_finding, finding=PlanItemStatus.DOUBT)
+    return item_finding
+
+
+def _mark_skipped_task(item_finding: Found) -> Found:
+    """Turn a gap into a skipped task if it has no box, and the model has given it neither work nor a sentence."""
+    has_box = item_finding.item is not None and item_finding.item.ticked is not None
+    if item_finding.finding is PlanItemStatus.MISSING and not (
+        has_box or item_finding.works or item_finding.explanation
+    ):
+        return replace(item_finding, finding=PlanItemStatus.SKIPPED)
     return item_finding
 
 

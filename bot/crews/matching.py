@@ -2,10 +2,13 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from itertools import chain
 
 from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.findings import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
@@ -19,6 +22,8 @@ MIN_SCORE_AGAINST_CHECKBOX = 0.5
 
 It is high because most checkboxes are right.
 """
+MIN_GUESS_SCORE = 0.3
+"""The lowest similarity of a line and an unlinked item. It is high, since a search has chosen them among thousands."""
 
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
@@ -55,7 +60,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
     lines = [fact for kind in (PlanLineKind.TASK, PlanLineKind.HEADING) for fact in brief.theory if fact.kind is kind]
     named_work_ids = {work for line in lines for work in line.refers}
     terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {line: count_terms(line.words) for line in lines}
-    linked_work = [work for work in brief.work if work.part_of is None]
+    linked_work = [work for work in brief.work if work.part_of is None and not work.is_unlinked]
     terms_by_fact |= {work: count_terms(work.title, work.body[:MAX_FACT_TEXT_LENGTH]) for work in linked_work}
     index = TfidfIndex(terms_by_fact.items())
     for work in linked_work:
@@ -73,6 +78,44 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
                         score,
                         len(terms_by_fact[line].keys() & count_terms(work.title)),
                     )
+
+
+def add_guesses(findings: Iterable[Found], brief: Brief) -> tuple[Found, ...]:
+    """Return ``findings`` with a guess for each line that has no work, where there is one.
+
+    The guess is a pull request that the line cites and no other line names. Without one, it is the unlinked
+    candidate that is most similar to the line.
+    """
+    work_by_id = {work.id: work for work in brief.work}
+    named_ids = {work_id for line in brief.theory for work_id in line.refers}
+    candidates = [work_by_id[work_id] for work_id in brief.search.candidates] if brief.search else []
+    index = TfidfIndex((work, count_terms(work.title, work.body)) for work in candidates)
+
+    def guess_work(line: TheoryFact) -> WorkFact | None:
+        terms = count_terms(line.words)
+        cited_work = (work_by_id[work_id] for work_id in line.cites if work_id not in named_ids)
+        cited_pulls = (work for work in cited_work if work.pull_request)
+        similar = (
+            work
+            for work, score in index.search(terms)
+            if score >= MIN_GUESS_SCORE
+            and _shares_enough_words(terms, count_terms(work.title))
+            and not _has_different_version(line, work)
+        )
+        return next(filter(counts_as_work, chain(cited_pulls, similar)), None)
+
+    return tuple(
+        replace(found, guess=guess_work(found.item))
+        if found.item and found.finding is PlanItemStatus.MISSING
+        else found
+        for found in findings
+    )
+
+
+def _shares_enough_words(line_terms: TermCounts, title_terms: TermCounts) -> bool:
+    """Return whether a line and a title share half the words of the shorter one, and two if the line has them."""
+    shared_count = len(line_terms.keys() & title_terms.keys())
+    return shared_count >= min(2, len(line_terms)) and 2 * shared_count >= min(len(line_terms), len(title_terms))
 
 
 def _has_different_version(line: TheoryFact, work: WorkFact) -> bool:

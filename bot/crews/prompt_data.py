@@ -22,7 +22,7 @@ def render_data_block(brief: Brief) -> str:
         "target": {
             "ref": _sanitize_text(brief.ref),
             "title": _sanitize_text(brief.title),
-            "language": brief.language.name.title(),
+            "language": "that of the theory" if brief.follows_plan_language else brief.language.name.title(),
             **_keep_texts_with_words(status=brief.status),
         },
         "theory": [_describe_plan_item(fact) for fact in brief.theory],
@@ -49,14 +49,14 @@ def _describe_work(fact: WorkFact) -> dict[str, object]:
     """Return the JSON object that describes one issue or pull request to the model.
 
     Its ``relation`` says in one word what the work is to the master issue, such as ``part-of`` or
-    ``implemented-by``.
+    ``implemented-by``, or ``none``.
     """
     return {
         "id": fact.id,
         "ref": _sanitize_text(fact.ref),
         "title": _sanitize_text(fact.title),
         "state": fact.state,
-        "relation": get_canonical_relation_word(fact.relation, fact.inverse),
+        "relation": "none" if fact.is_unlinked else get_canonical_relation_word(fact.relation, fact.inverse),
         "pull_request": fact.pull_request,
         "body": to_plain_line(fact.body, MAX_PASSAGE_CHARS),
         **_keep_texts_with_words(part_of=fact.part_of or "", status=fact.status or _describe_end(fact)),

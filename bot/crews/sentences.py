@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.crews.answers import MAX_SUMMARY_LENGTH, build_matches, fit_match_to_item
-from bot.crews.brief import FACT_ID_PATTERN, UNSAID, Brief, Explanation, PlanWorkPair
+from bot.crews.brief import FACT_ID_PATTERN, UNSAID, Brief, Explanation, PlanWorkPair, drop_unpaired_finds
 from bot.crews.port import Finished
 from bot.text.item_names import find_item_names
 from bot.text.plain import to_plain_line, truncate_line
@@ -38,12 +38,14 @@ def check_crew_result(finished: Finished, brief: Brief) -> Finished:
     The sentences are plain text, which must still be escaped.
     """
     items = {item.id: item for item in brief.theory}
-    pairs: list[PlanWorkPair] = []
+    unchecked_matches = build_matches(brief, finished.pairs, finished.explanations)
+    matches = [fit_match_to_item(unchecked, items[unchecked.theory]) for unchecked in unchecked_matches]
+    pairs = [PlanWorkPair(said.theory, work) for said in matches for work in said.work]
+    # A section does not keep track of the items that a search has found in vain, so no sentence may name one.
+    brief = drop_unpaired_finds(brief, pairs)
     explanations = []
-    for unchecked in build_matches(brief, finished.pairs, finished.explanations):
-        item = items[unchecked.theory]
-        said = fit_match_to_item(unchecked, item)
-        pairs += (PlanWorkPair(item.id, work) for work in said.work)
+    for said in matches:
+        item = items[said.theory]
         conflict = said.conflict if said.work or item.refers else ""
         explanation = Explanation(
             item.id,

@@ -45,6 +45,10 @@ _OPTIONAL_KEYS = (
     "missing",
     "conflict",
     "summary",
+    "cites",
+    "is_unlinked",
+    "search",
+    "follows_plan_language",
     *WISH_FIELDS,
 )
 """The keys that may be missing, and that :func:`serialize_dataclass` writes only where they have a value.

@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import CommentId, Instant, IssueId, Permission, Relation, TextId, UserId
+from bot.basics.vocabulary import CommentId, DraftId, Instant, IssueId, Permission, Relation, TextId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.text import Span
 
@@ -116,6 +116,8 @@ class LinkAddedByCommand(Fact):
     origin: Origin | None
     provenance: Provenance
     at: Instant = Instant(0)
+    draft: DraftId | None = None
+    """The draft that listed the link, if the command was its approval."""
 
 
 @kind("link-declined")
@@ -126,6 +128,8 @@ class LinkDeclinedByCommand(Fact):
     provenance: Provenance
     native_stays: bool = False
     """Whether a relation that a person made on GitHub itself still counts."""
+    undoes_draft: bool = False
+    """Whether the person only took back the approval of a draft. Texts that state the link then still count."""
 
 
 @kind("link-vouched")

@@ -203,6 +203,8 @@ class Policy:
     """Whether a plan gets a joint run unless a person chooses otherwise."""
     test_pull_requests: bool = False
     """Whether a runner tests each new head of a trusted pull request, and ecos shows the result on GitHub."""
+    sets_language: bool = False
+    """Whether the file has the key ``language``. If no file has it, a model writes in the language of the plan."""
 
 
 class FileKind(StrEnum):

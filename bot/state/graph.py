@@ -101,6 +101,12 @@ def decline_link(branch: State, link: Link, index: Index, *, native_stays: bool)
     store_link_record(branch, link, record, declined_record, index)
 
 
+def withdraw_declaration(branch: State, link: Link, index: Index) -> None:
+    """Drop the declaration of ``link``. Texts and GitHub's own relation go on supporting the link."""
+    record = branch.links.get(link, EMPTY_LINK_RECORD)
+    store_link_record(branch, link, record, replace(record, declaration=None), index)
+
+
 def vouch_for_link(branch: State, link: Link, vouching: Vouch, index: Index) -> None:
     """Confirm ``link`` for the texts that ``vouching`` names, as far as they still prove the link."""
     record = branch.links.get(link, EMPTY_LINK_RECORD)

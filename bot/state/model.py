@@ -14,6 +14,7 @@ from immutables import Map
 from bot.basics.frozen import dataclass
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import (
+    DraftId,
     Index,
     InstallationId,
     Instant,
@@ -54,6 +55,8 @@ class Declaration:
     provenance: Provenance
     origin: Origin | None
     at: Instant
+    draft: DraftId | None = None
+    """The draft that listed the link, if the command was its approval."""
 
 
 @dataclass(frozen=True, slots=True)

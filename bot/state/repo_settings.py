@@ -55,6 +55,12 @@ def resolve_settings(state: State, repository: RepositorySnapshot | None) -> Rep
     )
 
 
+def is_language_set(state: State, repository: RepositorySnapshot) -> bool:
+    """Return whether the policy, or a file that applies to ``repository``, names a language."""
+    files = _list_config_files(state, repository)
+    return state.policy.sets_language or any(file.settings.language is not None for _, file in files)
+
+
 def get_blocked_label(state: State, repo: RepoId) -> str | None:
     """Return the label that marks items in ``repo`` that wait for an open item, or None if no label is configured."""
     repository = state.repositories.get(repo)

@@ -4,9 +4,10 @@ deterministic.
 Index only what the reader may see. Otherwise hidden texts change the weights of words, and so the scores.
 """
 
+import heapq
 from array import array
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from math import hypot, log
 from typing import Generic, TypeVar
 
@@ -48,8 +49,13 @@ class TfidfIndex(Generic[Key]):
                 squares[row] += (frequency * weight) ** 2
         self._vector_lengths = array("d", (square**0.5 for square in squares))
 
-    def search(self, query: TermCounts) -> list[tuple[Key, float]]:
-        """Return the documents that share a term with ``query``, each with its score, the best first.
+    @property
+    def keys(self) -> Sequence[Key]:
+        """The keys of all documents, in the order in which they were indexed."""
+        return self._keys
+
+    def search(self, query: TermCounts, limit: int | None = None) -> list[tuple[Key, float]]:
+        """Return up to ``limit`` documents that share a term with ``query``, each with its score, the best first.
 
         Documents with equal scores keep the order of the index. Scores are between 0 and 1, and an identical
         text has 1.
@@ -60,7 +66,10 @@ class TfidfIndex(Generic[Key]):
             weight = query_frequency * self._compute_idf(term) ** 2 / query_length
             for row, frequency in self._list_postings(term):
                 dot_products[row] += weight * frequency
-        scores = {row: round(dot_products[row] / self._vector_lengths[row], 6) for row in sorted(dot_products)}
+        rows: Iterable[int] = dot_products
+        if limit is not None:
+            rows = heapq.nlargest(limit, sorted(rows), key=lambda row: dot_products[row] / self._vector_lengths[row])
+        scores = {row: round(dot_products[row] / self._vector_lengths[row], 6) for row in sorted(rows)}
         ranked_rows = sorted(scores, key=scores.__getitem__, reverse=True)
         return [(self._keys[row], scores[row]) for row in ranked_rows]
 

@@ -4,11 +4,11 @@ import pytest
 
 from bot.api.attributed_text import AttributedText
 from bot.basics.vocabulary import Permission
-from bot.features.agents.claims.trust import is_known_untrusted
 from bot.features.agents.runs.service.issue_text import is_text_trusted
 from bot.github.own.agent_mark import render_agent_mark
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.orchestrator.decide.writer_trust import is_known_untrusted
 from bot.record.link import Origin, Provenance
 from bot.record.policy import Agent, AgentRules
 from bot.record.snapshots import Actor

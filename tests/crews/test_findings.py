@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import FactId, ItemState
+from bot.basics.vocabulary import FactId, ItemState, Relation
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.findings import PlanItemStatus, compute_findings
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
@@ -103,13 +103,36 @@ def test_heading_is_reported_missing_only_without_subheadings_and_plan_tasks() -
     assert missing(*headings, make_task_fact(3, "Task", False)) == ["T3"]
 
 
-def test_model_that_explains_decides_which_lines_without_a_box_are_gaps() -> None:
+def test_task_that_the_model_skips_is_listed_and_is_a_gap_if_it_has_a_box() -> None:
     lines = tuple(make_task_fact(nth, "Step", ticked, under=0) for nth, ticked in enumerate((None, None, False), 1))
     brief = replace(BRIEF, theory=lines, work=())
 
     findings = compute_findings(brief, (), [Explanation(T1, missing="Nothing does it.")], names_gaps=True)
 
-    assert [found.item.id for found in findings] == ["T1", "T3"]
+    assert [found.finding for found in findings] == ["missing", "skipped", "missing"]
+
+
+def test_task_with_prose_below_it_is_a_gap_although_the_model_skips_it() -> None:
+    theory = (make_task_fact(1, "Log", False, under=0), TheoryFact("T2", PlanLineKind.PASSAGE, "On disk", under=T1))
+
+    assert summarize_findings(replace(BRIEF, theory=theory, work=())) == [("T1", PlanItemStatus.MISSING, ())]
+
+
+@pytest.mark.parametrize(
+    ("relation", "inverse", "is_listed"),
+    [
+        (Relation.PART_OF, False, True),
+        (Relation.IMPLEMENTS, False, True),
+        (Relation.COORDINATES, True, True),
+        (Relation.PART_OF, True, False),
+        (Relation.RELATES, False, False),
+        (Relation.DEPENDS_ON, True, False),
+    ],
+)
+def test_only_the_plans_own_work_is_listed_as_unplanned(relation, inverse, is_listed) -> None:
+    brief = replace(BRIEF, theory=(), work=(replace(OPEN, relation=relation, inverse=inverse),))
+
+    assert bool(compute_findings(brief, ())) is is_listed
 
 
 def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> None:
@@ -124,7 +147,8 @@ def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> N
 
 
 def test_part_of_a_linked_master_issue_is_never_unplanned_and_speaks_for_it() -> None:
-    brief = replace(BRIEF, theory=(make_task_fact(1, "Log", None, under=0),), work=(OPEN, replace(CLOSED, part_of=W1)))
+    part = replace(CLOSED, part_of=W1, relation=Relation.RELATES)
+    brief = replace(BRIEF, theory=(make_task_fact(1, "Log", None, under=0),), work=(OPEN, part))
 
     assert summarize_findings(brief) == [("T1", PlanItemStatus.MISSING, ()), ("-", PlanItemStatus.UNPLANNED, ("W1",))]
     assert summarize_findings(brief, PlanWorkPair(T1, W2)) == [("T1", PlanItemStatus.DONE, ("W2",))]

@@ -62,7 +62,7 @@ def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(text: 
     named = {work.item: work.ref for work in brief.work}
 
     written = render_comparison_section(
-        brief, compute_findings(brief, PAIRS), Finished((), DraftAuthorKind.CREW), named.__getitem__
+        brief, compute_findings(brief, PAIRS), Finished((), DraftAuthorKind.CREW), named.__getitem__, named.__getitem__
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.basics.vocabulary import FactId, ItemState, Language
+from bot.basics.vocabulary import FactId, ItemState, Language, Relation
 from bot.crews.brief import PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.findings import Found, PlanItemStatus, compute_findings, counts_as_work
 from bot.features.plans.drafts.texts import TEXTS
@@ -41,7 +41,8 @@ def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> Non
 
     assert collect_ids_with_finding(found, PlanItemStatus.CONTRADICTION) == gold.contradictions
     assert collect_ids_with_finding(found, PlanItemStatus.MISSING) == gold.missing
-    assert collect_ids_with_finding(found, PlanItemStatus.UNPLANNED) == gold.unplanned
+    own_work = {work.id for work in gold.brief.work if work.relation in (Relation.PART_OF, Relation.IMPLEMENTS)}
+    assert collect_ids_with_finding(found, PlanItemStatus.UNPLANNED) == gold.unplanned & own_work
     for result in found:
         if result.item is not None:
             works = {PlanWorkPair(result.item.id, work.id) for work in result.works}

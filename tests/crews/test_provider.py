@@ -335,5 +335,5 @@ def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
 def render_section_for_pairs(pairs: tuple[PlanWorkPair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
     return render_comparison_section(
-        PLAN, compute_findings(PLAN, pairs), Finished((), DraftAuthorKind.CREW), named.__getitem__
+        PLAN, compute_findings(PLAN, pairs), Finished((), DraftAuthorKind.CREW), named.__getitem__, named.__getitem__
     )

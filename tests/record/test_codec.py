@@ -15,6 +15,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from bot.basics import frozen
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
@@ -116,7 +117,7 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
         RelationPresenceSeen(True),
         DraftEditedByPerson(TextId("words")),
         MissingAppPermissions(("words",), ("words",)),
-        build_filled_value(ProposalSeen),
+        frozen.replace(build_filled_value(ProposalSeen), listed_items=()),
     )
 
 

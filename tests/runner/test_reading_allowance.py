@@ -42,7 +42,13 @@ def script_bot(requests, *answers):
             raise answer
         return answer
 
-    return SimpleNamespace(call=call, call_with_retry=call, call_if_offered=call)
+    async def call_with_retry(operation, request):
+        try:
+            return await call(operation, request)
+        except Outage:  # A real connection tries again until its caller's time is up.
+            raise TimeoutError from None
+
+    return SimpleNamespace(call=call, call_with_retry=call_with_retry, call_if_offered=call)
 
 
 @pytest.mark.parametrize(

@@ -47,7 +47,7 @@ close_issues: false       # true closes what a merged pull request fixes in word
 notify_when_free: false   # true comments on an issue when nothing blocks it any more
 propose_updates: false    # true proposes an update when a linked master issue changes
 # blocked_label: blocked  # puts this label on blocked items
-language: en              # on GitHub and the dashboard; or fr
+# language: fr            # or en; without it, ecos writes English, and a model the plan's language
 
 # The issues of an approved plan share one pull request in each repository, so none waits for a merge.
 run_together: true

@@ -174,7 +174,9 @@ def _restore_retained_links(state: State) -> Iterator[Fact]:
         record = state.links.get(link)
         declaration = retained.declaration
         if declaration is not None and not (record is not None and record.declined):
-            yield LinkAddedByCommand(link, declaration.origin, declaration.provenance, declaration.at)
+            yield LinkAddedByCommand(
+                link, declaration.origin, declaration.provenance, declaration.at, declaration.draft
+            )
         if retained.vouched is not None:
             yield LinkMentionConfirmed(link, retained.vouched.provenance, retained.vouched.texts)
         yield RetainedLinkDataRestored(link)

@@ -43,10 +43,12 @@ def extract_item_terms(item: ItemSnapshot, audience: Audience) -> TermCounts:
 
 def extract_text_terms(title: str, body: str) -> TermCounts:
     """Return the search terms of ``title`` and of the start of ``body``, without the boilerplate of templates."""
-    return count_terms(
-        to_plain_line(title, MAX_BODY_CHARS),
-        to_plain_line(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), MAX_BODY_CHARS),
-    )
+    return count_terms(to_plain_line(title, MAX_BODY_CHARS), read_opening_words(body))
+
+
+def read_opening_words(body: str) -> str:
+    """Return the first visible words of ``body`` as one line, without the boilerplate of templates."""
+    return to_plain_line(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), MAX_BODY_CHARS)
 
 
 def get_creation_sort_key(item: ItemSnapshot) -> tuple[int, int, int]:

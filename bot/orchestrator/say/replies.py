@@ -435,7 +435,8 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
     reasons = []
     if record.declaration is not None:
         provenance = record.declaration.provenance
-        reasons.append(texts.by_command(login=provenance.login, right=provenance.right.name.lower()))
+        draft = record.declaration.draft or ""
+        reasons.append(texts.by_command(login=provenance.login, right=provenance.right.name.lower(), draft=draft))
     if record.vouched is not None:
         provenance = record.vouched.provenance
         reasons.append(texts.confirmed_by(login=provenance.login, right=provenance.right.name.lower()))

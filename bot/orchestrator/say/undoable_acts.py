@@ -43,6 +43,8 @@ class UndoHandler:
     """Whether ecos's later acts for older links count as results of this act."""
     take_back_command: Callable[[UndoableAct, Speaker, Situation], CommandAnswer] | None = None
     """Undoes one act and the others that its command did. It is used if ``/ecos undo`` names no other item."""
+    further_links: Callable[[IssueId, State], Iterable[Link]] = lambda *_: ()
+    """Returns the links that undoing an act at an item removes, besides the act's own link."""
 
 
 UNDO_HANDLERS = Registry[UndoHandler]()

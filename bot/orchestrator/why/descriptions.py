@@ -133,7 +133,10 @@ LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
     ),
     LogDescription(
         LinkAddedByCommand,
-        lambda fact, log_text: f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}",
+        lambda fact, log_text: (
+            f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}"
+            + (f", by approving draft {fact.draft}" if fact.draft else "")
+        ),
     ),
     LogDescription(
         LinkDeclinedByCommand,

@@ -28,14 +28,14 @@ class PlanEntries:
     """Whether the issue was opened by a bot that is neither ecos nor a registered agent."""
 
 
-def _replace_transferred_item(items: tuple[IssueId, ...], old: IssueId, new: IssueId) -> tuple[IssueId, ...]:
+def replace_transferred_item(items: tuple[IssueId, ...], old: IssueId, new: IssueId) -> tuple[IssueId, ...]:
     """Return ``items`` with ``old`` replaced by ``new``, or the same tuple if it does not contain ``old``."""
     return tuple(new if item == old else item for item in items) if old in items else items
 
 
 def _update_entries_after_transfer(stored: PlanEntries, old: IssueId, new: IssueId) -> PlanEntries:
     """Return the entries with each reference to ``old`` replaced by ``new``, or the same object if there is none."""
-    move = partial(_replace_transferred_item, old=old, new=new)
+    move = partial(replace_transferred_item, old=old, new=new)
     entries = tuple(
         replace(
             entry,
@@ -60,7 +60,7 @@ def _update_entries_after_transfer(stored: PlanEntries, old: IssueId, new: Issue
 
 PLAN_ENTRIES = FeatureTable("entries", IssueId, PlanEntries, moved=_update_entries_after_transfer)
 OVERRULED_PREDECESSORS = FeatureTable(
-    "overruled-order", IssueId, tuple[IssueId, ...], moved=_replace_transferred_item, carried=prefer_new_item_row
+    "overruled-order", IssueId, tuple[IssueId, ...], moved=replace_transferred_item, carried=prefer_new_item_row
 )
 """For each item, the items that it need not wait for, whatever the order of a plan says."""
 

@@ -32,6 +32,7 @@ from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMenti
 from bot.state import deliveries, graph, imports, keys, reachability, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
+from bot.state.feature_tables.unlinked_pairs import record_unlinking
 from bot.state.fold import repository_history, transfers
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
 from bot.state.pending import MistakenCommands
@@ -210,7 +211,7 @@ def _store_statement(branch: State, fact: LinkEvidenceStated, index: Index, now:
 
 
 def _declare_link(branch: State, fact: LinkAddedByCommand, index: Index, now: Instant) -> None:
-    declaration = Declaration(fact.provenance, fact.origin, fact.at)
+    declaration = Declaration(fact.provenance, fact.origin, fact.at, fact.draft)
     graph.declare_link(branch, fact.link, declaration, index)
 
 
@@ -218,7 +219,11 @@ def _decline_link(branch: State, fact: LinkDeclinedByCommand, index: Index, now:
     """Record that a command removed a link. The log says who did it, and the state only needs to know that
     somebody did.
     """
+    if fact.undoes_draft:
+        graph.withdraw_declaration(branch, fact.link, index)
+        return
     graph.decline_link(branch, fact.link, index, native_stays=fact.native_stays)
+    record_unlinking(branch, fact.link, index)
 
 
 def _vouch_for_link(branch: State, fact: LinkMentionConfirmed, index: Index, now: Instant) -> None:

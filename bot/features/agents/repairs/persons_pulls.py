@@ -8,10 +8,10 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId, Language, Permission
-from bot.features.agents.claims.trust import is_known_untrusted
 from bot.features.pulls.merging.remote_repository import find_remote_repository
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
+from bot.orchestrator.decide.writer_trust import is_known_untrusted
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer

@@ -13,8 +13,8 @@ from bot.features.agents.claims.barriers import AgentBarrier, BarrierChecker, Wo
 from bot.features.agents.claims.inbounds import WorkCalled
 from bot.features.agents.claims.rules import find_capacity_refusal
 from bot.features.agents.claims.texts import render_barrier_refusal, render_skipped_issues
-from bot.features.agents.claims.trust import are_rights_hidden, is_known_untrusted
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
+from bot.orchestrator.decide.writer_trust import are_rights_hidden, is_known_untrusted
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.claims import TERMINAL_HOLDER

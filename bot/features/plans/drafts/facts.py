@@ -238,6 +238,8 @@ class ProposalSeen(FeatureDetail):
     """Whether ``since`` is the time of an edit rather than the time at which the comment was written."""
     flaw: MistakeKind | None = None
     """The reason why the text cannot be written into the issue, if there is one."""
+    listed_items: tuple[IssueId, ...] = ()
+    """The items in the text's list of new links."""
 
 
 @dataclass(frozen=True, slots=True)

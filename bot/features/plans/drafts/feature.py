@@ -6,12 +6,13 @@ from bot.features.plans.drafts.draft_history import TRACE
 from bot.features.plans.drafts.events import EVENTS
 from bot.features.plans.drafts.folds import FOLDS, RECEIPTS
 from bot.features.plans.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
-from bot.features.plans.drafts.handlers import COMMAND_HANDLERS, REVERSALS
+from bot.features.plans.drafts.handlers import COMMAND_HANDLERS
 from bot.features.plans.drafts.log_descriptions import LOG_DESCRIPTIONS
 from bot.features.plans.drafts.needs import NEEDS
 from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
 from bot.features.plans.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
 from bot.features.plans.drafts.rule import decide_draft_inbound
+from bot.features.plans.drafts.section_undo import REVERSALS
 from bot.features.plans.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
 from bot.features.plans.drafts.texts import MESSAGE_RENDERERS, explain_drafts
 from bot.features.plans.drafts.watchers.master_watcher import MasterWatcher

@@ -164,6 +164,7 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
         approved=fact.provenance,
         engine=draft.engine,
         steps=draft.steps if get_purpose_definition(draft.purpose).allows_auto_update else (),
+        approved_draft=old_section.approved_draft if draft.anew and old_section else fact.draft,
     )
     _schedule_section_erasure(branch, draft.item, draft.purpose, index)
     _mark_sources_handled(branch, draft, index)

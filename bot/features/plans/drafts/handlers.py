@@ -3,18 +3,16 @@
 A draft depends on its text and on the items that it cites. When these change, it cannot be approved any more.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from datetime import date
-from functools import partial
 from hashlib import sha256
 
 from bot.basics.vocabulary import DAY, FOREVER, DraftId, Duration, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import CommandText
-from bot.features.plans.drafts import needs, stamps
+from bot.features.plans.drafts import needs, new_links, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.plans.drafts.facts import (
-    SECTION_ASPECTS,
     AutoUpdateStopped,
     DraftApproved,
     DraftAsked,
@@ -22,9 +20,6 @@ from bot.features.plans.drafts.facts import (
     DraftEndReason,
     ProposalSeen,
     QuotationErased,
-    SectionDeclined,
-    SectionEnd,
-    SectionEnded,
 )
 from bot.features.plans.drafts.messages import (
     AutoUpdateEnded,
@@ -33,7 +28,6 @@ from bot.features.plans.drafts.messages import (
     DraftSettled,
     DraftsShown,
     NoFindings,
-    SectionRemoved,
     TogetherNeedsSplit,
 )
 from bot.features.plans.drafts.purposes import get_purpose_definition
@@ -48,10 +42,9 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose, RepeatPeriod
 from bot.record.fact import Fact
-from bot.record.link import Provenance
+from bot.record.link import LinkAddedByCommand, Provenance
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
@@ -221,7 +214,8 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
         return CommandAnswer(None, facts)  # The list of the filed issues follows in this thread.
     if ending is DraftEndReason.STALE:
         return CommandAnswer(describe_outdated_draft(draft_id, situation.known), facts)
-    return CommandAnswer(DraftSettled(draft.item, draft_id, None, draft.purpose), facts)
+    link_count = 0 if is_split else sum(isinstance(fact, LinkAddedByCommand) for fact in facts)
+    return CommandAnswer(DraftSettled(draft.item, draft_id, None, draft.purpose, link_count=link_count), facts)
 
 
 def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -259,17 +253,22 @@ def decide_approval(
     assert draft.body is not None, "only what is drafted is judged"
     if is_draft_stale(draft_id, situation):
         return (DraftEnded(draft_id, DraftEndReason.STALE, by),), DraftEndReason.STALE
-    mistake = _check_proposal_showed_draft(draft_id, at, situation, names_version=names_version)
+    proposals = situation.observed.details.get_all(ProposalSeen)
+    seen = next((proposal for proposal in proposals if proposal.draft == draft_id), ProposalSeen(draft_id))
+    mistake = _check_proposal_showed_draft(seen, at, situation, names_version=names_version)
     if mistake is not None:
         return mistake
     approved = DraftApproved(draft_id, draft.body, by, at, together)
     effect = get_purpose_definition(draft.purpose).effect
-    effect_result = effect.approve(approved, situation) if effect else ()
+    if effect is None:
+        links = new_links.build_link_facts(approved, seen.listed_items, situation.known)
+        return (approved, *links), None
+    effect_result = effect.approve(approved, situation)
     return effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
 
 
 def _check_proposal_showed_draft(
-    draft_id: DraftId, approved_at: Instant, situation: Situation, *, names_version: bool
+    seen: ProposalSeen, approved_at: Instant, situation: Situation, *, names_version: bool
 ) -> MistakeNoted | None:
     """Return the mistake that makes an approval invalid, or None if it is valid.
 
@@ -277,11 +276,9 @@ def _check_proposal_showed_draft(
     so within one second the order of an edit and an approval is unknown. An approval that names the current
     version needs no clock, but only a proposal that is posted.
     """
-    proposals = situation.observed.details.get_all(ProposalSeen)
-    seen = next((proposal for proposal in proposals if proposal.draft == draft_id), None)
-    if seen is None or seen.text is None or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body:
-        flaw = seen.flaw if seen is not None else None
-        return MistakeNoted(flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
+    draft_id = seen.draft
+    if seen.text is None or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body:
+        return MistakeNoted(seen.flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
     if names_version:
         is_too_early = seen.since == FOREVER
     else:
@@ -359,28 +356,4 @@ COMMAND_HANDLERS = (
     CommandHandler(Approve, _handle_approve, reads=needs.list_keys_for_approval, subject=_describe_approval_subject),
     CommandHandler(Reject, _handle_reject, reads=needs.list_keys_for_approval),
     CommandHandler(Drafts, _handle_list_drafts, reads=needs.list_keys_for_drafts_command),
-)
-
-
-# `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
-
-
-def _list_undoable_section(purpose: DraftPurpose, item: IssueId, state: State) -> Iterator[UndoableAct]:
-    """Yield the section of ``item`` as an act that can be undone, if ecos wrote it and no person has edited it."""
-    last_write = state.written_aspects.get((item, SECTION_ASPECTS[purpose]))
-    if item not in SECTION_TABLES[purpose].of(state) or last_write is None or last_write.text is None:
-        return
-    if SectionEnded(SectionEnd.THEIRS) not in last_write.details:
-        yield UndoableAct(item, get_purpose_definition(purpose).undo_name, last_write.at)
-
-
-def _undo_section(purpose: DraftPurpose, act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Handle `/ecos undo` for a section by having ecos remove it."""
-    declined = SectionDeclined(act.item, speaker.provenance, purpose)
-    return CommandAnswer(SectionRemoved(act.item, purpose), (declined,))
-
-
-REVERSALS = tuple(
-    UndoHandler(partial(_list_undoable_section, purpose), partial(_undo_section, purpose), needed=APPROVAL_PERMISSION)
-    for purpose in SECTION_TABLES
 )

@@ -65,6 +65,8 @@ class DraftSettled(Message):
     """The items whose change has made the draft out of date."""
     linked: tuple[IssueId, ...] = ()
     """The work whose new link has made the draft out of date."""
+    link_count: int = 0
+    """The number of items that the approval has linked."""
 
     @property
     def failed(self) -> bool:  # type: ignore[override]
@@ -85,6 +87,8 @@ class SectionRemoved(Message):
 
     item: IssueId
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
+    link_count: int = 0
+    """The number of links of the section's approval that are taken back with it."""
 
 
 @kind("auto-update-ended")

@@ -6,7 +6,7 @@ from contextlib import suppress
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
-from bot.features.plans.drafts import proposal_check, proposal_notes, stamps
+from bot.features.plans.drafts import new_links, proposal_check, proposal_notes, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.plans.drafts.facts import (
     SECTION_ASPECTS,
@@ -238,7 +238,10 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
-    return proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
+    seen = proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
+    listed_items = new_links.read_listed_items(contents.get(draft_body, ""), draft, state) if seen.text else ()
+    asked.wanted.update(map(keys.make_item_key, new_links.list_items_to_read(listed_items, state)))
+    return replace(seen, listed_items=listed_items)
 
 
 async def _read_edited_draft(

@@ -158,6 +158,8 @@ class ApprovedSection:
     """Who wrote the text: a template, a crew or a person."""
     steps: tuple[tuple[str, TextId], ...] = ()
     """The steps of the draft, from which an automatic update takes the approved pairs and sentences."""
+    approved_draft: DraftId | None = None
+    """The last draft that a person approved. It differs from ``draft`` after an automatic update."""
 
 
 def _follow_transferred_item(section: ApprovedSection, item: IssueId, new_item: IssueId) -> ApprovedSection:

@@ -120,7 +120,7 @@ def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
 def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.ending is None:
-        return texts.approved(draft=message.draft, purpose=message.purpose.value)
+        return texts.approved(draft=message.draft, purpose=message.purpose.value, link_count=message.link_count)
     is_empty_split = message.ending is DraftEndReason.EMPTY and message.purpose is DraftPurpose.SPLIT
     if is_empty_split and (still_open := _describe_open_batch(message.item, audience)):
         return still_open
@@ -308,7 +308,7 @@ MESSAGE_RENDERERS = (
     MessageRenderer(
         SectionRemoved,
         lambda message, audience: TEXTS[audience.language].section_removed(
-            name=audience.render_item_link(message.item), purpose=message.purpose.value
+            name=audience.render_item_link(message.item), purpose=message.purpose.value, link_count=message.link_count
         ),
     ),
 )

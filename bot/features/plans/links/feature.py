@@ -10,12 +10,13 @@ from bot.features.plans.links.undo import FOLDS, LAST_UNLINKS, LOG_DESCRIPTIONS,
 from bot.features.plans.links.upstream_watcher import Watcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
+from bot.state.feature_tables.unlinked_pairs import UNLINKED_PAIRS
 
 LINKS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     folds=(*FOLDS, order.FOLD),
-    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS),
+    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS, UNLINKED_PAIRS),
     message_renderers=(*MESSAGE_RENDERERS, order.RENDERER),
     log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, order.DESCRIPTION),
     undo_handlers=REVERSALS,

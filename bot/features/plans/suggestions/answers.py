@@ -13,6 +13,7 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
+from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -66,6 +67,17 @@ SUGGESTION_ANSWERS = FeatureTable(
     "verdicts", str, SuggestionAnswer, lambda _, answer: answer.item, moved=_update_transferred_item
 )
 """The latest answer about each pair of items. An answer keeps its key when one of its items is transferred."""
+
+
+class RefusedPairs:
+    """The pairs of items that ecos does not suggest, because a person has rejected or unlinked them."""
+
+    def __init__(self, state: State) -> None:
+        self._state = state
+        self._rejected_pairs = {answer.pair for answer in SUGGESTION_ANSWERS.of(state).values() if not answer.accepted}
+
+    def has_pair(self, item: IssueId, other: IssueId) -> bool:
+        return frozenset((item, other)) in self._rejected_pairs or was_unlinked(item, other, self._state)
 
 
 def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision:

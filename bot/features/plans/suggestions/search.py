@@ -9,7 +9,7 @@ from itertools import chain, islice
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import HOUR, IssueId, ItemKind
-from bot.features.plans.suggestions.answers import SUGGESTION_ANSWERS
+from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import extract_item_terms, get_creation_sort_key, list_item_terms
 from bot.record.snapshots import ItemSnapshot
@@ -51,7 +51,7 @@ class Found:
 class SuggestionSearch:
     """A search for similar items and master issues among all that ``audience`` may see.
 
-    A pair that somebody has rejected is not suggested.
+    A pair that somebody has rejected or unlinked is not suggested.
     """
 
     def __init__(self, audience: Audience) -> None:
@@ -59,7 +59,7 @@ class SuggestionSearch:
         state = audience.state
         masters = filter(audience.can_see_item, audience.work.masters)
         self._open_masters = {*filter(audience.is_open, masters)}
-        self._rejected_pairs = {answer.pair for answer in SUGGESTION_ANSWERS.of(state).values() if not answer.accepted}
+        self._refused_pairs = RefusedPairs(state)
         lines = (line for plan in sorted(self._open_masters) for line in self._extract_line_terms(state.items[plan]))
         self._index = TfidfIndex(chain(list_item_terms(audience), lines))
 
@@ -75,8 +75,8 @@ class SuggestionSearch:
         return Found(tuple(best[:MAX_SIMILAR_ITEMS]), *self._choose_master(snapshot, best))
 
     def _may_suggest(self, item: IssueId, other: IssueId) -> bool:
-        """Return whether ``other`` may be suggested for ``item``: it is another item, and nobody rejected the pair."""
-        return other != item and frozenset((item, other)) not in self._rejected_pairs
+        """Return whether ``other`` may be suggested for ``item``: it is another item, and nobody refused the pair."""
+        return other != item and not self._refused_pairs.has_pair(item, other)
 
     def _choose_master(
         self, item: ItemSnapshot, best: Sequence[tuple[IssueId, float]]

@@ -214,8 +214,11 @@ def _list_undoable_links(
 ) -> Iterator[Link]:
     """Yield the links that ``command`` may remove."""
     item = predict_command_item(command.source, thread_item, repository, state)
-    if item is not None:
-        yield from (act.link for reversal in UNDO_HANDLERS.rows for act in reversal.acts(item, state) if act.link)
+    if item is None:
+        return
+    for reversal in UNDO_HANDLERS.rows:
+        yield from (act.link for act in reversal.acts(item, state) if act.link)
+        yield from reversal.further_links(item, state)
 
 
 COMMAND_HANDLERS = (CommandHandler(Undo, _handle_undo, removes=_list_undoable_links),)

@@ -26,7 +26,9 @@ def render_finding_sentences(
     for finding in compute_findings(brief, pairs):
         if finding.is_known_to_readers:
             continue
-        text = render_comparison_section(replace(brief, omitted=0), (finding,), Finished((), engine), render_link)
+        text = render_comparison_section(
+            replace(brief, omitted=0), (finding,), Finished((), engine), render_link, render_link
+        )
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
         rendered.append((finding, strip_markup(row.removeprefix("- "))))
     return rendered

@@ -4,20 +4,20 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import FOREVER, Permission
-from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen
-from bot.features.plans.drafts.handlers import _check_proposal_showed_draft
+from bot.features.plans.drafts.facts import Cited, DraftEditedByPerson, ProposalSeen
+from bot.features.plans.drafts.handlers import decide_approval
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
 from bot.record.link import Provenance
-from bot.record.message import MistakeKind
+from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import CommentSnapshot, Source
 from tests.state.harness import ANNA, API, BOB, INSTALLATION, ISSUE, NOW, apply_facts, build_situation, build_state
 
 DRAFT = Draft(ISSUE, DraftPurpose.LINK_THEORY, Provenance(ANNA.id, ANNA.login, Permission.WRITE), NOW)
-STATE = build_state((OPEN_DRAFTS, "draft", replace(DRAFT, body="proposal", comment=4)))
+STATE = build_state((OPEN_DRAFTS, "draft", replace(DRAFT, body="proposal", comment=4, stands=(Cited(ISSUE, ""),))))
 SEEN = ProposalSeen("draft", "proposal", since=NOW)
 
 
@@ -37,8 +37,8 @@ SEEN = ProposalSeen("draft", "proposal", since=NOW)
 )
 def test_approval_is_only_for_what_the_proposal_showed_at_that_time(fields, names_version, mistake):
     situation = build_situation(STATE, details=[replace(SEEN, **fields)])
-    noted = _check_proposal_showed_draft("draft", NOW, situation, names_version=names_version)
-    assert (noted and noted.kind) is mistake
+    outcome = decide_approval("draft", DRAFT.by, NOW, situation, names_version=names_version)
+    assert (outcome.kind if isinstance(outcome, MistakeNoted) else outcome[1]) is mistake
 
 
 @pytest.mark.parametrize(("shown", "is_approved"), [("proposal", True), ("earlier", False)])

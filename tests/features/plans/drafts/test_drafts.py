@@ -332,20 +332,22 @@ def test_private_issue_is_left_out_of_the_model_input_for_a_public_plan() -> Non
     harness.run_until_idle()
     assert "Secret" not in repr(harness.jobs[0].brief)
     assert "Vault" not in repr(harness.jobs[0].brief)
-    assert {fact.ref for fact in harness.jobs[0].brief.work} == {"FLUENCE#20", "DevTools#162"}
+    assert {fact.ref for fact in harness.jobs[0].brief.work if not fact.is_unlinked} == {"FLUENCE#20", "DevTools#162"}
 
 
-def test_unconfirmed_link_is_left_out_of_the_model_input() -> None:
+def test_unconfirmed_link_does_not_count_as_a_link_in_the_model_input() -> None:
     harness = start_with_plan()
     harness.comment("rita", "ECOYSTEM#236", "Part of WAZAA#29")
     harness.run_until_idle()
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
-    assert "ECOYSTEM" not in repr(harness.jobs[0].brief)
+    (fact,) = [fact for fact in harness.jobs[0].brief.work if fact.ref == "ECOYSTEM#236"]
+    assert (fact.is_unlinked, fact.relation) == (True, "relates")
 
 
 def test_docs_command_on_an_issue_without_a_plan_replies_and_drafts_nothing() -> None:
     harness = ReplicaHarness()
+    harness.edit_body("anna", "WAZAA#29", "")
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.run_until_idle()
     assert "has no plan" in harness.list_reply_texts("WAZAA#29")[-1]

@@ -8,12 +8,13 @@ from html import unescape
 import pytest
 
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
-from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, WorkSearch
 from bot.crews.findings import compute_findings
 from bot.crews.port import Finished
+from bot.features.plans.drafts.writers.finding_rows import MAX_NAMES_PER_STATE
 from bot.features.plans.drafts.writers.plan_comparison import (
-    MAX_NAMES_PER_STATE,
     MAX_SECTION_CHARS,
+    MAX_UNFOLDED_WORDS,
     render_comparison_section,
 )
 from bot.lab.sandbox.markup import render
@@ -45,7 +46,7 @@ def shown(made: Brief, *pairs: PlanWorkPair, engine: DraftAuthorKind = DraftAuth
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
     found = compute_findings(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
-    return render_comparison_section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
+    return render_comparison_section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)", refs.get)
 
 
 def rows(text: str) -> list[str]:
@@ -88,13 +89,16 @@ B = make_work_fact(2, "FLUENCE#2", "Disk", ItemState.MERGED, pull=True)
         ("Ledger (FLUENCE#1)", "“Ledger”"),
         ("Ledger (#1, #2)", "“Ledger”"),
         ("Ledger · FLUENCE#1", "“Ledger”"),
-        ("See also FLUENCE#1.", "“See also …”"),
+        ("See also FLUENCE#1.", "“See also FLUENCE#1.”"),
+        ("Ledger (see #3) #1", "“Ledger (see #3)”"),
         ("FLUENCE#1, #2 for the disk", "“for the disk”"),
         ("#1: Ledger - octo/fluence#2", "“Ledger”"),
         ("FLUENCE #1 / FLUENCE #2 Ledger", "“Ledger”"),
-        ("Ledger #1 on disk", "“Ledger … on disk”"),
-        ("Ledger, blocked by FLUENCE#3 and GH-2", "“Ledger, blocked by FLUENCE#3 and …”"),
-        ("Ledger of SECRET#1, SECRET #2 (#1)", "“Ledger of SECRET#1, SECRET …”"),
+        ("Ledger (see https://github.com/octo/docs/pull/4#top) on disk", "“Ledger (see docs#4) on disk”"),
+        ("Ledger: https://github.com/octo/FLUENCE/issues/1", "“Ledger”"),
+        ("Ledger #1 on disk", "“Ledger #1 on disk”"),
+        ("Ledger, blocked by FLUENCE#3: GH-2", "“Ledger, blocked by FLUENCE#3”"),
+        ("Ledger of SECRET#1 (#1)", "“Ledger of SECRET#1”"),
     ],
 )
 def test_quoted_plan_line_omits_issue_references_that_the_sentence_already_names(words: str, told: str) -> None:
@@ -142,10 +146,24 @@ def test_plan_line_that_is_a_url_is_shown_as_code() -> None:
 
 
 def test_comparison_section_is_truncated_at_its_size_limit() -> None:
-    text = shown(brief(*["word " * 23] * 400))
+    text = shown(brief(*["word " * 23] * 600))
 
     assert len(text) < MAX_SECTION_CHARS + 500
-    assert "… and 148 more" in text
+    assert "… and 180 more" in text
+
+
+def test_section_that_is_too_large_loses_what_is_done_before_links_and_links_before_gaps() -> None:
+    works = [replace(make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.CLOSED), is_unlinked=True) for nth in (1, 2)]
+    search = WorkSearch(9, 1, ("W1", "W2"), ("W1", "W2"))
+    made = replace(brief("Done", "Gap", ticked=None), work=tuple(works), search=search)
+    findings = compute_findings(made, [PlanWorkPair("T1", "W1"), PlanWorkPair("T1", "W2")])
+
+    text = render_comparison_section(
+        made, findings, Finished((), DraftAuthorKind.CREW), lambda _: "x", str, max_chars=60
+    )
+
+    assert rows(text) == ["“Gap”", "🔗 x “Part” (closed), for “Done”"]
+    assert "… and 2 more" in text
 
 
 def test_comparison_section_names_its_matching_method_and_counts_omitted_items() -> None:
@@ -163,32 +181,36 @@ def test_contradictions_and_gaps_come_first_with_the_marked_sentences_of_the_mod
     explanations = (
         Explanation(FactId("T1"), how="It syncs each entry."),
         Explanation(FactId("T2"), conflict="It uses a file."),
-        Explanation(FactId("T3"), how="It batches.", missing="Nothing measures 10 ms."),
+        Explanation(FactId("T3"), how="It batches writes.", missing="Nothing measures 10 ms."),
         Explanation(FactId("T4"), missing="No work spreads notices."),
     )
     finished = Finished(tuple(pairs), DraftAuthorKind.CREW, explanations=explanations)
     refs = {fact.item: fact.ref for fact in document.work}
 
-    text = render_comparison_section(document, compute_findings(document, pairs, explanations), finished, refs.get)
+    text = render_comparison_section(
+        document, compute_findings(document, pairs, explanations), finished, refs.get, refs.get
+    )
 
     assert [line for line in text.splitlines() if line][1:-1] == [
-        "🤖 marks the words of a language model. They can be wrong. States, counts and links are ecos's own.",
         "**Plan and work disagree**",
         "- “Log in Redis”: FLUENCE#2 (“Disk”) is merged.",
         "  - Conflict: 🤖 *It uses a file.*",
         "**No work identified**",
         "- “Gossip”",
         "  - Missing: 🤖 *No work spreads notices.*",
+        "This update read only linked work. `/ecos docs --link-theory` searches all issues and pull requests.",
         "**Partly covered**",
         "- “Fast appends”: FLUENCE#1 (“Ledger”) is still open.",
-        "  - 🤖 *It batches.*",
+        "  - 🤖 *It batches writes.*",
         "  - Missing: 🤖 *Nothing measures 10 ms.*",
         "**Still open**",
         "- “Written once”: FLUENCE#1 (found by a model) is still open.",
-        "**Done**",
+        "<details><summary><b>Done</b> (1)</summary>",
         "- “Log on disk”: FLUENCE#2 is merged.",
         "  - 🤖 *It syncs each entry.*",
+        "</details>",
     ]
+    assert text.endswith("🤖 marks its words, which can be wrong.</sub>")
 
 
 def test_markdown_and_mentions_in_quoted_plan_lines_are_escaped() -> None:
@@ -222,3 +244,53 @@ def test_issue_references_in_quoted_plan_lines_are_not_autolinked() -> None:
 
     assert asked == []
     assert "Extension #1" in unescape(re.sub("<.*?>", "", page))
+
+
+def render_with_sentences(made: Brief, pairs, *explanations: Explanation) -> str:
+    finished = Finished(tuple(pairs), DraftAuthorKind.CREW, explanations=explanations)
+    refs = {fact.item: fact.ref for fact in made.work}
+    return render_comparison_section(made, compute_findings(made, pairs, explanations), finished, refs.get, refs.get)
+
+
+@pytest.mark.parametrize(
+    ("line", "has_work", "missing", "is_shown"),
+    [
+        ("Send invoices by mail", False, "No work sends the invoices by mail.", False),
+        ("Send invoices by mail", False, "all", False),
+        ("Envoyer les factures par courriel", False, "Aucun travail n'envoie les factures par courriel.", False),
+        ("Send invoices by mail", False, "The server has no account at a provider.", True),
+        ("Answer quickly", False, "Nothing answers in 100 ms.", True),
+        ("Send invoices and reminders by mail", True, "Nothing sends reminders.", True),
+        ("Send invoices by mail", True, "Nothing sends invoices by mail.", False),
+        ("Send invoices by mail", True, "tout", False),
+    ],
+)
+def test_sentence_that_repeats_its_line_is_left_out(line, has_work, missing, is_shown) -> None:
+    pairs = [PlanWorkPair(FactId("T1"), A.id)] * has_work
+
+    text = render_with_sentences(replace(brief(line), work=(A,)), pairs, Explanation(FactId("T1"), missing=missing))
+
+    assert f"“{line}”" in text
+    assert ("Missing:" in text) is is_shown
+
+
+@pytest.mark.parametrize("language", Language)
+def test_long_comparison_folds_what_exceeds_its_words_and_loses_no_task_and_no_link(language) -> None:
+    tasks = [f"Build the part number {nth} of the machine" for nth in range(1, 81)]
+    works = [
+        replace(make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.OPEN), is_unlinked=True) for nth in range(1, 41)
+    ]
+    ids = tuple(work.id for work in works)
+    made = replace(brief(*tasks, language=language), work=tuple(works), search=WorkSearch(900, 3, ids, ids))
+
+    pairs = [PlanWorkPair(FactId(f"T{work.id[1:]}"), work.id) for work in works]
+    conflicts = [Explanation(pair.theory, conflict=f"It builds another thing, {pair.work}.") for pair in pairs]
+
+    text = render_with_sentences(made, pairs, *conflicts)
+
+    unfolded_lines = re.sub(r"(?<=</summary>).*?</details>", "", text, flags=re.DOTALL).splitlines()
+    assert all(f"“{task}”" in text for task in tasks)
+    assert all(explanation.conflict in text for explanation in conflicts)
+    assert {f"“{tasks[0]}”", f"“{tasks[40]}”"} <= set(re.findall("“[^”]*”", "".join(unfolded_lines).partition("🔗")[0]))
+    assert sum(line.startswith("- 🔗") for line in unfolded_lines) == 40
+    assert 200 < sum(len(line.split()) for line in unfolded_lines if "🔗" not in line) <= MAX_UNFOLDED_WORDS

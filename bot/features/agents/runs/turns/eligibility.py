@@ -4,10 +4,10 @@ from collections.abc import Callable, Mapping
 
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.claims.barriers import RunnerBarrierChecker, collect_required_skills, collect_roster_skills
-from bot.features.agents.claims.trust import are_rights_hidden, is_known_untrusted
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.orchestrator.decide.writer_trust import are_rights_hidden, is_known_untrusted
 from bot.state.feature_tables.claims import GIVEN_BACK_BY, ClaimHolder
 from bot.state.feature_tables.run_requests import find_copy_task, find_script
 from bot.state.model import State

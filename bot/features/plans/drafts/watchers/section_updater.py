@@ -17,7 +17,7 @@ from bot.features.plans.drafts.table import (
     is_section_edited_by_person,
     list_open_drafts,
 )
-from bot.features.plans.drafts.writers.briefing import find_candidates
+from bot.features.plans.drafts.writers.briefing import list_compared_work
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -132,8 +132,8 @@ class SectionUpdater(FeatureWorker):
         linked = list_linked_work(item, state)
         # A section of an earlier version knows no parts, and an upgrade alone must not renew it.
         has_parts = COMPARISON_STEP in dict(section.steps)
-        candidates = find_candidates(item, linked, build_item_audience(item, self._context), with_parts=has_parts)
-        return stamp_items((item, *candidates.items), item, state)
+        compared = list_compared_work(item, linked, build_item_audience(item, self._context), with_parts=has_parts)
+        return stamp_items((item, *compared.items), item, state)
 
     async def _request_draft(self, item: IssueId) -> None:
         """Log that the section of ``item`` is due for a new draft, or postpone that while it has an open draft."""

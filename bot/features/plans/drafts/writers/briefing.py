@@ -1,25 +1,29 @@
 """Builds the brief of a draft, which is a crew's input: what the log knows of an issue's plan and its linked work.
 
 Pure. Everything in it may be read by all readers of the draft (P6), and only confirmed links count as work
-(P12).
+(P12). What a search has found is marked as unlinked.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import count
 
-from bot.basics.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
-from bot.crews.brief import FACT_ID_PATTERN, MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
+from bot.basics.vocabulary import DAY, FactId, IssueId, ItemKind, ItemState, Relation
+from bot.crews.brief import FACT_ID_PATTERN, MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact, WorkSearch
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES, read_plan_passages
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
+from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork, find_tied_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.item_terms import read_opening_words
 from bot.record.draft import DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.repo_settings import is_language_set
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
 from bot.text.item_names import find_item_names
+from bot.text.mentions import ItemMention
 from bot.text.passages import PlanPassage
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
@@ -31,7 +35,7 @@ MAX_PLAN_FACTS = 120
 MAX_PASSAGES = 360
 """The most passages in a brief that has the whole text. With all the work, they take about a run's default budget."""
 WORK_TEXT_CHARS = 36_000
-"""The code points that the descriptions of all work share, in a brief that has the whole text."""
+"""The code points that the descriptions of all linked work share, in a brief that has the whole text."""
 MAX_WORK_BODY_CHARS = 1_500
 
 _FACT_KIND_BY_ENTRY_KIND = {
@@ -44,8 +48,8 @@ FactIdsByItem = Mapping[IssueId, FactId]
 
 
 @dataclass(frozen=True, slots=True)
-class Candidates:
-    """The work that a draft compares with a plan."""
+class ComparedItems:
+    """The linked work that a draft compares with a plan."""
 
     items: tuple[IssueId, ...]
     """The linked items and then their parts, as far as they fit into a brief."""
@@ -54,49 +58,83 @@ class Candidates:
     omitted_count: int
 
 
+def read_passages_of_item(
+    item: IssueId, purpose: DraftPurpose, audience: Audience, app: AppIdentitySeen
+) -> Sequence[PlanPassage]:
+    """Return the passages of the description of ``item`` that a draft for ``purpose`` is about."""
+    grammar = name_lookup.get_thread_grammar(audience.state, app, audience.where)
+    return read_plan_passages(_read_description(item, audience), purpose, grammar)
+
+
+def _read_description(item: IssueId, audience: Audience) -> str:
+    """Return what people wrote in the description of ``item``, without ecos's sections."""
+    body = audience.state.items[item].body
+    return strip_sections(audience.words(body) if body is not None else None)
+
+
 def build_brief(
     item: IssueId,
     purpose: DraftPurpose,
     audience: Audience,
     app: AppIdentitySeen,
     subjects: Sequence[IssueId] | None = None,
+    *,
+    found: UnlinkedWork | None = None,
 ) -> Brief | None:
     """Build the brief for a draft about ``item``: the passages of its plan, and the work that may realise them.
 
-    Return ``None`` if the item is unknown, or if it has neither an outline nor prose with linked work.
-    ``subjects``, if given, replace that work, and then no plan is needed.
+    Return ``None`` if the item is unknown, or if it has neither an outline nor prose with work or a search.
+    ``subjects``, if given, replace the linked work, and then no plan is needed. ``found`` adds unlinked work.
     """
-    snapshot = audience.state.items.get(item)
+    state = audience.state
     repository = audience.where
-    if snapshot is None or repository is None:
+    if item not in state.items or repository is None:
         return None
-    text = strip_sections(audience.words(snapshot.body) if snapshot.body is not None else None)
-    passages = read_plan_passages(text, purpose, name_lookup.get_thread_grammar(audience.state, app, repository))
-    linked = list_linked_work(item, audience.state) if subjects is None else subjects
-    if subjects is None and not any(passage.entry or linked for passage in passages):
+    passages = read_passages_of_item(item, purpose, audience, app)
+    is_comparison = purpose is DraftPurpose.LINK_THEORY
+    linked = list_linked_work(item, state) if subjects is None else subjects
+    compared = list_compared_work(item, linked, audience, with_parts=is_comparison)
+    # An item may have been deleted or hidden during the search.
+    candidates = (
+        [work for work in found.candidates if work in state.items and audience.can_see_item(work)] if found else []
+    )
+    added = [work for work in candidates if work not in compared.items][: MAX_WORK_ITEMS - len(compared.items)]
+    if subjects is None and not any(passage.entry or linked or found for passage in passages):
         return None
-    candidates = find_candidates(item, linked, audience, with_parts=purpose is DraftPurpose.LINK_THEORY)
     has_whole_text = purpose in PURPOSES_WITH_SENTENCES
     planned = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
-    peoples_texts = (
-        audience.get_title_text(item) or "",
-        *(passage.text or passage.words for passage in planned),
-        *(words for work in candidates.items for words in _get_title_and_body(work, audience)),
-    )
-    fact_ids = dict(zip(candidates.items, _generate_work_ids(peoples_texts), strict=False))
-    items_by_line = _map_lines_to_items(item, text, audience)
-    plan_facts = (
-        _build_plan_fact(number, passage, purpose, fact_ids, _list_named_items(passage, item, items_by_line, audience))
-        for number, passage in enumerate(planned, start=1)
-    )
-    share_chars = min(MAX_WORK_BODY_CHARS, WORK_TEXT_CHARS // max(1, len(fact_ids)))
+    share_chars = min(MAX_WORK_BODY_CHARS, WORK_TEXT_CHARS // max(1, len(compared.items)))
     body_chars = share_chars if has_whole_text else MAX_FACT_TEXT_LENGTH
+    bodies = {work: to_plain_line(_get_body(work, audience), body_chars) for work in compared.items}
+    bodies |= {work: read_opening_words(_get_body(work, audience)) for work in added}
+    peoples_texts = (
+        *(audience.get_title_text(titled) or "" for titled in (item, *bodies)),
+        *(passage.text or passage.words for passage in planned),
+        *bodies.values(),
+    )
+    fact_ids = dict(zip(bodies, _generate_work_ids(peoples_texts), strict=False))
+    reader = _PlanFactReader(item, purpose, fact_ids, audience)
+    theory = tuple(reader.build_fact(number, passage) for number, passage in enumerate(planned, start=1))
+    unlinked_ids = _find_unlinked_ids(item, theory, fact_ids, audience) if is_comparison else set()
     work_facts = (
         replace(
-            _build_work_fact(fact_id, work, item, audience, body_chars),
-            part_of=fact_ids[candidates.parents[work]] if work in candidates.parents else None,
+            _build_work_fact(fact_id, work, item, audience),
+            body=bodies[work],
+            part_of=fact_ids[compared.parents[work]] if work in compared.parents else None,
+            is_unlinked=fact_id in unlinked_ids,
+            status=_describe_opening_day(work, item, audience) if work in candidates else "",
         )
         for work, fact_id in fact_ids.items()
+    )
+    search = (
+        None
+        if found is None
+        else WorkSearch(
+            item_count=found.item_count,
+            repository_count=found.repository_count,
+            candidates=tuple(fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids),
+            added=tuple(fact_ids[work] for work in added if fact_ids[work] in unlinked_ids),
+        )
     )
     return Brief(
         purpose=purpose,
@@ -105,17 +143,36 @@ def build_brief(
         title=to_plain_line(audience.get_title_text(item) or "", MAX_FACT_TEXT_LENGTH),
         visibility=repository.visibility,
         language=audience.language,
-        theory=tuple(plan_facts),
+        theory=theory,
         work=tuple(work_facts),
-        omitted=len(passages) - len(planned) + candidates.omitted_count,
+        omitted=len(passages) - len(planned) + compared.omitted_count,
+        search=search,
+        follows_plan_language=has_whole_text and not is_language_set(state, repository),
     )
 
 
-def find_candidates(item: IssueId, linked: Sequence[IssueId], audience: Audience, *, with_parts: bool) -> Candidates:
+def _describe_opening_day(work: IssueId, plan: IssueId, audience: Audience) -> str:
+    """Tell a model on which day ``work`` was opened, counted from the opening of ``plan``."""
+    items = audience.state.items
+    return f"opened on day {(items[work].created_at - items[plan].created_at) // DAY}"
+
+
+def _find_unlinked_ids(
+    plan: IssueId, theory: Iterable[TheoryFact], fact_ids: FactIdsByItem, audience: Audience
+) -> set[FactId]:
+    """Return the ids of the work that neither a link nor a line ties to ``plan``."""
+    tied_items = find_tied_items(plan, audience)
+    named_ids = {work_id for line in theory for work_id in line.refers}
+    return {fact_id for work, fact_id in fact_ids.items() if work not in tied_items} - named_ids
+
+
+def list_compared_work(
+    item: IssueId, linked: Sequence[IssueId], audience: Audience, *, with_parts: bool
+) -> ComparedItems:
     """Return the work for a draft about ``item``: the ``linked`` items and, if ``with_parts`` is set, their parts."""
     parents = _find_parts_of_linked(item, linked, audience) if with_parts else {}
     items = (*linked, *parents)
-    return Candidates(items[:MAX_WORK_ITEMS], parents, omitted_count=len(items[MAX_WORK_ITEMS:]))
+    return ComparedItems(items[:MAX_WORK_ITEMS], parents, omitted_count=len(items[MAX_WORK_ITEMS:]))
 
 
 def _find_parts_of_linked(item: IssueId, linked: Sequence[IssueId], audience: Audience) -> dict[IssueId, IssueId]:
@@ -135,10 +192,10 @@ def _generate_work_ids(peoples_texts: Iterable[str]) -> Iterator[FactId]:
     return (FactId(f"W{number}") for number in count(1) if f"W{number}" not in peoples_words)
 
 
-def _get_title_and_body(item: IssueId, audience: Audience) -> tuple[str, str]:
+def _get_body(item: IssueId, audience: Audience) -> str:
     snapshot = audience.state.items.get(item)
     body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
-    return audience.get_title_text(item) or "", body or ""
+    return body or ""
 
 
 def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:
@@ -159,29 +216,50 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
     return {entry.start: entry.items for entry in listing.entries if listing.matched.isdisjoint(entry.items)}
 
 
-def _build_plan_fact(
-    number: int,
-    passage: PlanPassage,
-    purpose: DraftPurpose,
-    fact_ids: FactIdsByItem,
-    named_items: Sequence[IssueId | None],
-) -> TheoryFact:
-    parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
-    fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
-    if passage.entry is None:
-        return fact
-    # An update quotes each statement with its box.
-    entry = passage.entry if purpose is DraftPurpose.UPDATES else _demote_uncounted_task(passage.entry)
-    refers = tuple(dict.fromkeys(fact_ids[item] for item in named_items if item is not None and item in fact_ids))
-    return replace(
-        fact,
-        kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
-        ticked=entry.ticked,
-        refers=refers,
-        names_other_work=(
-            entry.kind is OutlineEntryKind.TASK and not refers and (bool(named_items) or _names_unknown_item(entry))
-        ),
-    )
+class _PlanFactReader:
+    """Turns the passages of one plan into facts, with the ids of the work that each of them names."""
+
+    def __init__(self, plan: IssueId, purpose: DraftPurpose, fact_ids: FactIdsByItem, audience: Audience) -> None:
+        self._plan = plan
+        self._purpose = purpose
+        self._fact_ids = fact_ids
+        self._audience = audience
+        self._items_by_line = _map_lines_to_items(plan, _read_description(plan, audience), audience)
+
+    def build_fact(self, number: int, passage: PlanPassage) -> TheoryFact:
+        """Return the fact for the passage that has this ``number`` in the plan, counted from 1."""
+        parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
+        fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
+        if passage.entry is None:
+            return fact
+        # An update quotes each statement with its box.
+        entry = passage.entry if self._purpose is DraftPurpose.UPDATES else _demote_uncounted_task(passage.entry)
+        # A comparison judges a line by its own work, as the roll-up does. The reports quote all lines about an item.
+        own_mentions = entry.stands if self._purpose is DraftPurpose.LINK_THEORY else entry.mentions
+        named_items = [*self._look_up_items(own_mentions), *self._items_by_line.get(entry.start, ())]
+        refers = self._list_fact_ids(named_items)
+        cited_ids = self._list_fact_ids(self._look_up_items(entry.mentions))
+        return replace(
+            fact,
+            kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
+            ticked=entry.ticked,
+            refers=refers,
+            cites=tuple(work_id for work_id in cited_ids if work_id not in refers),
+            names_other_work=(
+                entry.kind is OutlineEntryKind.TASK and not refers and (bool(named_items) or _names_unknown_item(entry))
+            ),
+        )
+
+    def _look_up_items(self, mentions: Iterable[ItemMention]) -> list[IssueId | None]:
+        """List the items other than the plan that ``mentions`` name. One that is not known here is None."""
+        audience = self._audience
+        results = (name_lookup.look_up_mention(mention, audience.where, audience.state) for mention in mentions)
+        items = (None if result is None else result[1] for result in results)
+        return [item for item in items if item != self._plan]
+
+    def _list_fact_ids(self, items: Iterable[IssueId | None]) -> tuple[FactId, ...]:
+        known_items = (item for item in items if item is not None and item in self._fact_ids)
+        return tuple(dict.fromkeys(self._fact_ids[item] for item in known_items))
 
 
 def _names_unknown_item(task: OutlineEntry) -> bool:
@@ -191,44 +269,25 @@ def _names_unknown_item(task: OutlineEntry) -> bool:
     return task.unknown or (has_full_name and not has_other_names)
 
 
-def _list_named_items(
-    passage: PlanPassage, plan: IssueId, items_by_line: Mapping[int, Sequence[IssueId]], audience: Audience
-) -> list[IssueId | None]:
-    """List the items other than ``plan`` that an entry names. One that is not known here is None."""
-    if passage.entry is None:
-        return []
-    state = audience.state
-    results = (name_lookup.look_up_mention(mention, audience.where, state) for mention in passage.entry.mentions)
-    items = (
-        *(None if result is None else result[1] for result in results),
-        *items_by_line.get(passage.entry.start, ()),
-    )
-    return [item for item in items if item != plan]
-
-
-def _build_work_fact(
-    fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience, body_chars: int
-) -> WorkFact:
+def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience) -> WorkFact:
     snapshot = audience.state.items.get(work_item)
     link = _find_link_between(work_item, plan_item, audience)
-    title, body = _get_title_and_body(work_item, audience)
     return WorkFact(
         id=fact_id,
         item=work_item,
         ref=audience.render_short_name(work_item),
-        title=to_plain_line(title, MAX_FACT_TEXT_LENGTH),
+        title=to_plain_line(audience.get_title_text(work_item) or "", MAX_FACT_TEXT_LENGTH),
         state=snapshot.state if snapshot is not None else ItemState.OPEN,
         relation=link.relation,
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
-        body=to_plain_line(body, body_chars),
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 
 
 def _find_link_between(work_item: IssueId, plan_item: IssueId, audience: Audience) -> Link:
-    """Return the first confirmed link between the two items.
+    """Return the first confirmed link between the two items. A mention comes last.
 
     If there is none, as for the work of another master issue, return a link that only relates them.
     """
@@ -236,4 +295,5 @@ def _find_link_between(work_item: IssueId, plan_item: IssueId, audience: Audienc
     confirmed_links = (
         link for link in links if plan_item in (link.source, link.target) and audience.state.links[link].is_confirmed
     )
-    return next(confirmed_links, Link(source=work_item, target=plan_item, relation=Relation.RELATES))
+    mention = Link(source=work_item, target=plan_item, relation=Relation.RELATES)
+    return min(confirmed_links, key=lambda link: link.relation is Relation.RELATES, default=mention)

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from bot.basics.vocabulary import FactId, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.answers import Match, build_matches
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result
 from bot.crews.step_order import build_crew_result
@@ -25,6 +25,7 @@ from bot.record.draft import CrewFault, DraftAuthorKind
 class ComparedWork:
     id: FactId
     item: IssueId
+    is_unlinked: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +68,7 @@ def build_comparison(finished: Finished, brief: Brief) -> Comparison:
     checked = check_crew_result(finished, brief)
     return Comparison(
         theory=brief.theory,
-        work=_list_work(brief),
+        work=_list_work(drop_unpaired_finds(brief, checked.pairs)),
         matches=build_matches(brief, checked.pairs, checked.explanations),
         engine=checked.engine,
         model=checked.model,
@@ -90,7 +91,7 @@ def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audien
     new_work_ids = {work.item: work.id for work in brief.work}
     new_ids = _follow_passages(approved.theory, brief.theory)
     new_ids |= {work.id: new_work_ids[work.item] for work in approved.work if work.item in new_work_ids}
-    # Any sentence may tell of any work that the model was given.
+    # Any sentence may tell of any of this work.
     may_keep_words = all(
         audience.can_see_item(work.item) and work.item in audience.state.items for work in approved.work
     )
@@ -107,6 +108,9 @@ def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audien
             explanation = replace(explanation, how="", conflict="")
         explanations.append(explanation if may_keep_words else explanation.without_words())
     judged_ids = {new_id for old_id, new_id in new_ids.items() if old_id not in approved.unjudged}
+    # Work that a person has linked since is news, unless it has its pair.
+    linked_ids = {work.id for work in brief.work if not work.is_unlinked} - {pair.work for pair in pairs}
+    judged_ids -= linked_ids & {new_ids.get(work.id) for work in approved.work if work.is_unlinked}
     if logged is None:  # An upgrade alone adds no pair.
         judged_ids.update(line.id for line in brief.theory if line.kind is PlanLineKind.PASSAGE)
         judged_ids.update(work.id for work in brief.work if work.part_of)
@@ -140,7 +144,7 @@ def add_what_is_new(approved: Comparison, finished: Finished, brief: Brief) -> C
 
 
 def _list_work(brief: Brief) -> tuple[ComparedWork, ...]:
-    return tuple(ComparedWork(work.id, work.item) for work in brief.work)
+    return tuple(ComparedWork(work.id, work.item, work.is_unlinked) for work in brief.work)
 
 
 def _rebuild_comparison(section: ApprovedSection, get_text: Callable[[TextId], str | None]) -> Comparison:

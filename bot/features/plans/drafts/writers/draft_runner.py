@@ -26,6 +26,7 @@ from bot.features.plans.drafts.writers import master_progress
 from bot.features.plans.drafts.writers.briefing import build_brief
 from bot.features.plans.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.plans.drafts.writers.reports import REPORT_CLASSES
+from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -35,6 +36,7 @@ from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsag
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
 from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
 from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
@@ -175,16 +177,23 @@ class DraftRunner(DraftWriter):
             await self._assign_news_to_draft(name, item)
             draft = self._get_unwritten_draft(name) or draft
         app = self._gather_dependencies.app or context.state.app
+        if app is None:
+            raise NoDraft(CrewFault.NO_PLAN)
+        found = await self._search_unlinked_work(name, draft, app)
         audience = self._build_audience(item)
         report = REPORT_CLASSES[draft.purpose](draft, audience) if draft.purpose in REPORT_CLASSES else None
         subjects = [other for other in dict.fromkeys(report.list_subjects()) if other != item] if report else None
-        crew_brief = build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
+        crew_brief = build_brief(item, draft.purpose, audience, app, subjects, found=found)
         if crew_brief is None:
             raise NoDraft(CrewFault.NO_PLAN)
         if report and draft.purpose in PURPOSES_WITH_SENTENCES:
             crew_brief = report.add_statuses(crew_brief)
         item_stamps = stamp_items((item, *(fact.item for fact in crew_brief.work)), item, context.state)
         await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
+
+    async def _search_unlinked_work(self, name: DraftId, draft: Draft, app: AppIdentitySeen) -> UnlinkedWork | None:
+        """Return the unlinked work to add to the draft's brief, or None if such a draft has only linked work."""
+        return None
 
     async def _log_own_step(
         self,

@@ -1,14 +1,22 @@
 """Writes the drafts that compare a plan with its work, and their automatic updates."""
 
 from dataclasses import replace
+from functools import partial
+from itertools import count
 
+from bot.basics.errors import Outage
 from bot.basics.vocabulary import CommentId, DraftId, IssueId
 from bot.crews import strict_json
-from bot.crews.brief import Brief, PlanLineKind
-from bot.crews.findings import compute_findings
+from bot.crews.brief import Brief, PlanLineKind, drop_unpaired_finds
+from bot.crews.findings import Found, compute_findings
+from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
+from bot.features.plans.drafts.new_links import choose_work_link
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, Draft
+from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, read_passages_of_item
+from bot.features.plans.drafts.writers.candidate_authors import AuthorScreen
 from bot.features.plans.drafts.writers.comparison import (
     Comparison,
     add_what_is_new,
@@ -23,8 +31,13 @@ from bot.features.plans.drafts.writers.plan_comparison import (
     list_cited_items,
     render_comparison_section,
 )
+from bot.features.plans.drafts.writers.unlinked_work import MAX_CANDIDATES, UnlinkedWork, search_unlinked_work
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import render_link_command
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
+from bot.record.observed import AppIdentitySeen
+from bot.text.section import find_section
 
 RESERVED_BODY_CHARS = 2_000
 """The code points of a description that are kept free for a section's headings, footer and markers."""
@@ -36,6 +49,23 @@ class TheoryRunner(DraftRunner):
     purpose = DraftPurpose.LINK_THEORY
     further_purposes = ()
 
+    async def _search_unlinked_work(self, name: DraftId, draft: Draft, app: AppIdentitySeen) -> UnlinkedWork | None:
+        """Search for the plan's unlinked work, unless the draft is an update: no person would see what that finds."""
+        context = self._context
+        plan = draft.item
+        if draft.anew or plan not in context.state.items:
+            return None
+        # The cache of texts is not thread-safe.
+        audience = replace(self._build_audience(plan), words=context.history.get_text)
+        found = await context.run_in_thread(partial(_search_by_passages, plan, audience, app))
+        screen = AuthorScreen(audience.state, context.send)
+        failures = count()
+        while True:
+            try:
+                return replace(found, candidates=await screen.keep_trusted(found.candidates, MAX_CANDIDATES))
+            except Outage as outage:
+                await context.wait_for_retry(context.postpone_work(f"draft {name}", str(outage), next(failures)))
+
     async def _match_plan_with_work(self, name: DraftId) -> Finished:
         """Compare the plan with its work, and log the result, which later updates begin with."""
         draft, brief = self._require_draft_and_brief(name)
@@ -43,9 +73,10 @@ class TheoryRunner(DraftRunner):
             return logged.to_crew_result()
         comparison, trouble = await self._compare(name, draft, brief)
         self._require_draft_and_brief(name)  # Nothing more is stored if its work was deleted or hidden meanwhile.
+        stands = _keep_stamps_of_shown_items(draft, brief, comparison)
         # It is stored with the description, as the section is, and so outlives the crew's texts.
         words = strict_json.serialize_dataclass(comparison)
-        await self._log_own_step(name, draft.item, COMPARISON_STEP, words, (), comment=CommentId(0))
+        await self._log_own_step(name, draft.item, COMPARISON_STEP, words, stands, comment=CommentId(0))
         return replace(comparison.to_crew_result(), trouble=trouble)
 
     async def _compare(self, name: DraftId, draft: Draft, brief: Brief) -> tuple[Comparison, str | None]:
@@ -64,21 +95,43 @@ class TheoryRunner(DraftRunner):
         is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
         if is_guessed and all(line.kind is PlanLineKind.PASSAGE for line in crew_brief.theory):
             raise NoDraft(finished.fault or CrewFault.NO_PLAN, finished.trouble)
-        findings = compute_findings(
-            crew_brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
-        )
+        findings = _list_findings(crew_brief, finished)
         if not findings:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)
         body = audience.state.items[draft.item].body
-        body_chars = len((audience.words(body) if body else None) or "")
+        description = (audience.words(body) if body else None) or ""
+        replaced_section = find_section(description, LINK_THEORY_ASPECT)
+        body_chars = len(description) - len(replaced_section.content if replaced_section else "")
         comparison = load_comparison(draft.steps, audience.words)
         text = render_comparison_section(
             crew_brief,
             findings,
             finished,
             audience.render_item_link,
+            lambda item: render_link_command(choose_work_link(item, draft.item, audience.work), audience),
             max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
             unjudged=comparison.unjudged if comparison else (),
         )
         return text, list_cited_items(crew_brief, findings)
+
+
+def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen) -> UnlinkedWork:
+    passages = read_passages_of_item(plan, DraftPurpose.LINK_THEORY, audience, app)[:MAX_PASSAGES]
+    return search_unlinked_work(plan, [passage.text or passage.words for passage in passages], audience)
+
+
+def _list_findings(brief: Brief, finished: Finished) -> tuple[Found, ...]:
+    is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
+    findings = compute_findings(
+        brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
+    )
+    return add_guesses(findings, brief) if is_guessed else findings
+
+
+def _keep_stamps_of_shown_items(draft: Draft, brief: Brief, comparison: Comparison) -> tuple[Cited, ...]:
+    """Return the draft's stamps without those of what the search has found in vain, whose changes do not matter."""
+    findings = _list_findings(brief, comparison.to_crew_result())
+    guessed_work = (found.guess for found in findings if found.guess)
+    kept_items = {work.item for work in (*drop_unpaired_finds(brief, comparison.pairs).work, *guessed_work)}
+    return tuple(cited for cited in draft.stands if cited.item in kept_items or cited.item == draft.item)

@@ -1,0 +1,92 @@
+"""Finds the items that may be a plan's work although nobody has linked them to it. Pure.
+
+It uses only what the plan's readers may see (P6).
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+
+from bot.basics.vocabulary import IssueId, Relation
+from bot.features.plans.suggestions.answers import RefusedPairs
+from bot.features.plans.suggestions.plan_search import rank_items_for_plan
+from bot.orchestrator.say.audience import Audience, get_other_end
+from bot.work.endings import is_dropped
+from bot.work.graph import find_reachable
+
+MAX_CANDIDATES = 200
+"""The most unlinked items that a search gives to a crew."""
+MAX_MENTIONED_BY_WORK = 40
+"""The most items that are candidates only because the plan's work mentions them."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnlinkedWork:
+    """The result of a search for the work of a plan."""
+
+    candidates: tuple[IssueId, ...]
+    """The items that a draft may propose to link, the likeliest first."""
+    item_count: int
+    """The number of items that were searched."""
+    repository_count: int
+
+
+def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
+    """Rank the items that are not tied to ``plan``: first what it and its work mention, then all others.
+
+    Dropped items are left out, and so are those that a person has unlinked from the plan, or rejected for it.
+    This is slow, and it does not check who wrote an item.
+    """
+    state = audience.state
+    searched = rank_items_for_plan(plan, passages, audience)
+    tied_items = find_tied_items(plan, audience)
+    refused_pairs = RefusedPairs(state)
+    untied = [item for item in searched if item not in tied_items and not is_dropped(item, state)]
+    allowed = [item for item in untied if not refused_pairs.has_pair(item, plan)]
+    mentioned_by_plan = set(_list_neighbours((plan,), audience))
+    mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
+    ranked = (
+        *(item for item in allowed if item in mentioned_by_plan),
+        *[item for item in allowed if item in mentioned_by_work][:MAX_MENTIONED_BY_WORK],
+        *allowed,
+    )
+    return UnlinkedWork(
+        candidates=tuple(dict.fromkeys(ranked)),
+        item_count=len(searched),
+        repository_count=len({plan.repo, *(item.repo for item in searched)}),
+    )
+
+
+def find_tied_items(plan: IssueId, audience: Audience) -> set[IssueId]:
+    """Return the items whose place beside ``plan`` somebody has stated, so that a draft proposes no link for them.
+
+    These are its work, the plans above it, and all that has another relation with it, with their parts. A mere
+    mention ties nothing, and neither does a pull request's title.
+    """
+    work = audience.work
+    state = audience.state
+    related = {
+        get_other_end(link, plan)
+        for link in audience.list_visible_links(plan)
+        if link.relation is not Relation.RELATES and not state.links[link].is_inferred
+    }
+    plans_above = set(find_reachable(plan, work.find_containing_items))
+    # The other parts of a plan above this one may still do what this one asks for.
+    parts_of_related = (part for item in related - plans_above for part in work.find_parts(item))
+    return {plan, *_find_own_work(plan, audience), *plans_above, *related, *parts_of_related}
+
+
+def _find_own_work(plan: IssueId, audience: Audience) -> list[IssueId]:
+    """List the work of ``plan`` at any depth, with the pull requests that close or implement a piece of it."""
+    work = audience.work
+
+    def list_work_of(item: IssueId) -> Sequence[IssueId]:
+        pulls = () if item == plan else work.get_neighbours(item).closing_or_implementing_items
+        return [*work.find_child_work_items(item), *pulls]
+
+    return list(find_reachable(plan, list_work_of))
+
+
+def _list_neighbours(items: Iterable[IssueId], audience: Audience) -> Iterator[IssueId]:
+    """Yield the items that have a confirmed link of any kind with one of ``items``."""
+    for item in items:
+        yield from (get_other_end(link, item) for link in audience.list_visible_links(item))

@@ -1,0 +1,199 @@
+"""The approval of a comparison links the items that it lists, and `/ecos undo section` takes that back."""
+
+import pytest
+
+from bot.basics.vocabulary import HOUR, Permission, RepoName
+from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.new_links import read_listed_items
+from bot.features.plans.drafts.table import Draft
+from bot.lab.sandbox import acts
+from bot.record.draft import DraftPurpose
+from bot.state.feature_tables.approvals import APPROVALS
+from tests.features.plans.drafts.approved_text_harness import approve_by_reaction, find_proposal_comment
+from tests.features.plans.drafts.drafts_harness import DOCS, read_theory_section
+from tests.features.plans.drafts.sections import strip_markup
+from tests.features.plans.drafts.unlinked_work_harness import (
+    ISSUE,
+    PLAN,
+    PULL,
+    TASKS,
+    ask_for_draft,
+    open_pull,
+    say,
+    start_with_unlinked_work,
+)
+from tests.features.plans.native.native_harness import list_native_relations
+from tests.state import harness as small
+
+pytestmark = pytest.mark.slow
+
+BOTH_LINKS = {(ISSUE, "part-of", PLAN), (PULL, "implements", PLAN)}
+
+
+def start_with_approval(command=DOCS, **policy):
+    harness = start_with_unlinked_work(**policy)
+    ask_for_draft(harness, command)
+    say(harness, "/ecos approve")
+    return harness
+
+
+def find_parent_on_github(harness, name):
+    return next(
+        (
+            parent
+            for child, relation, parent in list_native_relations(harness)
+            if (child, relation) == (name, "part-of")
+        ),
+        None,
+    )
+
+
+@pytest.mark.guard
+def test_approval_links_the_listed_items_in_the_approvers_name_and_does_nothing_else():
+    harness = start_with_unlinked_work()
+    harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "rita", Permission.WRITE))
+    proposal = ask_for_draft(harness)
+
+    assert "write" in say(harness, "/ecos approve", by="tom")
+    assert harness.list_links() == set()
+    assert "2 items are now linked" in say(harness, "/ecos approve", by="rita")
+
+    assert harness.list_links() == BOTH_LINKS
+    assert find_parent_on_github(harness, ISSUE) == PLAN
+    assert harness.state.items[harness.get_item_id(ISSUE)].state == "open"
+    assert not APPROVALS.of(harness.state)
+    draft = proposal.partition("/ecos approve ")[2][:8]
+    assert f"by the approval of proposal `{draft}` by rita (write)" in say(harness, "/ecos why", ISSUE)
+
+
+def test_thumb_links_too_and_the_roll_up_shows_the_work():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+
+    approve_by_reaction(harness)
+
+    assert harness.list_links() == BOTH_LINKS
+    assert "1 of 2 done" in harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN)[-1]
+
+
+@pytest.mark.guard
+def test_item_whose_line_a_person_deletes_is_not_linked():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+    comment = find_proposal_comment(harness)
+    kept_lines = [line for line in comment.body.split("\n") if not line.startswith("- 🔗 [FLUENCE")]
+
+    harness.edit_comment("anna", comment.id, "\r\n".join(kept_lines))
+    harness.run_until_idle().wait(2_000)
+    say(harness, "/ecos approve")
+
+    assert harness.list_links() == {(PULL, "implements", PLAN)}
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("where", "statement"),
+    [
+        (ISSUE, "Part of ECOYSTEM#236"),
+        (ISSUE, "Depends on DevTools#162"),
+        ("DevTools#162", f"Depends on {ISSUE}"),
+        ("DevTools#162", f"Part of {ISSUE}"),
+    ],
+)
+def test_issue_with_a_parent_a_part_or_a_dependency_does_not_become_a_sub_issue(where, statement):
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+    say(harness, statement, where)
+    parent = find_parent_on_github(harness, ISSUE)
+
+    say(harness, "/ecos approve")
+
+    assert (ISSUE, "implements", PLAN) in harness.list_links()
+    assert find_parent_on_github(harness, ISSUE) == parent != PLAN
+
+
+def test_issue_that_another_plan_only_lists_does_not_become_a_sub_issue():
+    harness = start_with_unlinked_work()
+    harness.create_issue("anna", "WAZAA", "Another plan", f"- [ ] Vouchers ({ISSUE})\n- [ ] More")
+    ask_for_draft(harness)
+
+    say(harness, "/ecos approve")
+
+    assert (ISSUE, "implements", PLAN) in harness.list_links()
+
+
+def test_item_that_was_unlinked_after_the_draft_is_not_linked():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+    say(harness, f"/ecos part of {PLAN}", ISSUE)
+    say(harness, f"/ecos unlink {PLAN}", ISSUE)
+
+    say(harness, "/ecos approve")
+
+    assert harness.list_links() == {(PULL, "implements", PLAN)}
+
+
+@pytest.mark.parametrize("command", [DOCS, f"{DOCS} --auto-update"])
+def test_undo_takes_the_links_back_and_they_may_be_proposed_again(command):
+    harness = start_with_approval(command)
+    harness.wait(HOUR).run_until_idle()
+
+    assert "The 2 links that its approval made are taken back" in say(harness, "/ecos undo section")
+
+    assert harness.list_links() == set()
+    assert find_parent_on_github(harness, ISSUE) is None
+    assert read_theory_section(harness.wait(HOUR).run_until_idle()) is None
+    assert f"🔗 {ISSUE}" in strip_markup(ask_for_draft(harness))
+
+
+def test_undo_leaves_a_link_that_a_person_has_stated_since():
+    harness = start_with_approval()
+    say(harness, f"Part of {PLAN}", ISSUE)
+
+    say(harness, "/ecos undo section")
+
+    assert harness.list_links() == {(ISSUE, "part-of", PLAN)}
+
+
+def test_undo_takes_the_links_back_although_a_person_has_removed_the_section():
+    harness = start_with_approval()
+    harness.edit_body("anna", PLAN, TASKS)
+
+    say(harness, "/ecos undo section")
+
+    assert harness.list_links() == set()
+
+
+@pytest.mark.guard
+def test_undo_that_would_free_a_gated_pull_request_needs_write_rights_in_its_repository():
+    harness = start_with_approval(checks="gate")
+    harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "rita", Permission.WRITE))
+    say(harness, "/ecos blocked by DevTools#162")
+    open_pull(harness, "anna", "FLUENCE", "Vouchers", f"Closes {ISSUE}")
+
+    assert "write rights" in say(harness, "/ecos undo section", by="rita")
+    assert harness.list_links() >= BOTH_LINKS
+
+
+LINE = "- 🔗 [api\\#2](https://redirect.github.com/acme/api/issues/2) “Cards” (open), for “Store cards”"
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("text", "is_listed"),
+    [
+        (f"## Plan\n\n{LINE}\n{LINE}\n", True),
+        (LINE.replace("- ", "* ", 1).replace("acme/api", "ACME/API"), True),
+        (LINE.replace("🔗 ", ""), False),
+        (LINE.replace("🔗 ", "🔗 ~~") + "~~", False),
+        (f"- “A quoted {LINE}”", False),
+        (LINE.replace("issues/2", "issues/9"), False),
+        (LINE.replace("issues/2", "issues/1"), False),
+        (LINE.replace("acme/api", "acme/gone"), False),
+    ],
+)
+def test_only_a_whole_line_of_the_list_names_an_item_that_the_draft_cites(text, is_listed):
+    cites = (Cited(small.ISSUE, "stamp"), Cited(small.OTHER_ISSUE, "stamp"))
+    draft = Draft(small.ISSUE, DraftPurpose.LINK_THEORY, None, small.NOW, cites=cites)
+
+    assert read_listed_items(text, draft, small.build_state()) == (small.OTHER_ISSUE,) * is_listed

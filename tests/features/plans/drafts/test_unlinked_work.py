@@ -1,0 +1,178 @@
+"""Which unlinked items a comparison of plan and work gives to its crew, and how the draft shows them."""
+
+import pytest
+
+from bot.basics.vocabulary import HOUR, IssueRef, RepoName
+from bot.crews.prompt_data import render_data_block
+from bot.features.plans.drafts.writers import candidate_authors, theory_runner
+from bot.lab.sandbox import acts
+from tests.features.plans.drafts.drafts_harness import DOCS, count_written_drafts, read_theory_section
+from tests.features.plans.drafts.sections import strip_markup
+from tests.features.plans.drafts.unlinked_work_harness import (
+    ISSUE,
+    PLAN,
+    PULL,
+    TASKS,
+    ask_for_draft,
+    list_candidates,
+    open_pull,
+    say,
+    start_with_unlinked_work,
+)
+from tests.replica.harness import parse_issue_name
+
+pytestmark = pytest.mark.slow
+
+WAZAA = RepoName("gerivdb", "WAZAA")
+
+
+def test_draft_lists_the_found_items_unfolded_with_their_passages_and_says_what_was_searched():
+    proposal = ask_for_draft(start_with_unlinked_work())
+
+    unfolded = strip_markup(proposal.partition("<details>")[0])
+    assert f"- 🔗 {PULL} “Send invoices by mail as PDF” (merged), for “Send invoices by mail”" in unfolded
+    assert f"- 🔗 {ISSUE} “Store the gift cards” (open), for “Store gift cards”" in unfolded
+    assert "Approving links these as work of this issue" in unfolded
+    assert "- “Print a logo”\n\nSearched 9 issues and pull requests in 6 repositories" in unfolded
+
+
+@pytest.mark.guard
+def test_outsiders_item_is_a_candidate_only_once_it_is_merged():
+    harness = start_with_unlinked_work()
+    issue = harness.create_issue("stranger", "WAZAA", "Print a logo")
+    readers_issue = harness.create_issue("rita", "WAZAA", "Print a logo, please")
+    still_open = open_pull(harness, "stranger", "WAZAA", "Print the logo")
+    merged = open_pull(harness, "stranger", "WAZAA", "Print our own logo", merged=True)
+
+    ask_for_draft(harness)
+
+    names = {work.ref for work in harness.jobs[-1].brief.work}
+    assert {merged, "WAZAA#31"} <= names
+    assert names.isdisjoint((issue, readers_issue, still_open))
+
+
+@pytest.mark.guard
+def test_author_whose_rights_were_not_looked_up_counts_as_an_outsider(monkeypatch):
+    monkeypatch.setattr(candidate_authors, "MAX_RIGHTS_LOOKUPS", 0)
+    harness = start_with_unlinked_work()
+
+    ask_for_draft(harness)
+
+    assert list_candidates(harness) == [PULL]
+
+
+@pytest.mark.guard
+def test_section_that_updates_itself_sends_no_unlinked_item_to_the_model():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness, f"{DOCS} --auto-update")
+    say(harness, "/ecos approve")
+
+    harness.create_issue("anna", "WAZAA", "Print a logo")
+    part = harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29")
+    harness.wait(HOUR // 6).run_until_idle()
+
+    update = harness.jobs[-1]
+    assert update.automatic
+    assert {work.ref for work in update.brief.work} == {ISSUE, PULL, part}
+    assert "🔗" not in read_theory_section(harness)
+    assert "Each voucher keeps its balance" in read_theory_section(harness)
+
+
+def test_what_the_plan_and_its_work_mention_is_a_candidate_before_better_words(monkeypatch):
+    monkeypatch.setattr(theory_runner, "MAX_CANDIDATES", 2)
+    harness = start_with_unlinked_work()
+    harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29\n\nSee DevTools#162.")
+    say(harness, "Compare Extension#1.")
+
+    ask_for_draft(harness)
+
+    assert list_candidates(harness) == ["Extension#1", "DevTools#162"]
+
+
+def test_own_work_parents_blockers_and_dropped_items_are_no_candidates():
+    harness = start_with_unlinked_work()
+    part = harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29")
+    parts_pull = open_pull(harness, "anna", "WAZAA", "Take thick paper", f"Closes {part}")
+    dropped = open_pull(harness, "anna", "WAZAA", "Print a logo in gold")
+    harness.act(acts.CloseIssue("anna", WAZAA, parse_issue_name(dropped).number))
+    by_title = open_pull(harness, "anna", "WAZAA", "Fold the paper (#29)")
+    say(harness, "/ecos part of ECOYSTEM#236\n/ecos blocked by DevTools#162")
+
+    ask_for_draft(harness)
+
+    candidates = set(list_candidates(harness))
+    assert {by_title, ISSUE} <= candidates
+    assert candidates.isdisjoint((PLAN, part, parts_pull, dropped, "ECOYSTEM#236", "DevTools#162"))
+
+
+@pytest.mark.parametrize("removal", ["unlink", "undo link", "on GitHub"])
+def test_item_that_a_person_has_unlinked_is_not_proposed_again(removal):
+    harness = start_with_unlinked_work()
+    if removal == "on GitHub":
+        for act in (acts.AddSubIssue, acts.RemoveSubIssue):
+            harness.act(act("anna", RepoName("gerivdb", "FLUENCE"), 21, IssueRef(WAZAA, 29)))
+            harness.run_until_idle().wait(2_000)
+    else:
+        say(harness, f"/ecos part of {PLAN}", ISSUE)
+        say(harness, f"/ecos {removal} {PLAN}", ISSUE)
+
+    proposal = ask_for_draft(harness)
+
+    assert ISSUE not in strip_markup(proposal)
+    assert f"🔗 {PULL}" in strip_markup(proposal)
+
+
+def test_change_of_an_item_that_was_found_in_vain_leaves_the_draft_and_the_section_alone():
+    harness = start_with_unlinked_work()
+    say(harness, f"/ecos part of {PLAN}", ISSUE)
+    say(harness, f"/ecos implements {PLAN}", PULL)
+    ask_for_draft(harness, f"{DOCS} --auto-update")
+    assert "WAZAA#31" in list_candidates(harness)
+
+    harness.act(acts.CloseIssue("anna", WAZAA, 31))
+    assert "Approved" in say(harness, "/ecos approve")
+    harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Extension")))
+    harness.wait(HOUR).run_until_idle()
+
+    assert count_written_drafts(harness) == 1
+    assert "Each voucher keeps its balance" in read_theory_section(harness)
+
+
+def test_without_a_model_a_line_gets_one_similar_item_whose_command_links_it():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.create_issue("anna", "WAZAA", "Send late invoices by post")
+
+    proposal = strip_markup(ask_for_draft(harness))
+    say(harness, "/ecos approve")
+
+    command = f"/ecos link {PLAN} as implements from {PULL}"
+    assert f"mail”\n  - Perhaps {PULL} “Send invoices by mail as PDF” (merged). To link it: `{command}`\n- " in proposal
+    assert "- “Print a logo”\n\n" in proposal
+    assert harness.list_links() == set()
+    say(harness, command)
+    assert harness.list_links() == {(PULL, "implements", PLAN)}
+
+
+@pytest.mark.parametrize("citation", ["(see #31)", "like in #31", "(voir #31)", "(cf. WAZAA#31)"])
+def test_item_that_a_line_only_cites_is_no_disagreement_and_no_unplanned_work(citation):
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"## Tasks\n- [x] Do a chore {citation}\n- [x] #32 Send invoices {citation}\n")
+
+    proposal = strip_markup(ask_for_draft(harness))
+
+    assert f"“Do a chore {citation}” (ticked)" in proposal
+    assert "1 line of the plan names its issue and agrees" in proposal
+    assert "still open." not in proposal.replace("0 still open.", "")
+
+
+@pytest.mark.parametrize(
+    ("policy", "language"),
+    [({}, "that of the theory"), ({"language": "en"}, "English"), ({"language": "fr"}, "French")],
+)
+def test_model_writes_in_the_plans_language_unless_one_is_set(policy, language):
+    harness = start_with_unlinked_work(**policy)
+    harness.edit_body("anna", PLAN, TASKS.replace("Print a logo", "Imprimer un logo"))
+
+    ask_for_draft(harness)
+
+    assert f'"language":"{language}"' in render_data_block(harness.jobs[-1].brief)
