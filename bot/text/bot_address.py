@@ -11,6 +11,7 @@ from bot.text.lazy_pattern import compile_lazily
 _SLASH_COMMAND = compile_lazily(r"/ecos(?=\s|$)", re.IGNORECASE)
 _LINE_END = compile_lazily(r"[\r\n]")
 _WHITESPACE_CONTROLS = "\t\n\r"
+_NOT_PLAIN_ASCII = compile_lazily(rf"[^{_WHITESPACE_CONTROLS} -~]")
 
 
 def is_hidden_character(character: str) -> bool:
@@ -32,7 +33,9 @@ def strip_hidden_characters(row: str) -> str:
     """Return ``row`` without its hidden characters."""
     if row.isascii() and row.isprintable():
         return row
-    return "".join(character for character in row if not is_hidden_character(character))
+    hidden = filter(is_hidden_character, set(_NOT_PLAIN_ASCII.findall(row)))
+    deletions = dict.fromkeys(map(ord, hidden))
+    return row.translate(deletions) if deletions else row
 
 
 def find_command_prefix_length(row: str, slug: str) -> int | None:
