@@ -4,6 +4,7 @@ A policy can extend the table (see :func:`build_grammar_settings`). Its keys are
 :func:`normalize_words`.
 """
 
+import re
 import unicodedata
 from collections.abc import Container, Iterable, Mapping
 from functools import cache
@@ -70,6 +71,7 @@ The first word for a relation and direction is the canonical one.
 MAX_RELATION_WORD_CHARS = 64
 """The maximum length of a relation word in code points, including the punctuation and spaces around it."""
 
+_NON_ASCII_RUN = compile_lazily(r"[^\x00-\x7f]+")
 _WORD_SEPARATORS = compile_lazily(r"[\s_\u00ad\u2010-\u2015-]+")
 
 
@@ -87,7 +89,11 @@ def strip_accents(text: str) -> str:
     """
     if text.isascii():
         return text
-    decomposed = "".join(unicodedata.normalize("NFKD", letter) for letter in text)
+    return _NON_ASCII_RUN.sub(_strip_accents_of_run, text)
+
+
+def _strip_accents_of_run(run: re.Match[str]) -> str:
+    decomposed = "".join(unicodedata.normalize("NFKD", letter) for letter in run[0])
     return "".join(letter for letter in decomposed if not unicodedata.combining(letter))
 
 
