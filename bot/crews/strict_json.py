@@ -6,9 +6,11 @@ too.
 """
 
 import json
-from collections.abc import Iterator
+import re
+from collections.abc import Callable, Iterator
 from dataclasses import MISSING, Field, asdict, fields, is_dataclass
 from enum import StrEnum
+from functools import cache
 from types import NoneType
 from typing import Any, NewType, NoReturn, TypeVar, cast, get_args, get_origin, get_type_hints
 
@@ -22,6 +24,7 @@ MAX_JSON_LENGTH = 1_000_000
 _MAX_SHOWN_LENGTH = 60
 """How much of an invalid value an error message shows, in code points."""
 _TYPE_DESCRIPTIONS = {str: "a string", int: "a whole number", bool: "true or false", NoneType: "null"}
+_SURROGATE = re.compile(r"[\ud800-\udfff]")
 _OPTIONAL_KEYS = (
     "not_planned",
     "text",
@@ -57,6 +60,8 @@ Stored briefs and answers lack these keys, and older workers refuse them.
 """
 
 Noun = TypeVar("Noun")
+
+_get_field_types: Callable[[type], dict[str, Any]] = cache(get_type_hints)
 
 
 class MalformedJson(ValueError):
@@ -160,7 +165,7 @@ def _convert_value(kind: Any, value: object, path: str) -> object:
         return kind(value)
     if type(value) is not kind:
         _raise_mismatch(path, _TYPE_DESCRIPTIONS[kind], _describe_value(value))
-    if isinstance(value, str) and any("\ud800" <= character <= "\udfff" for character in value):
+    if isinstance(value, str) and _SURROGATE.search(value):
         _raise_mismatch(path, "Unicode text", "half a character")
     return value
 
@@ -172,7 +177,7 @@ def _convert_array(kind: Any, value: object, path: str) -> Iterator[object]:
 
 
 def _convert_dataclass(kind: type[Noun], value: object, path: str) -> Noun:
-    hints = get_type_hints(kind)
+    hints = _get_field_types(kind)
     names = [field.name for field in fields(cast("Any", kind))]
     if not isinstance(value, dict):
         _raise_mismatch(path, "an object with " + ", ".join(map(_describe_value, names)), _describe_value(value))
