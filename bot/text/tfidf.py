@@ -8,7 +8,9 @@ import heapq
 from array import array
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import compress, count
 from math import hypot, log
+from operator import itemgetter
 from typing import Generic, TypeVar
 
 from bot.text.words import extract_keywords
@@ -41,7 +43,7 @@ class TfidfIndex(Generic[Key]):
         for row, (key, term_counts) in enumerate(documents):
             self._keys.append(key)
             for term, frequency in term_counts.items():
-                self._postings[term].extend((row, frequency))
+                self._postings[term].fromlist([row, frequency])
         squares = [0.0] * len(self._keys)
         for term in self._postings:
             weight = self._compute_idf(term)
@@ -61,17 +63,16 @@ class TfidfIndex(Generic[Key]):
         text has 1.
         """
         query_length = hypot(*(frequency * self._compute_idf(term) for term, frequency in query.items()))
-        dot_products: defaultdict[int, float] = defaultdict(float)
+        dot_products = [0.0] * len(self._keys)
         for term, query_frequency in query.items():
             weight = query_frequency * self._compute_idf(term) ** 2 / query_length
             for row, frequency in self._list_postings(term):
                 dot_products[row] += weight * frequency
-        rows: Iterable[int] = dot_products
-        if limit is not None:
-            rows = heapq.nlargest(limit, sorted(rows), key=lambda row: dot_products[row] / self._vector_lengths[row])
-        scores = {row: round(dot_products[row] / self._vector_lengths[row], 6) for row in sorted(rows)}
-        ranked_rows = sorted(scores, key=scores.__getitem__, reverse=True)
-        return [(self._keys[row], scores[row]) for row in ranked_rows]
+        matching_rows = compress(count(), dot_products)
+        scores = {row: dot_products[row] / self._vector_lengths[row] for row in matching_rows}
+        best_rows = scores if limit is None else sorted(heapq.nlargest(limit, scores, key=scores.__getitem__))
+        matches = [(self._keys[row], round(scores[row], 6)) for row in best_rows]
+        return sorted(matches, key=itemgetter(1), reverse=True)
 
     def _list_postings(self, term: str) -> Iterable[tuple[int, int]]:
         """Return the row of each document that contains ``term``, with the number of occurrences."""

@@ -25,10 +25,13 @@ def _split_words(words: str) -> tuple[str, ...]:
     return tuple(words.split())
 
 
-_ENDINGS = _split_words(
-    "encies ancies ements ations ateurs ences ances ement ation ency ateur ators ings ions ator "
-    "ates ures eurs ance ence ing ion ies age ate ure eur ers ees ed er ee es ir re s e x y"
+_ENDINGS = frozenset(
+    _split_words(
+        "encies ancies ements ations ateurs ences ances ement ation ency ateur ators ings ions ator "
+        "ates ures eurs ance ence ing ion ies age ate ure eur ers ees ed er ee es ir re s e x y"
+    )
 )
+_MAX_ENDING_LENGTH = max(map(len, _ENDINGS))
 _IRREGULAR_FORMS = MappingProxyType(
     {
         "lecture": "lire",
@@ -89,13 +92,17 @@ def extract_keywords(words: str) -> list[str]:
 
     An identifier gives one keyword as a whole, and one for each of its words.
     """
-    if any(sign in words for sign in ("#", "@", "://", "www.")):
+    if "#" in words or "@" in words or "://" in words or "www." in words:
         words = _URL_OR_MENTION.sub(" ", words)
-    return [*chain.from_iterable(map(_extract_token_keywords, _TOKEN.findall(strip_accents(words))))]
+    words = strip_accents(words.removesuffix("…"))  # Without its ellipsis, a shortened text is mostly ASCII.
+    return [*chain.from_iterable(map(_extract_token_keywords, _TOKEN.findall(words)))]
 
 
 @lru_cache(maxsize=20_000)
 def _extract_token_keywords(token: str) -> tuple[str, ...]:
+    if token.isascii() and token.isalpha() and token[1:].islower():  # Most tokens are one plain word.
+        word = token.lower()
+        return () if word in STOP_WORDS else (stem_word(word),)
     parts = _WORD.findall(_CAMEL_CASE_BOUNDARY.sub(" ", token))
     if _IDENTIFIER_HINT.search(token):
         parts.append("".join(parts))
@@ -104,11 +111,12 @@ def _extract_token_keywords(token: str) -> tuple[str, ...]:
 
 
 def stem_word(word: str) -> str:
-    """Remove the ending of a normalized word, so that ``parser``, ``parse`` and ``parsing`` give the same stem."""
+    """Remove the longest ending of a normalized word, so that ``parser``, ``parse`` and ``parsing`` give one stem."""
     word = _IRREGULAR_FORMS.get(word, word)
-    for ending in _ENDINGS:
-        if word.endswith(ending) and len(word) - len(ending) >= _MIN_STEM_LENGTH:
-            root = word[: -len(ending)]
+    for root_length in range(max(_MIN_STEM_LENGTH, len(word) - _MAX_ENDING_LENGTH), len(word)):
+        ending = word[root_length:]
+        if ending in _ENDINGS:
+            root = word[:root_length]
             # "status" loses its s as if it were a plural, so "statuses" must lose it too
             return root.removesuffix("s") if len(root) > _MIN_STEM_LENGTH and ending != "s" else root
     return word

@@ -36,3 +36,31 @@ def test_search_without_shared_word_returns_nothing(query: str) -> None:
 )
 def test_search_ignores_accents_and_case_and_matches_chinese_text(query: str, title: str) -> None:
     assert [matched_title for matched_title, _ in found(query, title, *TITLES)] == [title]
+
+
+@pytest.mark.parametrize("limit", range(6))
+def test_search_with_limit_returns_the_start_of_the_whole_ranking(limit: int) -> None:
+    index = TfidfIndex((title, count_terms(title)) for title in reversed(TITLES))
+    query = count_terms("Parsing of a comment")
+
+    assert index.search(query, limit) == index.search(query)[:limit]
+
+
+def test_search_skips_a_document_without_terms_and_keys_list_it() -> None:
+    index = TfidfIndex([("empty", count_terms("the")), ("ledger", count_terms("Ledger"))])
+
+    assert index.search(count_terms("ledger")) == [("ledger", 1)]
+    assert index.keys == ["empty", "ledger"]
+
+
+@pytest.mark.parametrize(
+    ("title", "terms"),
+    [
+        ("Migrations", ["migr"]),
+        ("nations", ["nation"]),
+        ("RetryPolicy", ["retr", "polic", "retrypolic"]),
+        ("Café… crème", ["cafe", "crem"]),
+    ],
+)
+def test_terms_lose_accents_and_the_longest_ending_that_leaves_a_stem(title: str, terms: list[str]) -> None:
+    assert list(count_terms(title)) == terms
