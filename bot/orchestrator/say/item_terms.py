@@ -10,13 +10,15 @@ from collections.abc import Iterator
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
-from bot.text.plain import to_plain_line
+from bot.text.plain import to_plain_line, truncate_line
 from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, count_terms
 
 MAX_SEARCHED_ITEMS = 10_000
 """The most items that are searched."""
 _BODY_PREFIX_CHARS = 4_000
 """The number of code points of a body that are read to find its first visible words."""
+_FIRST_LINES_CHARS = MAX_BODY_CHARS + 60
+"""The number of code points that are tried first, with the rest of their last line."""
 _TEMPLATE_BOILERPLATE = re.compile(
     r"^(?:#{1,6} [^<>\n]*|\*\*[^*<>\n]+\*\*:?|- \[[ xX]\] (?:I|Je?)[ '’][^<>\n]*|_No response_)\r?$", re.MULTILINE
 )
@@ -48,7 +50,17 @@ def extract_text_terms(title: str, body: str) -> TermCounts:
 
 def read_opening_words(body: str) -> str:
     """Return the first visible words of ``body`` as one line, without the boilerplate of templates."""
-    return to_plain_line(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), MAX_BODY_CHARS)
+    prefix = body[:_BODY_PREFIX_CHARS]
+    # The first lines mostly have enough words, and later lines cannot change how they read.
+    first_lines = prefix[: prefix.find("\n", _FIRST_LINES_CHARS) + 1]
+    words = _read_visible_words(first_lines)
+    if len(words) <= MAX_BODY_CHARS:
+        words = _read_visible_words(prefix)
+    return truncate_line(words, MAX_BODY_CHARS)
+
+
+def _read_visible_words(text: str) -> str:
+    return to_plain_line(_TEMPLATE_BOILERPLATE.sub("", text), _BODY_PREFIX_CHARS)
 
 
 def get_creation_sort_key(item: ItemSnapshot) -> tuple[int, int, int]:
