@@ -1,6 +1,7 @@
 """Starts the parts of one replica, and stops them in the reverse order."""
 
 import asyncio
+import sys
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field, replace
@@ -32,6 +33,8 @@ from bot.system.supervisor import Task, run_and_record_fault
 
 LEDGER_CHECK_INTERVAL_SECONDS = 1.0
 """The time between two checks of the ledger. Each commit checks the ledger too."""
+GIL_SWITCH_INTERVAL_SECONDS = 0.001
+"""How long the event loop waits for the GIL after each query and system call, while a page or a search is computed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +70,7 @@ async def run_replica(
     Raises Misconfigured if the data folder or the address cannot be used on this machine.
     """
     register_features()
+    sys.setswitchinterval(GIL_SWITCH_INTERVAL_SECONDS)
     make_data_folder(settings.data_dir)
     refuse_moved_or_emptied_ledger(settings.data_dir)
     adapters = adapters or ReplicaAdapters()

@@ -3,7 +3,6 @@
 import asyncio
 import hmac
 import os
-import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
@@ -21,8 +20,6 @@ from bot.dashboard.web import Dashboard
 from bot.system.supervisor import TaskSupervisor
 
 WARMING_TASK_NAME = "dashboard cache"
-GIL_SWITCH_INTERVAL_SECONDS = 0.001
-"""How long the event loop waits for the GIL after each query and system call, while a page is computed."""
 
 
 @asynccontextmanager
@@ -60,7 +57,6 @@ async def serve_dashboard(
             if shared_socket and parts.member
             else server.serve(sockets=[listening]),
         )
-        sys.setswitchinterval(GIL_SWITCH_INTERVAL_SECONDS)
         supervisor.keep_running(WARMING_TASK_NAME, CacheWarmer(dashboard_settings, dashboard.parts))
         try:
             yield dashboard_settings.url or get_socket_url(listening).replace("//0.0.0.0", "//127.0.0.1")
