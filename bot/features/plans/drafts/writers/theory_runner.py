@@ -72,8 +72,8 @@ class TheoryRunner(DraftRunner):
         if logged := load_comparison(draft.steps, self._context.words):
             return logged.to_crew_result()
         comparison, trouble = await self._compare(name, draft, brief)
+        stands = await self._context.run_in_thread(partial(_keep_stamps_of_shown_items, draft, brief, comparison))
         self._require_draft_and_brief(name)  # Nothing more is stored if its work was deleted or hidden meanwhile.
-        stands = _keep_stamps_of_shown_items(draft, brief, comparison)
         # It is stored with the description, as the section is, and so outlives the crew's texts.
         words = strict_json.serialize_dataclass(comparison)
         await self._log_own_step(name, draft.item, COMPARISON_STEP, words, stands, comment=CommentId(0))
