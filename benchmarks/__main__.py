@@ -34,6 +34,7 @@ from benchmarks import (
     messaging,
     pbft,
     performance,
+    plan_search,
     push_check,
     reading,
     real_repositories,
@@ -79,6 +80,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "changed-files": changed_files.run,
     "commit-test": commit_test.run,
     "comparison": comparison.run,
+    "plan-search": plan_search.run,
 }
 SIZES = {
     "whole-path": replace(FULL, repetitions=1),

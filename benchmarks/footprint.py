@@ -71,12 +71,12 @@ async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
         server = Process([peers.as_deployed()[0], "-m", "bot", "serve"], environment, says_ready=False)
         await asyncio.to_thread(server.__enter__)
         try:
-            await _ready(f"http://127.0.0.1:{port}/readyz")
+            await wait_until_ready(f"http://127.0.0.1:{port}/readyz")
             measures = {"ready_s": time.perf_counter() - start}
-            await _settled(world)
+            await wait_until_quiet(world)
             measures["resident_mb"] = server.resident_mb()
             await _play(story, box, size)
-            await _settled(world)
+            await wait_until_quiet(world)
             measures["resident_after_story_mb"] = server.resident_mb()
             await asyncio.to_thread(_commands, folder / "data", rows)
         finally:
@@ -94,7 +94,7 @@ async def _play(story: Story, box: shell.Sandbox, size: Size) -> None:
             await asyncio.sleep(GLANCE)
 
 
-async def _settled(world: World) -> None:
+async def wait_until_quiet(world: World) -> None:
     seen, since = len(world.journal), time.monotonic()
     while time.monotonic() - since < QUIET:
         await asyncio.sleep(GLANCE)
@@ -102,7 +102,7 @@ async def _settled(world: World) -> None:
             seen, since = len(world.journal), time.monotonic()
 
 
-async def _ready(url: str) -> None:
+async def wait_until_ready(url: str) -> None:
     async with asyncio.timeout(TIMEOUT), httpx.AsyncClient(trust_env=False) as client:
         while True:
             try:

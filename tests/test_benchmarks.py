@@ -72,6 +72,7 @@ ROWS = {
     "review-page": {"plan", "ten times the lines"},
     "commit-test": {"runner"},
     "comparison": {"read and compare"},
+    "plan-search": {"without dashboard", "with dashboard"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
     | {"new searches", "before adoption"}

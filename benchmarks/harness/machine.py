@@ -70,6 +70,17 @@ def resident_mb(pid: int) -> float:
     return pages * os.sysconf("SC_PAGE_SIZE") / 1e6
 
 
+def reset_peak_memory(pid: int) -> None:
+    """Let the peak of a process's resident memory begin again at what it uses now."""
+    Path(f"/proc/{pid}/clear_refs").write_text("5", "ascii")
+
+
+def read_peak_mb(pid: int) -> float:
+    """Return the most resident memory that a process has used, in MB of 10⁶ bytes."""
+    status = Path(f"/proc/{pid}/status").read_text("ascii")
+    return int(status.partition("VmHWM:")[2].split()[0]) * 1024 / 1e6
+
+
 def folder_mb(folder: Path) -> float:
     """Add up the disk blocks of the files in ``folder``, while others may delete some."""
     blocks = 0

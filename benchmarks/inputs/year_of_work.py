@@ -45,6 +45,9 @@ BATCH = 50
 """Items in one decision, which saves minutes."""
 YEAR = 365 * DAY
 
+RecordedItem = tuple[Sequence[Text], Sequence[Fact]]
+"""The texts of an item, and the facts that record the item and its links."""
+
 
 def get_owner(there: Town) -> Actor:
     """Return the user who owns the repositories."""
@@ -55,22 +58,29 @@ def get_owner(there: Town) -> Actor:
 
 def write_ledger(path: Path, there: Town, items: int) -> None:
     """Write a ledger with ``items`` issues, spread over the past year and the repositories of ``there``."""
-    store, owner, start = there.world.store, get_owner(there), wall_clock() - YEAR
+    start = wall_clock() - YEAR
+    issues = _generate_issues([*there.world.store.repositories], get_owner(there), start, items)
+    write_items(path, there, issues, items, start)
+
+
+def write_items(path: Path, there: Town, work: Iterator[RecordedItem], items: int, start: int) -> None:
+    """Write a ledger with the repositories of ``there``, and ``items`` items of ``work`` in the year from ``start``."""
+    store, owner = there.world.store, get_owner(there)
     (installation,) = store.installations
     facts: list[Fact] = [InstallationObserved(installation, owner.id, SPEAKER)]
     for repo in store.repositories.values():
         known = RepositorySnapshot(repo.id, RepoName(SPEAKER, repo.name), owner.id, repo.visibility)
         facts.append(RepositoryObserved(known, installation))
-    work, slots = _generate_issues([*store.repositories], owner, start, items), list[LogSlot]()
+    slots = list[LogSlot]()
     for first in range(0, items, BATCH):
         batch, cause = [*islice(work, BATCH)], f"plans:{first}"
         at = Instant(start + YEAR * first // items)
         facts += (fact for _, some in batch for fact in some)
         observed = DecisionObservations(at, AppIdentitySeen("ecos", UserId(99), "github.com"), ())
         decided = Decided(cause, (), observed, "", RULES_VERSION, tuple(facts), ())
-        titles, facts = tuple(title for title, _ in batch), []
+        texts, facts = tuple(text for some, _ in batch for text in some), []
         for proposal in (
-            codec.encode_as_proposal(Received(ItemRefreshSweepDue(())), cause, titles),
+            codec.encode_as_proposal(Received(ItemRefreshSweepDue(())), cause, texts),
             codec.encode_as_proposal(decided, cause),
         ):
             slots.append(
@@ -80,7 +90,7 @@ def write_ledger(path: Path, there: Town, items: int) -> None:
         ledger.write(Change(Vote(Term(1), ReplicaId("a")), slots=slots, commit_to=slots[-1].index))
 
 
-def _generate_issues(repos: Sequence[RepoId], by: Actor, start: int, items: int) -> Iterator[tuple[Text, list[Fact]]]:
+def _generate_issues(repos: Sequence[RepoId], by: Actor, start: int, items: int) -> Iterator[RecordedItem]:
     """Yield the title of each issue, and the facts that record the issue and its links."""
     random, right = Random(0), Provenance(by.id, by.login, Permission.ADMIN)
     parts: dict[tuple[RepoId, bool], list[IssueId]] = {}
@@ -100,4 +110,4 @@ def _generate_issues(repos: Sequence[RepoId], by: Actor, start: int, items: int)
             if earlier and random.random() < 1 / 3:
                 links.append(Link(at, Relation.DEPENDS_ON, random.choice(earlier[-5:])))
             earlier.append(at)
-        yield (title, [ItemObserved(item, ended), *(LinkAddedByCommand(link, Origin(at), right) for link in links)])
+        yield ([title], [ItemObserved(item, ended), *(LinkAddedByCommand(link, Origin(at), right) for link in links)])
