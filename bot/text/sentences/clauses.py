@@ -278,7 +278,8 @@ def _has_subject_that_relation_needs(
         return is_own_item_the_subject(extract_last_clause(preceding))
     if sentence.has_subject and ITEM in preceding:  # In "Fixes #3 and is part of #1", the subject stays the same.
         return is_own_item_the_subject(preceding[len(preceding) - preceding[::-1].index(ITEM) :])
-    return is_own_item_the_subject(preceding, sentence.previous, sentence.rest)
+    phrase = sentence.before[len(preceding) :]
+    return is_own_item_the_subject(preceding, sentence.previous, sentence.rest, phrase)
 
 
 def _are_items_not_object_of_phrase(sentence: _SentenceAroundItems, phrase: RelationPhraseMatch) -> bool:

@@ -1,5 +1,5 @@
 """Joins lines that a dependency is hard-wrapped across, such as ``This change depends`` on one line and ``on
-#3`` on the next.
+#3`` on the next. A sentence about a parent is joined too, since its subject may be on the line above.
 
 Two such lines are read as one. All other lines stay apart, since GitHub shows them so and people end
 sentences with a line break.
@@ -9,25 +9,33 @@ from collections.abc import Sequence
 from itertools import pairwise
 
 from bot.basics.frozen import replace
+from bot.basics.vocabulary import Relation
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineKind
 from bot.text.phrases import AMBIGUOUS_PHRASES, MEANS_DEPENDS_ON, RELATION_PHRASES
 from bot.text.relations import GrammarSettings, normalize_words
+from bot.text.sentences.clauses import find_stated_relations
 from bot.text.sentences.groups import LineWithItemGroups, tokenize_line_and_group_items
 from bot.text.sentences.labels import parse_relation_from_label_tokens
 from bot.text.sentences.list_labels import MAX_LIST_LABEL_CHARS
+from bot.text.sentences.parent_subjects import FINITE_VERBS_OF_PARENT_PHRASES
 from bot.text.sentences.relation_phrases import find_phrase_before_items
 from bot.text.sentences.tokens import ITEM, tokenize
 from bot.text.sentences.word_lists import (
+    ARTICLES,
     CONDITIONS,
     DENIAL_WORDS,
     HYPOTHETICAL_WORDS,
     NEGATIONS,
+    NOUN_PHRASE_BREAKERS,
     PAST_TENSE_WORDS,
+    PREPOSITIONS,
+    PRONOUNS,
     SENTENCE_ENDS,
     VERBS,
+    make_word_set,
 )
 
 _LINE_TAIL_CODE_POINTS = 200
@@ -42,19 +50,26 @@ _DEPENDENCY_PHRASE_WORDS = frozenset(
     word for phrase, means in RELATION_PHRASES.items() if means == MEANS_DEPENDS_ON for word in phrase.split()
 )
 _DOUBT_WORDS = CONDITIONS | DENIAL_WORDS | NEGATIONS | PAST_TENSE_WORDS | HYPOTHETICAL_WORDS
+_UNFINISHED_LINE_ENDS = (
+    ARTICLES | PREPOSITIONS | NOUN_PHRASE_BREAKERS | make_word_set("around beyond behind into est sont")
+) - {"("}
+_MIN_WRAPPED_LINE_CHARS = 60
+"""The length from which a line may have been broken only because it was full."""
 
 
 def join_wrapped_lines(
     lines: Sequence[LineWithItemGroups], source: str, grammar: GrammarSettings
 ) -> list[LineWithItemGroups]:
-    """Return ``lines`` with one joined line in place of the lines that a dependency is wrapped across."""
+    """Return ``lines`` with one joined line in place of the lines that a dependency or a parent is wrapped across."""
     line_runs: list[list[LineWithItemGroups]] = []
     for index, grouped_line in enumerate(lines):
+        above = lines[max(0, index - _MAX_LINES_ABOVE) : index]
         if (
-            index
+            above
             and grouped_line.groups
-            and _is_dependency_wrapped_across_lines(
-                lines[max(0, index - _MAX_LINES_ABOVE) : index], grouped_line, source, grammar
+            and (
+                _is_dependency_wrapped_across_lines(above, grouped_line, source, grammar)
+                or _is_parent_wrapped_across_lines(above[-1], grouped_line, source, grammar)
             )
         ):
             line_runs[-1].append(grouped_line)
@@ -66,6 +81,24 @@ def join_wrapped_lines(
         else tokenize_line_and_group_items(_join_lines([grouped_line.line for grouped_line in run]), source, grammar)
         for run in line_runs
     ]
+
+
+def _is_parent_wrapped_across_lines(
+    above: LineWithItemGroups, below: LineWithItemGroups, source: str, grammar: GrammarSettings
+) -> bool:
+    """Return whether ``below`` would state a parent by itself, but continues a sentence of ``above``."""
+    if not below.line.text[0].islower() or not _are_consecutive_lines(above.line, below.line, source):
+        return False
+    last_words, _ = _extract_last_sentence(above.line)
+    if not last_words or is_addressed_to_bot(above.line.text, grammar.slug):
+        return False
+    first_word = below.words[0].word
+    is_full = len(above.line.text) >= _MIN_WRAPPED_LINE_CHARS
+    may_continue = first_word in FINITE_VERBS_OF_PARENT_PHRASES or (is_full and first_word in PRONOUNS)
+    if last_words[-1] not in _UNFINISHED_LINE_ENDS and (above.groups or not may_continue):
+        return False
+    stated = next(find_stated_relations(below.words, grammar), None)
+    return stated is not None and stated.sure and stated.word.relation is Relation.PART_OF
 
 
 def _is_dependency_wrapped_across_lines(
