@@ -43,6 +43,8 @@ class UnlinkConfirmed(Message):
     """The links that the command meant, but that somebody else made on GitHub itself."""
     others: tuple[Link, ...] = ()
     """All links between the two items, if the command matched none of them."""
+    stated_elsewhere: tuple[Link, ...] = ()
+    """The links that ``/ecos undo`` left in place, since another thread states them too."""
 
 
 @kind("link-stated-elsewhere")
@@ -128,10 +130,17 @@ def _render_unlink_confirmed(message: UnlinkConfirmed, audience: Audience) -> st
     lines += [
         say.stays(taken=link in message.links, **_build_native_link_arguments(link, audience)) for link in message.stays
     ]
+    lines += [_render_link_stated_elsewhere(link, audience) for link in message.stated_elsewhere]
     if message.others:
         lines.append(say.wrong_direction())
         lines += [_render_unmatched_link(link, audience) for link in message.others]
     return "\n".join(lines)
+
+
+def _render_link_stated_elsewhere(link: Link, audience: Audience) -> str:
+    return TEXTS[audience.language].stated_elsewhere(
+        ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience)
+    )
 
 
 def _render_unmatched_link(link: Link, audience: Audience) -> str:
@@ -166,10 +175,7 @@ MESSAGE_RENDERERS = (
     MessageRenderer(LinkConfirmed, _render_link_confirmed),
     MessageRenderer(UnlinkConfirmed, _render_unlink_confirmed),
     MessageRenderer(
-        LinkStatedElsewhere,
-        lambda message, audience: TEXTS[audience.language].stated_elsewhere(
-            ends=render_link_sentence(message.link, audience), undo=render_unlink_command(message.link, audience)
-        ),
+        LinkStatedElsewhere, lambda message, audience: _render_link_stated_elsewhere(message.link, audience)
     ),
     MessageRenderer(
         LinkAgain,

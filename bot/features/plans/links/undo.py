@@ -77,10 +77,12 @@ def _undo_links_of_command(act: UndoableAct, speaker: Speaker, situation: Situat
 def _remove_links(links: tuple[Link, ...], item: IssueId, speaker: Speaker, state: State) -> CommandAnswer:
     """Remove those ``links`` of ``item`` that no other thread states too."""
     removable = tuple(link for link in links if not _is_stated_elsewhere(link, item, state))
-    if not removable:
+    if not removable and len(links) == 1:
         return CommandAnswer(LinkStatedElsewhere(links[0]))
     stays = tuple(link for link in removable if state.links[link].native.is_made_by_others)
-    return CommandAnswer(UnlinkConfirmed(removable, stays), build_decline_facts(removable, speaker))
+    kept = tuple(link for link in links if link not in removable)
+    confirmed = UnlinkConfirmed(removable, stays, stated_elsewhere=kept)
+    return CommandAnswer(confirmed, build_decline_facts(removable, speaker), failed=not removable)
 
 
 def _is_stated_elsewhere(link: Link, item: IssueId, state: State) -> bool:
