@@ -17,6 +17,7 @@ def quote(source: str, *, hides_repositories: bool = False) -> str:
     [
         ("Fine. The rest of v1.2 falls under #1, I think! Bye.", "The rest of v1.2 falls under #1, I think"),
         ("Above\r\nThe rest falls under #1\r\nBelow", "The rest falls under #1"),
+        ("Fine. Options around\r\nthis falls under #1\nBelow", "Options around this falls under #1"),
         ("- [ ] The rest falls under #1.", "The rest falls under #1"),
         ("| cache | The rest falls under #1 | open |", "The rest falls under #1"),
         ("<!-- a note -->The rest falls under #1 <!-- another -->", "The rest falls under #1"),
@@ -34,3 +35,20 @@ def test_other_repositories_can_be_left_out() -> None:
     source = "Like acme/vault#7 and #3, it falls under #1 (https://github.com/acme/vault/issues/8)"
 
     assert quote(source, hides_repositories=True) == "Like … and #3, it falls under #1 (…)"
+
+
+@pytest.mark.parametrize(
+    "reference",
+    ["Vault #7", "github.com/acme/vault/issues/7", "acme/vault", "[A secret](https://github.com/acme/vault/issues/7)"],
+)
+def test_each_way_to_name_a_repository_is_left_out(reference: str) -> None:
+    assert quote(f"Like {reference}, it {WORDS}", hides_repositories=True) == f"Like …, it {WORDS}"
+
+
+@pytest.mark.parametrize(
+    "item", ["#3", "web #3", "acme/web#3", "GH-3", "[cache](https://github.com/acme/web/issues/3)"]
+)
+def test_words_of_a_link_keep_only_the_repository_of_their_last_item(item: str) -> None:
+    words = f"Blocked by acme/vault#7, {item}"
+
+    assert extract_sentence(words, 0, len(words), hides_repositories=True) == f"Blocked by …, {item}"

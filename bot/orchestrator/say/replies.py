@@ -54,7 +54,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quote_as_code
 from bot.text.relations import list_canonical_relation_words
-from bot.text.sentence_quotes import extract_sentence
+from bot.text.sentence_quotes import extract_sentence, hide_repositories_before_last_item
 from bot.text.templates import Markdown
 from bot.work.count import count_plan
 from bot.work.endings import get_end_reason
@@ -479,8 +479,11 @@ def _quote_proof(proof: Proof, audience: Audience) -> str:
         return ""
     start, end = proof.words.start, proof.words.end
     if not audience.may_read_code(proof.origin.item.repo):
-        return quote_as_code(source[start:end])
-    sentence = extract_sentence(source, start, end, hides_repositories=not _may_quote_references(audience))
+        return quote_as_code(hide_repositories_before_last_item(source[start:end]))
+    # A text in another repository may name repositories that the readers here must not know of.
+    is_from_elsewhere = audience.where is not None and audience.where.id != proof.origin.item.repo
+    hides_repositories = is_from_elsewhere or not _may_quote_references(audience)
+    sentence = extract_sentence(source, start, end, hides_repositories=hides_repositories)
     return quote_as_code(sentence, len(sentence))
 
 

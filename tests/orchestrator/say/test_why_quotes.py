@@ -1,5 +1,7 @@
 """Tests how much of a sentence ``/ecos why`` quotes, and to whom."""
 
+from dataclasses import replace
+
 from bot.basics.vocabulary import IssueId, Permission, Relation, TextId
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
@@ -48,6 +50,19 @@ def test_public_reply_leaves_other_repositories_out_of_the_sentence() -> None:
     reply = render_why(build_state(), IssueId(DOCS, 2), DOCS_ISSUE)
 
     assert f"wrote `Like …, this is {WORDS}` in" in reply
+
+
+def test_private_reply_leaves_other_repositories_out_of_a_sentence_from_elsewhere() -> None:
+    state = build_state(trust=((API_NAME, WEB_NAME),))
+    state.policy = replace(state.policy, share_code=state.policy.trust)
+
+    assert f"wrote `Like …, this is {WORDS}` in" in render_why(state, WEB_ISSUE, ISSUE)
+
+
+def test_words_of_the_link_leave_out_the_other_repositories_of_their_list() -> None:
+    source = SENTENCE.replace(WORDS, "in vault#7, api #1")
+
+    assert "wrote `in …, api #1` in" in render_why(build_state(trust=((API_NAME, WEB_NAME),)), WEB_ISSUE, ISSUE, source)
 
 
 def test_erased_sentence_is_not_quoted() -> None:
