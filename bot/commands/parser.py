@@ -22,7 +22,7 @@ from bot.commands.catalogue import (
 from bot.commands.command import Command, CommandMistake, CommandText, Help, has_free_text
 from bot.commands.command_spec import CommandSpec
 from bot.commands.hints import suggest_command
-from bot.commands.item_lists import expand_item_lists
+from bot.commands.item_lists import MAX_ITEMS_PER_LINE, expand_item_lists, is_bare_pair
 from bot.commands.reading_words import COMMANDS_BY_READING_WORD
 from bot.commands.remarks import Remark, RemarkOpening, find_remarks
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
@@ -218,9 +218,11 @@ def _parse_words(words: Sequence[CommandWord], line: CommandText, grammar: Gramm
     spec, rest = _identify_command(words, grammar)
     if spec is None:
         return (_explain_unknown_command(words, _list_relation_hints(words[0].text, grammar)),)
+    if spec.nameless and is_bare_pair(rest, line, grammar):
+        return (CommandMistake(MistakeKind.TOO_MANY_ARGUMENTS, rest[0].start, rest[-1].end, spec.name, ","),)
     argument_lists = expand_item_lists(rest, line, grammar) if spec.takes_lists else [rest]
     if argument_lists is None:
-        return (_build_mistake(MistakeKind.TOO_LONG, line.start, line.end),)
+        return (_build_mistake(MistakeKind.TOO_LONG, line.start, line.end, str(MAX_ITEMS_PER_LINE)),)
     commands = (_parse_arguments(spec, words, arguments, line, grammar) for arguments in argument_lists)
     return tuple(dict.fromkeys(commands))
 

@@ -12,15 +12,17 @@ _WORDS_BY_COMMAND = {
     "docs --findings": "findings",
     "docs --updates": "updates news nouvelles",
     "status": (
-        "progress state overview report results show view look read list links info details describe "
-        "avancement avancee progres progression situation bilan apercu rapport resultats liste "
+        "progress state overview report results show view look read list links info details describe review "
+        "avancement avancee progres progression situation bilan apercu rapport resultats liste revue "
         "montre montrer affiche afficher donne voir lire decris"
     ),
-    "plan": "review revue",
     "why": "explain explique expliquer",
 }
 
 COMMANDS_BY_READING_WORD: Mapping[str, str] = {
     word: command for command, words in _WORDS_BY_COMMAND.items() for word in words.split()
 }
-"""The command that shows what each word asks for. The words are in lower case, without accents."""
+"""The command that shows what each word asks for. The words are in lower case, without accents.
+
+None leads to ``plan``, which can run a pull request's code.
+"""

@@ -42,7 +42,8 @@ repositories of the demo.
 Separate them by commas, spaces, "and" or "et". A list counts like one line for each item: a wrong item gets its own
 answer and the others are linked, and an edit runs only the items that it adds. `/ecos undo` takes back all links of
 the comment's commands, and `/ecos undo link #3` one of them. To say that one of two items is enough, write "Blocked
-by #2 or #3" without `/ecos`.
+by #2 or #3" without `/ecos`. `/ecos link #2 #3` is refused, since it can mean two things: write
+`/ecos link #2 blocks #3` to link them to each other, or `/ecos link #2, #3` to link this item to both.
 
 Each command needs one of GitHub's roles in the repository, or a higher one. From the lowest to the highest,
 the roles are read, triage, write, maintain and admin.

@@ -145,14 +145,22 @@ def test_another_word_does_not_lead_to_what_closes(word: str) -> None:
     ("words", "meant"),
     [
         (["summary", "sumary", "--summary", "help summary", "recap stp"], "docs --summary"),
-        (["résumé", "Résumé", "resume", "resumé", "résumer #3", "rsumé", "synthèse"], "docs --summary"),
+        (["résumé", "Résumé", "resumé", "résumer #3", "rsumé", "synthèse"], "docs --summary"),
         (["link-theory", "link theory", "linktheory", "link-thoery", "--link-theory"], "docs --link-theory"),
         (["progress", "progess", "progrès", "avancement", "avencement", "results", "donne", "lire"], "status"),
+        (["review", "revue"], "status"),
     ],
 )
 def test_reply_to_a_word_that_asks_to_read_names_the_command_that_shows_it(words: list[str], meant: str) -> None:
     for word in words:
         assert render_reply_to_mistake(word).endswith(f"Did you mean `ecos {meant}`?"), word
+
+
+def test_reply_to_resume_names_a_command_for_its_french_and_for_its_english_meaning() -> None:
+    reply = render_reply_to_mistake("resume")
+
+    assert "`ecos docs --summary`" in reply
+    assert "`ecos release`" in reply
 
 
 def test_each_reading_word_is_no_command_and_leads_to_a_valid_one() -> None:
@@ -200,3 +208,16 @@ def test_list_of_terminal_only_commands_matches_the_terminal() -> None:
 
 def test_commands_for_a_batch_have_french_names():
     assert FRENCH_NAMES.keys() >= {"split", "approve", "merge", "drop", "orders"}
+
+
+def test_reply_to_a_bare_pair_of_items_shows_both_right_forms() -> None:
+    reply = render_reply_to_mistake("link #32 #33 as blocks")
+
+    assert "`/ecos link #2 blocks #3`" in reply
+    assert "`/ecos link #2, #3 as blocks`" in reply
+
+
+def test_reply_to_a_list_beyond_the_limit_names_the_limit() -> None:
+    items = ", ".join(f"#{number + 1}" for number in range(51))
+
+    assert "at most 50 items" in render_reply_to_mistake(f"blocked by {items}")

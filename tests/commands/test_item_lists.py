@@ -75,6 +75,9 @@ def test_wrong_item_is_a_mistake_of_its_own_and_the_others_count(words: str, mea
         ("blocked by #2 or #3", "too-many-arguments: or"),
         ("unlink #2, not #3", "too-many-arguments: not"),
         ("délier #2 de #3", "too-many-arguments: de"),
+        ("délier #2, de #3", "too-many-arguments: de"),
+        ("unlink #2 (as uses)", "too-many-arguments: (as"),
+        ("blocked by #2 (or #3)", "too-many-arguments: (or"),
         ("blocked by #2, nope #3", "too-many-arguments: nope"),
         ("blocked by #2, #3 and", "too-many-arguments: and"),
         ("link #2, #3 as usse", "unknown-relation: usse"),
@@ -83,6 +86,38 @@ def test_wrong_item_is_a_mistake_of_its_own_and_the_others_count(words: str, mea
 )
 def test_word_that_may_change_the_meaning_refuses_the_whole_line(words: str, mistake: str) -> None:
     assert list_meanings(words) == [mistake]
+
+
+@pytest.mark.parametrize(
+    "words",
+    [
+        "dépend de #2, de #3",
+        "blocked by #2, by #3",
+        "blocked by issues #2 and #3",
+        "bloqué par les issues #2 et #3",
+        "bloqué par l'issue #2 et par la PR #3",
+        "blocked by both #2 and #3",
+        "blocked by #2 and PR #3",
+        "depends on #2 and also #3",
+        "blocked by #2 (api), #3 (the web site)",
+    ],
+)
+def test_list_may_be_worded_as_in_a_text(words: str) -> None:
+    assert list_meanings(words) == ["link #2 as depends-on", "link #3 as depends-on"]
+
+
+def test_single_item_may_be_described_too() -> None:
+    assert list_meanings("blocked by issue #2 (api)") == ["link #2 as depends-on"]
+
+
+@pytest.mark.parametrize("words", ["link #2 #3", "link #2 web #3 as blocks", "lier #2 #3"])
+def test_link_refuses_two_items_that_only_a_space_separates(words: str) -> None:
+    assert [meaning.partition(":")[0] for meaning in list_meanings(words)] == ["too-many-arguments"]
+
+
+@pytest.mark.parametrize("words", ["link #2, #3", "link #2 #3 #4", "link #2 #3 part of #1", "related #2 #3"])
+def test_other_lists_after_link_are_not_ambiguous(words: str) -> None:
+    assert {meaning.split()[0] for meaning in list_meanings(words)} == {"link"}
 
 
 def test_list_beyond_the_limit_is_refused_whole() -> None:

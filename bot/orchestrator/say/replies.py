@@ -492,6 +492,9 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
     if mistake.kind is MistakeKind.UNKNOWN_COMMAND and mistake.command in TERMINAL_ONLY_COMMANDS:
         return texts.terminal_only(command=f"ecos {mistake.command}")
     wrong_words = _get_wrong_words(mistake, audience)
+    if mistake.kind is MistakeKind.UNKNOWN_COMMAND and (wrong_words or "").lower() == "resume":
+        # It is English for going on, and French for a summary if it is typed without accents.
+        return texts.resume_or_summary(prefix="/ecos" if audience.where else "ecos")
     row = find_command_spec(mistake.command) if mistake.command else None
     suggestion = mistake.suggestion
     if suggestion and audience.where is None:
