@@ -278,17 +278,17 @@ def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
     for purpose in SECTION_TABLES:
         yield from _explain_section_origin(item, purpose, audience)
     for draft_id, draft in _list_drafts_oldest_first(audience):
-        if draft.item == item and draft.is_master_issue_update:
-            yield texts.update_origin(draft=draft_id, progress=_render_progress(draft, audience))
-        elif draft.item == item and draft.unasked:
-            yield texts.closed_origin(draft=draft_id, by=draft.by.login, progress=_render_progress(draft, audience))
-        elif draft.item == item:
-            yield texts.draft_origin(
-                draft=draft_id,
-                login=draft.by.login,
-                right=draft.by.right.name.lower(),
-                progress=_render_progress(draft, audience),
-            )
+        if draft.item != item:
+            continue
+        # Each sentence adds its own full stop.
+        progress = _render_progress(draft, audience).removesuffix(".")
+        if draft.is_master_issue_update:
+            yield texts.update_origin(draft=draft_id, progress=progress)
+        elif draft.unasked:
+            yield texts.closed_origin(draft=draft_id, by=draft.by.login, progress=progress)
+        else:
+            right = draft.by.right.name.lower()
+            yield texts.draft_origin(draft=draft_id, login=draft.by.login, right=right, progress=progress)
 
 
 MESSAGE_RENDERERS = (

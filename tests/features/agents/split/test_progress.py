@@ -42,11 +42,13 @@ def test_comments_dashboard_and_terminal_show_the_stage_and_model_call_of_a_spli
 
     for expected in (PLANNING, REVIEWING):
         harness.comment("anna", plan, "/ecos drafts")
+        harness.comment("anna", plan, "/ecos why")
         harness.wait(60_000)
         terminal.record_wait(5)
         terminal.record_wait(5)
 
-        assert any(expected in comment for comment in harness.list_reply_texts(plan))
+        assert sum(expected in comment for comment in harness.list_reply_texts(plan)) >= 2
+        assert not any(f"{expected}." in comment for comment in harness.list_reply_texts(plan))
         assert expected in Visitor(harness, "anna").html(f"/issues/gerivdb/{plan.replace('#', '/')}")
         assert capsys.readouterr().err.count(expected) == 1
         assert terminal.seconds_without_change == 5
