@@ -7,9 +7,10 @@ from dataclasses import replace
 
 from msgspec import structs
 
+from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.connection import MAX_BACKOFF_SECONDS
+from bot.runner.connection import INITIAL_BACKOFF_SECONDS, MAX_BACKOFF_SECONDS, MAX_FAILED_CALLS
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
@@ -32,6 +33,8 @@ class FallbackRequests:
         self._tell = tell
         self._enrolled: dict[str, AgentLaunchProfile] = {}
         """Each fallback so far, since the answer to a waiting request may name one that the file has lost."""
+        self._told_as_left_out: set[str] = set()
+        """The fallbacks of whose failed enrolment the user knows."""
         self._is_refused = False
         self._lock = asyncio.Lock()
 
@@ -66,19 +69,38 @@ class FallbackRequests:
             return answer
 
     async def _enroll(self, parts: RunnerParts) -> None:
-        """Make a new fallback known to the bot, and tell the user now what would stop it in the night."""
+        """Make a new fallback known to the bot, and tell the user now what would stop it in the night.
+
+        If the bot keeps failing at that, the fallback stays unknown, so the next request tries again.
+        """
         profile = parts.profile
-        while profile.name not in self._enrolled:
+        if profile.name not in self._enrolled:
             try:
-                await enroll_profile(parts.bot, profile, self._tell)
+                await self._enroll_with_retry(parts)
             except OperationFailed as failure:
-                raise UserMistake(str(failure)) from None
-            except Outage:
-                await asyncio.sleep(MAX_BACKOFF_SECONDS)
-                continue
+                if profile.name not in self._told_as_left_out:
+                    self._told_as_left_out.add(profile.name)
+                    self._tell(
+                        f"The fallback {profile.name} is left out for now, since {str(failure).rstrip('.')}. "
+                        "The runner tries again by itself."
+                    )
+                return
             self._warn_of_faults(parts)
-            break
         self._enrolled[profile.name] = profile
+
+    async def _enroll_with_retry(self, parts: RunnerParts) -> None:
+        """Enroll a profile once the bot answers. Raises OperationFailed after ``MAX_FAILED_CALLS`` of those."""
+        tries = 0
+        failed_calls = 0
+        while True:
+            try:
+                return await enroll_profile(parts.bot, parts.profile, self._tell)
+            except Outage as outage:
+                failed_calls += isinstance(outage, OperationFailed)
+                if failed_calls == MAX_FAILED_CALLS:
+                    raise
+            await asyncio.sleep(compute_backoff(INITIAL_BACKOFF_SECONDS, tries, MAX_BACKOFF_SECONDS))
+            tries += 1
 
     def _warn_of_faults(self, parts: RunnerParts) -> None:
         with suppress(OSError):

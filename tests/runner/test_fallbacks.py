@@ -1,11 +1,13 @@
 """A profile names its fallback, which the same runner starts in the same workspace."""
 
 import json
+import os
+import sys
 from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, UserMistake
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
@@ -13,6 +15,7 @@ from bot.record.merge_tests import find_pattern
 from bot.runner.agents.launch import list_secret_values
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.probe import PROBE_FILE_NAME
+from bot.runner.connection import MAX_FAILED_CALLS
 from bot.runner.fallbacks import FallbackRequests
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
@@ -106,6 +109,31 @@ async def test_runner_says_once_that_the_bot_refuses_its_fallback_and_goes_on_wi
 
     assert [call.args[1].fallbacks for call in bot.call_with_retry.call_args_list] == [(), ()]
     assert [notice.startswith("The fallback second is not used") for notice in notices] == [True]
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("failed_calls", "offered", "notice_count"),
+    [(MAX_FAILED_CALLS - 1, [1, 1, 1], 0), (MAX_FAILED_CALLS, [0, 1, 1], 1), (2 * MAX_FAILED_CALLS, [0, 0, 1], 1)],
+)
+async def test_fallback_whose_enrolment_keeps_failing_is_left_out_of_that_request_only(
+    tmp_path, monkeypatch, failed_calls, offered, notice_count
+):
+    monkeypatch.setattr("bot.runner.fallbacks.INITIAL_BACKOFF_SECONDS", 0)
+    answers = [*[OperationFailed("the call is parked")] * failed_calls, Mock(profiles=()), "second"]
+    bot = Mock(call=AsyncMock(side_effect=answers), call_with_retry=AsyncMock())
+    profile = load_first(tmp_path, command=[sys.executable], wrapper=[sys.executable], limits={"daily_minutes": 9})
+    unused = dict.fromkeys(("pulls", "workspaces", "report"))
+    parts = RunnerParts(profile=profile, bot=bot, folder=Folder(tmp_path), environment=os.environ, **unused)
+    notices = []
+    requests = FallbackRequests(notices.append)
+
+    for _ in offered:
+        await requests.ask_for_work(parts, Next("first", "laptop"))
+
+    assert [len(call.args[1].fallbacks) for call in bot.call_with_retry.call_args_list] == offered
+    notice = "The fallback second is left out for now, since the call is parked. The runner tries again by itself."
+    assert notices == [notice] * notice_count
 
 
 QUOTA = "echo top > top.txt; echo 'Error: quota exceeded' >&2; exit 1"
