@@ -36,13 +36,13 @@ def count_plan_contents(contents: PlanContents) -> ContentCounts:
     open_count, first_level_open_count = (
         sum(level[status] for status in (None, *OPEN_STATUSES)) for level in (all_levels, first_level)
     )
-    progress = contents.plan.rollup.count
+    plan_count = contents.plan.rollup.count
     return {
         "statuses": {status.value: all_levels[status] for status in OPEN_STATUSES},
         "open": _break_down_count(
-            open_count, first_level_open_count, progress.total - progress.done, len(contents.outside_items)
+            open_count, first_level_open_count, plan_count.total - plan_count.done, len(contents.outside_items)
         ),
-        "done": _break_down_count(all_levels[WorkStatus.DONE], first_level[WorkStatus.DONE], progress.done),
+        "done": _break_down_count(all_levels[WorkStatus.DONE], first_level[WorkStatus.DONE], plan_count.done),
     }
 
 
