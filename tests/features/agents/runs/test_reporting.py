@@ -182,7 +182,7 @@ def test_ecos_why_shows_only_the_last_heartbeat_of_each_attempt(capsys: pytest.C
         send_heartbeats(harness, minutes, job := harness.job())
         harness.end(job, AgentAttemptEnding.CRASHED)
     _explain_item(
-        harness.get_item_id(harness.issue), harness.issue, LedgerView(harness.history, harness.state), turns=[]
+        harness.get_item_id(harness.issue), harness.issue, LedgerView(harness.history, harness.state), report={}
     )
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
