@@ -131,10 +131,11 @@ def forecast_completion(
         return Forecast(translate(message("This plan is closed.")))
     work = audience.work
     contained_items = find_contained_work(master, work)
-    own_items = count_plan(master, work).items
+    count = count_plan(master, work)
+    own_items = count.items
     inner_plans = (item for item in contained_items if has_own_work_items(item, work))
     items = own_items.union(*(compute_progress(plan, work).items for plan in inner_plans)) - {master}
-    open_items = set(filter(work.is_open, items))
+    open_items = {*filter(work.is_open, items), *count.open_pulls}
     items |= find_closed_parts_of_dropped_items(items, work)
     unticked = [task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks]
     required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
@@ -152,7 +153,8 @@ def forecast_completion(
             translate(_UNRESOLVED_DEPENDENCY_TEXT) % placeholders,
             obstacle=translate(message("waits for an unknown item")),
         )
-    if not open_items and not unticked:
+    task_count = len(unticked) + count.open_goals
+    if not open_items and not task_count:
         return Forecast(translate(message("No work is open.")))
     if assess_plan_activity(master, work).liveness is PlanLiveness.DORMANT:
         return Forecast(translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS, obstacle=translate(message("dormant")))
@@ -160,7 +162,7 @@ def forecast_completion(
         chains = ChainLengths(_measure_longest_open_chain(waits), _measure_longest_finished_chain(items, work))
     except CycleError:
         return Forecast(translate(message("No date yet: items wait for one another in a cycle.")))
-    counts = (len(open_items), len(unticked), len(waits.keys() - contained_items.keys() - open_items - {master}))
+    counts = (len(open_items), task_count, len(waits.keys() - contained_items.keys() - open_items - {master}))
     history = _build_history(zip(items), audience)
     result = _build_forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:

@@ -4,9 +4,16 @@ The count is only for showing. It may rest on the titles of pull requests, so wh
 work asks ``plan`` instead.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId
-from bot.work.plan import Piece, compute_progress, find_contained_work, find_pulls_that_solve_issues, is_pull_request
+from bot.work.plan import (
+    Piece,
+    compute_progress,
+    find_contained_work,
+    find_pulls_that_solve_issues,
+    is_pull_request,
+    list_open_solving_pulls,
+)
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
@@ -20,6 +27,10 @@ class PlanCount:
     """The number of open tasks that the total does not show. They keep a bar from being full."""
     uncounted_pulls: tuple[IssueId, ...] = ()
     """The pull requests that name the plan only in their title or branch, if they are not its pieces."""
+    open_goals: int = 0
+    """Those of ``also_open`` that are goals: entries that have neither a checkbox nor an item."""
+    open_pulls: tuple[IssueId, ...] = ()
+    """Those of ``also_open`` that are pull requests for the master issue itself, once all its pieces have ended."""
 
     def list_pieces_with_status(self, final_status: WorkStatus | None) -> list[Piece]:
         """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
@@ -50,12 +61,23 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
     """Count the pieces of ``plan``. A master issue without any counts the pull requests that are named after it."""
     progress = compute_progress(plan, work)
     pulls = list_pieces_named_after_plan(plan, work)
-    if plan in work.masters and not progress.has_work:
-        return PlanCount((*progress.pieces, *pulls))
-    also_open = sum(not task.ticked for task in progress.uncounted_tasks)
-    if all(piece.end for piece in progress.pieces):
-        also_open += _count_open_items(plan, work)
-    return PlanCount(progress.pieces, also_open, tuple(item for pull in pulls for item in pull.items))
+    is_master = plan in work.masters
+    if is_master and not progress.has_work:
+        count = PlanCount((*progress.pieces, *pulls))
+    else:
+        count = PlanCount(progress.pieces, uncounted_pulls=tuple(item for pull in pulls for item in pull.items))
+    if not count.total:
+        return count
+    open_goals = len(work.get_plan_entry_listing(plan).goals)
+    also_open = open_goals + sum(not task.ticked for task in progress.uncounted_tasks)
+    open_pulls: tuple[IssueId, ...] = ()
+    # While a piece is open, it keeps the bar from being full, and this work may be a part of it.
+    if count.done == count.total:
+        if is_master:
+            contained = find_contained_work(plan, work)
+            open_pulls = tuple(pull for pull in list_open_solving_pulls(plan, work) if pull not in contained)
+        also_open += _count_open_items(plan, work) + len(open_pulls)
+    return replace(count, also_open=also_open, open_goals=open_goals, open_pulls=open_pulls)
 
 
 def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:

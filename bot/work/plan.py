@@ -244,6 +244,12 @@ def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId,
     }
 
 
+def list_open_solving_pulls(plan: IssueId, work: WorkModel) -> list[IssueId]:
+    """List the open pull requests that close ``plan``, or name it in their title or branch. They keep it in review."""
+    items = work.get_neighbours(plan).closing_or_implementing_items
+    return sorted(item for item in items if work.is_open(item) and is_pull_request(item, work))
+
+
 def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``plan`` is still open although it has work, all of that work is done, and nothing blocks it."""
     plan_progress = compute_progress(plan, work)
@@ -253,6 +259,7 @@ def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
         or work.is_blocked(plan)
         or work.find_open_child_work_items(plan)
         or find_remaining_items(plan, work)
+        or list_open_solving_pulls(plan, work)
     ):
         return False
     return not work.has_open_work_in_unreachable_repos(plan)

@@ -56,6 +56,25 @@ def leave_an_issue_below_a_closed_one(harness: PlanHarness) -> None:
     harness.close(STORE)
 
 
+def leave_two_plain_steps(harness: PlanHarness) -> None:
+    harness.edit_body("anna", PLAN, "## Steps\n1. Store cards #32\n2. Write the manual\n3. Announce it")
+    harness.close(STORE)
+    assert "1 of 1 done · 2 open goals without an issue · changed" in harness.read_rollup()
+
+
+def name_the_plan_in_an_open_pull_beside_finished_work(harness: PlanHarness) -> str:
+    harness.edit_body("anna", PLAN, "- [x] #32")
+    harness.close(STORE)
+    return open_pull(harness, "Move the invoices (#29)")
+
+
+def leave_a_pull_that_closes_the_plan(harness: PlanHarness) -> None:
+    harness.edit_body("anna", PLAN, "- [x] #32")
+    harness.close(STORE)
+    open_pull(harness, "Move the invoices", "Closes #29")
+    assert "can be closed" not in harness.read_rollup()
+
+
 def name_the_plan_in_titles(harness: PlanHarness) -> None:
     merge_pull(harness, "Move the orders (#29)")
     merge_pull(harness, f"Move the customers (gerivdb/{PLAN})", repo="FLUENCE")
@@ -120,12 +139,15 @@ def read_last_event(harness: PlanHarness, login: str) -> str:
         (name_one_pull_in_several_sections, (1, 1, 0)),
         (leave_a_task_beside_a_sub_issue, (1, 1, 1)),
         (leave_an_issue_below_a_closed_one, (1, 1, 1)),
+        (leave_two_plain_steps, (1, 1, 2)),
+        (name_the_plan_in_an_open_pull_beside_finished_work, (1, 1, 1)),
+        (leave_a_pull_that_closes_the_plan, (1, 1, 1)),
         (name_the_plan_in_titles, (2, 3, 0)),
         (hide_the_only_sub_issue, (1, 1, 0)),
     ],
 )
 def test_all_views_give_the_same_count_and_fill_their_bars_only_if_nothing_is_open(
-    prepare: Callable[[PlanHarness], None], count: Count
+    prepare: Callable[[PlanHarness], object], count: Count
 ) -> None:
     harness = PlanHarness("")
     prepare(harness)
@@ -176,3 +198,34 @@ def test_summary_lists_open_tasks_and_the_pull_requests_that_do_not_count() -> N
 
     assert "**Open tasks without an issue**\n\n- “Warn before a card expires”" in summary
     assert re.search(r"in their title or branch\*\*\n\n- .*Keep the cards.* · merged", summary)
+
+
+@pytest.mark.parametrize(
+    "body", ["## Tasks\n- #32\n- Write the manual", "## Étapes\n1. Stocker #32\n2. Écrire le manuel"]
+)
+def test_open_goal_is_open_work_for_the_bar_and_the_forecast(body: str) -> None:
+    harness = PlanHarness("")
+    harness.edit_body("anna", PLAN, body)
+    harness.close(STORE)
+
+    summary = Visitor(harness).json(PAGE)["summary"]
+
+    assert (summary["done"], summary["total"], summary["also_open"]) == (1, 1, 1)
+    assert "Tasks without an issue: 1." in summary["forecast"]["details"]
+
+
+def test_plan_can_be_closed_in_no_view_until_the_pull_request_with_its_name_has_ended() -> None:
+    harness = PlanHarness("")
+    pull = name_the_plan_in_an_open_pull_beside_finished_work(harness)
+    summary = Visitor(harness).json(PAGE)["summary"]
+
+    assert "1 of 1 done · 1 in progress · changed" in harness.read_rollup()
+    assert "can be closed" not in harness.read_rollup() + ask(harness, "/ecos status") + Visitor(harness).html("/")
+    assert not summary["can_be_closed"]
+    assert "Open items: 1." in summary["forecast"]["details"]
+
+    harness.merge(pull)
+
+    assert "can be closed" in harness.read_rollup()
+    assert "can be closed" in ask(harness, "/ecos status")
+    assert Visitor(harness).json(PAGE)["summary"]["can_be_closed"]

@@ -64,7 +64,9 @@ class PlanSummary:
         self.progress = compute_progress(item, work)
         self.count = count_plan(item, work)
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
-        open_items = find_remaining_items(item, work).union(filter(work.is_open, self.count.items))
+        open_items = find_remaining_items(item, work).union(
+            filter(work.is_open, self.count.items), self.count.open_pulls
+        )
         by_status = group_by_status(open_items, work)
         blocked = [
             _build_blocked_item(blocked_item, audience)

@@ -127,6 +127,8 @@ def render_roll_up(
     if last_write is None:
         return text
     # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
+    # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
+    # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
     earlier_text = text.replace(heading, _render_heading(data, audience, changed_at, as_earlier=True), 1)
     return earlier_text if hash_text(earlier_text) == last_write.text else text
 
@@ -138,24 +140,32 @@ def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *
     """
     texts = TEXTS[audience.language]
     count = data.count
-    filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=count.also_open)
     counts = data.count_by_status()
-    render_states = texts.earlier_states if as_earlier and any(counts.values()) else texts.states
+    states = {
+        "waiting": counts["waiting"],
+        "in_progress": counts["in_progress"],
+        "ready": counts["ready"],
+        "on_hold": counts["on_hold"],
+        "tasks": counts["tasks"],
+        "dropped": counts["dropped"],
+        "criteria": counts["criteria"],
+        "criteria_met": counts["criteria_met"],
+    }
+    also_open = count.also_open
+    if as_earlier and any(counts.values()):
+        remainder = texts.earlier_states(**states)
+        # The earlier bar left out the goals. Only a full one is worth an edit.
+        if count.done < count.total:
+            also_open -= count.open_goals
+    else:
+        remainder = texts.states(**states, goals=count.open_goals)
+    filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=also_open)
     return texts.head(
         name=audience.render_item_link(data.item),
         bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled),
         done=count.done,
         total=count.total,
-        remainder=render_states(
-            waiting=counts["waiting"],
-            in_progress=counts["in_progress"],
-            ready=counts["ready"],
-            on_hold=counts["on_hold"],
-            tasks=counts["tasks"],
-            dropped=counts["dropped"],
-            criteria=counts["criteria"],
-            criteria_met=counts["criteria_met"],
-        ),
+        remainder=remainder,
         changed=format_day(changed_at).replace("-", "\u2011"),  # no line breaks there
     )
 
