@@ -106,10 +106,11 @@ def test_dropped_issues_and_manual_steps_are_counted_apart():
     night.act_and_settle(acts.CloseIssue, "anna", night.add(API), False)
     night.act_and_settle(acts.AddLabel, "anna", night.add(API), MANUAL_STEP_LABEL)
     apart = "1 step for you", "1 dropped"
-    assert read_position(night) == ("review", "2 of 2 ready for review", *apart)
+    assert read_position(night) == ("review", "2 issues ready for review", "0 of 3 done", *apart)
     request_merge(night, night.plan)
     night.wait(300_000)
-    assert read_position(night) == ("merged", "2 of 2 merged", *apart)
+    assert read_position(night) == ("merged", "2 issues merged", "2 of 3 done", *apart)
+    assert read_stage(night).label == "Merged, but work is left"
 
 
 def test_merged_issue_and_closed_manual_step_do_not_count_as_unready_for_review():
@@ -117,12 +118,12 @@ def test_merged_issue_and_closed_manual_step_do_not_count_as_unready_for_review(
     step = night.add(API)
     night.act_and_settle(acts.AddLabel, "anna", step, MANUAL_STEP_LABEL)
     night.act_and_settle(acts.CloseIssue, "anna", step)
-    assert read_position(night) == ("review", "2 of 2 ready for review")
+    assert read_position(night) == ("review", "2 issues ready for review", "1 of 3 done")
 
     request_merge(night, night.pulls[API])
     night.wait(300_000)
 
-    assert read_position(night) == ("review", "1 of 1 ready for review", "1 done")
+    assert read_position(night) == ("review", "1 issue ready for review", "2 of 3 done")
 
 
 @pytest.mark.long
@@ -137,7 +138,7 @@ def test_partial_merge_says_that_it_stopped_until_a_new_commit_needs_a_review():
     night.wait(300_000)
     assert read_position(night) == ("merge-stopped", "1 of 2 merged")
     night.act_and_settle(acts.Push, "anna", night.pulls[WEB])
-    assert read_position(night) == ("review", "1 of 1 ready for review", "1 done")
+    assert read_position(night) == ("review", "1 issue ready for review", "1 of 2 done")
 
 
 @pytest.mark.long
@@ -191,3 +192,44 @@ def test_plan_that_waits_only_for_another_plan_names_that_work_and_needs_nobody(
     home = Visitor(night, "anna").html("/")
     assert stage.label in home
     assert f'"{locate("review", night)}"' not in home
+
+
+def test_stage_of_a_line_that_names_two_issues_gives_no_total_but_that_of_the_plan():
+    night = NightHarness(WORKS)
+    night.edit_body("anna", night.plan, "## Tasks\n- [ ] " + ", ".join(f"gerivdb/{issue}" for issue in night.issues))
+    night.settle()
+    night.connect_runner()
+    assert read_position(night) == ("at-work", "Nothing is ready for review", "2 still to come", "0 of 1 done")
+    night.do_next_issue()
+    night.do_next_issue()
+    request_merge(night, night.plan)
+    night.wait(300_000)
+
+    assert read_position(night) == ("merged", "2 issues merged", "1 of 1 done")
+    assert read_stage(night).label == "Merged"
+
+
+def test_merged_plan_does_not_look_finished_while_an_issue_or_a_task_is_open():
+    night = play_night(WORKS)
+    night.comment_and_settle("anna", night.plan, "/ecos track")
+    request_merge(night, night.plan)
+    night.wait(300_000)
+    left_over = night.create_issue("anna", API, "Left over", f"Part of gerivdb/{night.issues[0]}")
+    night.wait(300_000)
+
+    assert read_position(night) == ("merged", "2 issues merged", "2 of 2 done, plus 1 open task")
+    french = read_stage(night, Language.FRENCH)
+    assert (french.label, french.headline) == ("Fusionné, mais il reste du travail", "2 issues fusionnées")
+    assert french.details == ("terminés : 2 sur 2, plus 1 tâche ouverte",)
+    assert '<span class="badge good">Merged' not in Visitor(night, "anna").html("/")
+    page = Visitor(night, "anna").html(locate("masters", night))
+    assert '<li class="running" aria-current="step">Merged, but work is left' in page
+    assert "Finish the plan" not in page
+
+    night.act_and_settle(acts.CloseIssue, "anna", left_over)
+    assert read_position(night) == ("merged", "2 of 2 merged")
+    assert '<span class="badge good">Merged' in Visitor(night, "anna").html("/")
+
+    night.edit_body("anna", night.plan, "## Tasks\n- [ ] Write the manual")
+    night.settle()
+    assert read_position(night) == ("merged", "2 issues merged", "2 of 2 done, plus 1 open task")
