@@ -101,6 +101,8 @@ class WorkSearch:
     """The unlinked work that a draft may propose to link, the likeliest first."""
     added: tuple[FactId, ...]
     """Those ``candidates`` that are in the brief only because of the search."""
+    refused_count: int = 0
+    """The number of items that are no candidates because a person has unlinked or rejected them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,6 +153,19 @@ class PlanWorkPair(NamedTuple):
 
     theory: FactId
     work: FactId
+
+
+def is_withheld(work: WorkFact, brief: Brief) -> bool:
+    """Return whether no crew gets ``work``: it is only mentioned, and no candidate, as an outsider's item is."""
+    return work.is_unlinked and work.id not in (brief.search.candidates if brief.search else ())
+
+
+def drop_withheld_work(brief: Brief) -> Brief:
+    """Return ``brief`` as a crew gets it."""
+    work = tuple(fact for fact in brief.work if not is_withheld(fact, brief))
+    work_ids = {fact.id for fact in work}
+    theory = (replace(line, cites=tuple(filter(work_ids.__contains__, line.cites))) for line in brief.theory)
+    return replace(brief, theory=tuple(theory), work=work)
 
 
 def drop_unpaired_finds(brief: Brief, pairs: Iterable[PlanWorkPair]) -> Brief:

@@ -47,7 +47,7 @@ class Found:
     @property
     def contradicts_box(self) -> bool:
         """Whether the item is ticked though work is open or all was dropped, or is not ticked though all is done."""
-        return self.item is not None and _classify_by_states(self.item, self.works) is PlanItemStatus.CONTRADICTION
+        return self.item is not None and _contradicts_box(self.item, self.works, self.explanation)
 
     @property
     def is_known_to_readers(self) -> bool:
@@ -87,6 +87,7 @@ def compute_findings(
     all_pairs = {pair for pair in pairs if pair.theory in open_ids}
     all_pairs.update(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers)
     matched_ids = {pair.work for pair in all_pairs}
+    matched_ids.update(work_id for item in brief.theory for work_id in item.cites)
     matched_ids.update([work.part_of for work in brief.work if work.part_of and work.id in matched_ids])
     unplanned_work = (
         work for work in brief.work if work.id not in matched_ids and _is_linked_as_work(work) and counts_as_work(work)
@@ -158,7 +159,9 @@ def _mark_skipped_task(item_finding: Found) -> Found:
 def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemStatus:
     if item.names_other_work:
         return PlanItemStatus.OUTSIDE
-    status = _classify_by_states(item, works)
+    if _contradicts_box(item, works, explanation):
+        return PlanItemStatus.CONTRADICTION
+    status = _classify_by_states(works)
     if explanation is None or status not in (PlanItemStatus.DONE, PlanItemStatus.UNDERWAY):
         return status
     if explanation.conflict:
@@ -166,11 +169,18 @@ def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: E
     return PlanItemStatus.PARTLY if explanation.missing else status
 
 
-def _classify_by_states(item: TheoryFact, works: Collection[WorkFact]) -> PlanItemStatus:
+def _contradicts_box(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> bool:
+    """Return whether the box of ``item`` does not fit its work. What the item only cites contradicts nothing."""
+    statuses = {_classify_by_states(works), _classify_by_states([work for work in works if work.id not in item.cites])}
+    if item.ticked:
+        has_own_work = any(work.id not in item.cites for work in works)
+        return has_own_work and PlanItemStatus.DONE not in statuses
+    lacks_something = explanation is not None and bool(explanation.missing)
+    return item.ticked is False and statuses == {PlanItemStatus.DONE} and not lacks_something
+
+
+def _classify_by_states(works: Collection[WorkFact]) -> PlanItemStatus:
     states = {work.state for work in works if counts_as_work(work)}
     if not states:
-        return PlanItemStatus.CONTRADICTION if item.ticked and works else PlanItemStatus.MISSING
-    is_open = ItemState.OPEN in states
-    if item.ticked is is_open:
-        return PlanItemStatus.CONTRADICTION
-    return PlanItemStatus.UNDERWAY if is_open else PlanItemStatus.DONE
+        return PlanItemStatus.MISSING
+    return PlanItemStatus.UNDERWAY if ItemState.OPEN in states else PlanItemStatus.DONE

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import chain
 
 from bot.basics.vocabulary import FactId, ItemState
-from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
+from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, is_withheld
 from bot.crews.findings import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
@@ -94,7 +94,7 @@ def add_guesses(findings: Iterable[Found], brief: Brief) -> tuple[Found, ...]:
     def guess_work(line: TheoryFact) -> WorkFact | None:
         terms = count_terms(line.words)
         cited_work = (work_by_id[work_id] for work_id in line.cites if work_id not in named_ids)
-        cited_pulls = (work for work in cited_work if work.pull_request)
+        cited_pulls = (work for work in cited_work if work.pull_request and not is_withheld(work, brief))
         similar = (
             work
             for work, score in index.search(terms)

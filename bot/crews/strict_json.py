@@ -51,6 +51,7 @@ _OPTIONAL_KEYS = (
     "cites",
     "is_unlinked",
     "search",
+    "refused_count",
     "follows_plan_language",
     *WISH_FIELDS,
 )

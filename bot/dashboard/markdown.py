@@ -8,7 +8,7 @@ from html import escape
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-_OWN_LAYOUT_TAGS = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
+_OWN_LAYOUT_TAGS = re.compile(r"(?<= )<details><summary>[^<]*</summary> |</?(?:details|summary|sub|b)>|<!-- -->")
 """Matches the HTML that ecos puts into drafts. All other HTML is shown as text."""
 
 

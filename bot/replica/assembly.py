@@ -91,6 +91,7 @@ class Replica:
             webhooks=limits.has_webhooks,
             began=lambda: context.active_since,
             now=lambda: context.now,
+            pages=app.pages,
         )
         self.contact = context.contact
         self.freshness = context.freshness

@@ -174,3 +174,24 @@ def test_plain_reference_line_gets_a_finding_only_if_no_task_covers_its_work() -
     ]
     dead = replace(GIVEN_UP, id=W1)
     assert summarize_findings(replace(BRIEF, theory=(line,), work=(dead,))) == [("T1", PlanItemStatus.MISSING, ("W1",))]
+
+
+@pytest.mark.parametrize(
+    ("ticked", "work", "is_cited", "missing", "status"),
+    [
+        (True, OPEN, False, "", PlanItemStatus.CONTRADICTION),
+        (True, OPEN, True, "", PlanItemStatus.UNDERWAY),
+        (False, CLOSED, False, "", PlanItemStatus.CONTRADICTION),
+        (False, CLOSED, True, "", PlanItemStatus.DONE),
+        (False, CLOSED, False, "Nothing runs on macOS.", PlanItemStatus.PARTLY),
+    ],
+)
+def test_box_disagrees_neither_with_what_it_cites_nor_with_work_that_lacks_something(
+    ticked, work, is_cited, missing, status
+) -> None:
+    line = replace(make_task_fact(1, "Log", ticked, under=0), cites=(work.id,) * is_cited)
+    explanations = [Explanation(T1, missing=missing)]
+
+    (found,) = compute_findings(replace(BRIEF, theory=(line,), work=(work,)), [PlanWorkPair(T1, work.id)], explanations)
+
+    assert (found.finding, found.contradicts_box) == (status, status is PlanItemStatus.CONTRADICTION)

@@ -23,7 +23,9 @@ MILLISECONDS_PER_UNIT = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
 _SURROUNDING_PUNCTUATION = ".,;:!?()[]<>"
 _GITHUB_MARKUP = re.compile(
     r"(?P<code>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`))|\[(?P<label>(?:\\.|[^\]\\])+)\]\([^)\s]+\)"
-    r"|<!--.*?-->|</?(?:sub|b|summary)>|<details>|\n*</details>|\*\*|\\(?P<escaped>[^\w\s])"
+    r"|<!--.*?-->"
+    r"|(?<= )<details><summary>[^<]*</summary> |</?(?:sub|b|summary)>|<details>|\n*</details>"
+    r"|\*\*|\\(?P<escaped>[^\w\s])"
 )
 
 

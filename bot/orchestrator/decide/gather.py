@@ -88,6 +88,8 @@ class GatherDependencies:
     """Returns when this leader started."""
     now: Callable[[], Instant] = lambda: Instant(0)
     """Returns the current time."""
+    pages: str = "https://github.com"
+    """The base URL of GitHub's web pages."""
 
 
 async def gather_inputs(
@@ -133,6 +135,7 @@ async def gather_inputs(
         wanted=lookups.read_keys,
         began=dependencies.began(),
         now=max(dependencies.now(), state.recorded_at),
+        pages=dependencies.pages,
     )
     gathered_details += await late_lookups.look_up_late_commands(read_texts, lookups.permissions, request, asking)
     for need in DECISION_NEEDS.rows:

@@ -61,6 +61,8 @@ class GatherRequest:
     """When this leader started. A restored log may lack what came before."""
     now: Instant
     """The time of gathering. After a sleep it is far later than the last entry of the log."""
+    pages: str
+    """The base URL of GitHub's web pages."""
 
     def is_reply_of_action(self, action_id: ActionId, author: UserId, body: str) -> bool:
         """Return whether a comment with this author and body is the reply that ecos posted for the action.

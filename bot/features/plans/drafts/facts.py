@@ -165,7 +165,10 @@ class NotesQuoted(Fact):
 
 @kind("draft-approved")
 class DraftApproved(Fact):
-    """Records that a draft was approved. The approval holds for the text ``body`` and no other."""
+    """Records that a draft was approved. The approval holds for the text ``body`` and no other.
+
+    That is the draft's text, or else ``ProposalSeen.trimmed``.
+    """
 
     draft: DraftId
     body: TextId
@@ -240,6 +243,8 @@ class ProposalSeen(FeatureDetail):
     """The reason why the text cannot be written into the issue, if there is one."""
     listed_items: tuple[IssueId, ...] = ()
     """The items in the text's list of new links."""
+    trimmed: TextId | None = None
+    """The section without the items that a person has deleted from that list, if they have changed nothing else."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,7 +37,7 @@ from bot.features.plans.drafts.table import (
 )
 from bot.features.plans.drafts.writers.master_progress import apply_mark_changes
 from bot.record.action import Aspect, Reply
-from bot.record.draft import DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place
@@ -162,7 +162,8 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
         auto=draft.by if draft.auto or (draft.anew and old_auto) else old_auto,
         asked=None if draft.unasked else draft.by,
         approved=fact.provenance,
-        engine=draft.engine,
+        # A person who has only deleted new links has approved the rest of what the crew wrote.
+        engine=draft.engine if fact.body == draft.body else DraftAuthorKind.CREW,
         steps=draft.steps if get_purpose_definition(draft.purpose).allows_auto_update else (),
         approved_draft=old_section.approved_draft if draft.anew and old_section else fact.draft,
     )

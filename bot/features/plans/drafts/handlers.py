@@ -258,7 +258,7 @@ def decide_approval(
     mistake = _check_proposal_showed_draft(seen, at, situation, names_version=names_version)
     if mistake is not None:
         return mistake
-    approved = DraftApproved(draft_id, draft.body, by, at, together)
+    approved = DraftApproved(draft_id, seen.trimmed or draft.body, by, at, together)
     effect = get_purpose_definition(draft.purpose).effect
     if effect is None:
         links = new_links.build_link_facts(approved, seen.listed_items, situation.known)

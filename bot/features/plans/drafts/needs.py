@@ -32,6 +32,7 @@ from bot.features.plans.drafts.table import (
     find_draft_in_comment,
     list_open_drafts,
 )
+from bot.features.plans.drafts.writers.comparison_text import render_without_deleted_links
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision_needs import (
@@ -43,7 +44,9 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
 from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Origin
@@ -164,13 +167,16 @@ async def _gather_details(
     if isinstance(asked.inbound, CommentWritten) and asked.inbound.edited:
         await postpone_edit_until_receipt(asked.inbound, asked, asking)
     details: list[FeatureDetail] = []
+    texts: list[Text] = []
     for draft_id in list_drafts_being_approved(asked):
-        details.append(await _inspect_proposal(draft_id, asked, asking))
+        seen, trimmed_texts = await _read_new_links(await _inspect_proposal(draft_id, asked, asking), asked, asking)
+        details.append(seen)
+        texts += trimmed_texts
         details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
         details += await _check_quotations(asking, asked.inbound.draft, asked.state)
     edit_details, edited_texts = await _read_edited_draft(asking, asked.inbound, asked.state, asked.salt)
-    return (*details, *edit_details), edited_texts
+    return (*details, *edit_details), (*texts, *edited_texts)
 
 
 async def _check_quotations(asking: GatherSources, draft_id: DraftId, state: State) -> tuple[QuotationErased, ...]:
@@ -238,10 +244,34 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
-    seen = proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
-    listed_items = new_links.read_listed_items(contents.get(draft_body, ""), draft, state) if seen.text else ()
+    return proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
+
+
+async def _read_new_links(
+    seen: ProposalSeen, asked: GatherRequest, asking: GatherSources
+) -> tuple[ProposalSeen, tuple[Text, ...]]:
+    """Add to ``seen`` what the approval of a comparison links, and its section without the links that were deleted.
+
+    Return it with the new text that it names, if any.
+    """
+    state = asked.state
+    draft = OPEN_DRAFTS.of(state).get(seen.draft)
+    if seen.text is None or draft is None or draft.purpose is not DraftPurpose.LINK_THEORY:
+        return seen, ()
+    plan = state.items[draft.item]
+    is_edited = draft.engine is DraftAuthorKind.PERSON
+    sources = (plan.body, *(text for _, text in draft.steps)) if is_edited else ()
+    request = TextRequest(tuple(filter(None, (seen.text, *sources))), (), build_grammar_settings())
+    contents = (await asking.read_texts(request)).contents
+    shown_text = contents.get(seen.text, "")
+    listed_items = new_links.drop_plans_above(new_links.read_listed_items(shown_text, draft, state), plan.id, state)
     asked.wanted.update(map(keys.make_item_key, new_links.list_items_to_read(listed_items, state)))
-    return replace(seen, listed_items=listed_items)
+    audience = Audience(state, contents.get, asked.pages, state.repositories[plan.id.repo].snapshot)
+    trimmed_words = render_without_deleted_links(draft, shown_text, audience) if is_edited else None
+    if trimmed_words is None:
+        return replace(seen, listed_items=listed_items), ()
+    trimmed = make_salted_text(trimmed_words, asked.salt(), Place(plan.id.repo, plan.id.number))
+    return replace(seen, listed_items=listed_items, trimmed=trimmed.id), (trimmed,)
 
 
 async def _read_edited_draft(

@@ -14,6 +14,7 @@ from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.model import State
 from bot.state.visibility import may_link_items
+from bot.work.graph import find_reachable
 from bot.work.status import WorkModel, build_work_for_readers
 
 NEW_LINK_MARK = "🔗"
@@ -35,6 +36,18 @@ def read_listed_items(text: str, draft: Draft, state: State) -> tuple[IssueId, .
         if repository := state.resolve_repository_name(RepoName(line["owner"], line["name"])):
             listed[IssueId(repository.snapshot.id, int(line["number"]))] = None
     return tuple(item for item in listed if item in cited_items)
+
+
+def strip_listed_items(text: str, heading: str) -> list[str]:
+    """Return the lines of ``text`` that have words, except the list of new links and its ``heading``."""
+    lines = (line.strip() for line in text.splitlines())
+    return [line for line in lines if line not in ("", heading) and not _NEW_LINK_LINE.match(line)]
+
+
+def drop_plans_above(items: Iterable[IssueId], plan: IssueId, state: State) -> tuple[IssueId, ...]:
+    """Return ``items`` without those of which ``plan`` is work by now. A link to one would close a cycle."""
+    plans_above = set(find_reachable(plan, build_work_for_readers(state, plan.repo).find_containing_items))
+    return tuple(item for item in items if item not in plans_above)
 
 
 def list_items_to_read(listed_items: Iterable[IssueId], state: State) -> Iterator[IssueId]:

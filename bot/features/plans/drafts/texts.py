@@ -19,6 +19,7 @@ from bot.features.plans.drafts.messages import (
     SectionRemoved,
     TogetherNeedsSplit,
 )
+from bot.features.plans.drafts.new_links import read_listed_items
 from bot.features.plans.drafts.research import bibliography
 from bot.features.plans.drafts.session_quotes import are_quotes_outdated
 from bot.features.plans.drafts.table import (
@@ -72,6 +73,7 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         replaces=is_section_edited_by_person(draft.item, draft.purpose, audience.state),
         extends=draft.extends is not None,
         edits=draft.purpose is DraftPurpose.LINES,
+        has_links=bool(read_listed_items(body, draft, audience.state)),
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault_note = draft.fault and texts.template_used(
@@ -120,7 +122,12 @@ def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
 def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.ending is None:
-        return texts.approved(draft=message.draft, purpose=message.purpose.value, link_count=message.link_count)
+        return texts.approved(
+            draft=message.draft,
+            purpose=message.purpose.value,
+            link_count=message.link_count,
+            is_tracked=message.item in audience.work.masters,
+        )
     is_empty_split = message.ending is DraftEndReason.EMPTY and message.purpose is DraftPurpose.SPLIT
     if is_empty_split and (still_open := _describe_open_batch(message.item, audience)):
         return still_open

@@ -100,9 +100,10 @@ def _declare_link(declared: LinkAddedByCommand, state: State) -> CommandAnswer:
     if has_pull_as_parent(link, state):
         return CommandAnswer(ParentRefused(link))
     if record is not None and record.declaration is not None and not record.was_undone_on_github:
-        # if GitHub does not show the link yet, repeating the command makes ecos try again
-        retry_facts = (declared,) if record.native.mirror_failure else ()
-        return CommandAnswer(LinkConfirmed(link, news=False), retry_facts)
+        # If GitHub does not show the link yet, repeating the command makes ecos try again.
+        # A link that a draft has made becomes the speaker's, so that it stays if the draft is undone.
+        is_renewed = record.native.mirror_failure or record.declaration.draft
+        return CommandAnswer(LinkConfirmed(link, news=False), (declared,) if is_renewed else ())
     return CommandAnswer(LinkConfirmed(link), (declared,))
 
 

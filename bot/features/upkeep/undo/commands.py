@@ -147,6 +147,10 @@ def _handle_undo(command: Undo, speaker: Speaker, situation: Situation) -> Comma
         )
         alternatives = () if expired_act else tuple(act for act in offered_acts if act in recent_acts)
         return CommandAnswer(NothingUndone(source_item, expired_act, alternatives))
+    if has_no_filter and (link := chosen_act.link):
+        # A link that came with another act, such as an approval, is undone with that act.
+        wholes = (act for act in candidates if link in acts[act].further_links(source_item, situation.known))
+        chosen_act = next(wholes, chosen_act)
     reversal = acts[chosen_act]
     if not speaker.provenance.right.is_at_least(reversal.needed):
         needed_permission = reversal.needed.name.lower()

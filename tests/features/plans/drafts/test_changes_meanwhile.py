@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 SLOW = SimulationSettings(drafting=120_000)
 FLUENCE = parse_issue_name("FLUENCE#20")
 WAZAA = RepoName("gerivdb", "WAZAA")
-UNGROUNDED = "the issues it was based on no longer exist"
+UNGROUNDED = "an issue that it had read was deleted or hidden meanwhile"
 
 
 def underway() -> ReplicaHarness:
@@ -95,7 +95,7 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     if what == "brief":
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
-        monkeypatch.setattr(theory_runner, "render_comparison_section", breaks)
+        monkeypatch.setattr(theory_runner, "render_findings", breaks)
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.comment("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()

@@ -615,4 +615,4 @@ def test_draft_fails_with_a_reply_when_its_input_is_erased(step: int) -> None:
     harness.run_until_idle()
 
     assert list_draft_endings(harness) == [DraftEndReason.FAILED]
-    assert "the issues it was based on no longer exist" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "an issue that it had read was deleted or hidden meanwhile" in harness.list_reply_texts("WAZAA#29")[-1]

@@ -9,9 +9,10 @@ from hypothesis import strategies as st
 
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.commands.parser import parse_commands
+from bot.crews.strict_json import serialize_dataclass
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
-from bot.features.plans.drafts.writers.comparison import carry_over_approved
+from bot.features.plans.drafts.writers.comparison import carry_over_approved, load_comparison
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
 from bot.orchestrator.say.audience import Audience
@@ -93,7 +94,7 @@ def test_update_keeps_what_was_approved_and_adds_no_guess_while_the_model_fails(
 
     renewed = read_section(harness)
     assert {line for line in approved.splitlines() if "Searched" not in line} < set(renewed.splitlines())
-    assert "This update read only linked work" in renewed
+    assert "Only linked work was read" in renewed
     assert "found by its words" not in renewed
     assert "newer passages or work were not compared" in renewed
 
@@ -311,3 +312,17 @@ def test_nothing_in_a_models_answer_acts_or_names_a_hidden_item(answer, purpose)
         assert not list(find_links(document, grammar))
         page = str(render(f"*{words}", lambda *_: "https://x/1"))
         assert not any(tag in page for tag in ("<a ", "<img", "<code", "<h", "<li"))
+
+
+def test_line_that_an_earlier_version_took_to_name_its_work_is_compared_again():
+    harness = start_with_section(ScriptedModel([VOTING]))
+    section = LINK_THEORY_SECTIONS.of(harness.state)[harness.get_item_id(HERE)]
+    brief = harness.jobs[-1].brief
+    approved = load_comparison(section.steps, harness.history.get_text)
+    (task,) = [line for line in approved.theory if line.words == "A wall display"]
+    theory = tuple(replace(line, refers=("W1",)) if line is task else line for line in approved.theory)
+    words = serialize_dataclass(replace(approved, theory=theory))
+
+    carried = carry_over_approved(section, replace(brief, search=None), Audience(harness.state, lambda _: words, ""))
+
+    assert carried.unjudged == (task.id,)

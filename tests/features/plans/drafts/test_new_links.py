@@ -5,6 +5,7 @@ import pytest
 from bot.basics.vocabulary import HOUR, Permission, RepoName
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.new_links import read_listed_items
+from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
 from bot.features.plans.drafts.table import Draft
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose
@@ -76,18 +77,76 @@ def test_thumb_links_too_and_the_roll_up_shows_the_work():
     assert "1 of 2 done" in harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN)[-1]
 
 
-@pytest.mark.guard
-def test_item_whose_line_a_person_deletes_is_not_linked():
-    harness = start_with_unlinked_work()
-    ask_for_draft(harness)
+def delete_link_line(harness, *, reword=False):
     comment = find_proposal_comment(harness)
     kept_lines = [line for line in comment.body.split("\n") if not line.startswith("- 🔗 [FLUENCE")]
-
-    harness.edit_comment("anna", comment.id, "\r\n".join(kept_lines))
+    text = "\r\n".join(kept_lines)
+    harness.edit_comment("anna", comment.id, text.replace("a logo", "our logo") if reword else text)
     harness.run_until_idle().wait(2_000)
+
+
+@pytest.mark.guard
+def test_item_whose_line_a_person_deletes_is_not_linked_and_leaves_a_gap():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+
+    delete_link_line(harness)
     say(harness, "/ecos approve")
 
     assert harness.list_links() == {(PULL, "implements", PLAN)}
+    section = strip_markup(read_theory_section(harness))
+    assert "**No work identified**\n\n- “Store gift cards”\n- “Print a logo”" in section
+    assert ISSUE not in section
+
+
+def test_person_who_has_changed_more_than_the_links_gets_exactly_their_text():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+
+    delete_link_line(harness, reword=True)
+    edited_text = extract_draft_text(find_proposal_comment(harness).body)
+    say(harness, "/ecos approve")
+
+    assert harness.list_links() == {(PULL, "implements", PLAN)}
+    assert is_same_text(read_theory_section(harness), edited_text)
+
+
+def test_section_goes_on_updating_itself_after_a_line_was_deleted_and_does_not_bring_its_item_back():
+    harness = start_with_unlinked_work()
+    say(harness, f"Compare {ISSUE}.")
+    ask_for_draft(harness, f"{DOCS} --auto-update")
+
+    delete_link_line(harness)
+    say(harness, "/ecos approve")
+    harness.wait(HOUR).run_until_idle()
+
+    section = strip_markup(read_theory_section(harness))
+    assert "Only linked work was read" in section
+    assert "- “Store gift cards”\n" in section
+    assert ISSUE not in section
+
+
+def test_lines_get_the_approved_work_unless_it_covers_them_only_in_part():
+    harness = start_with_unlinked_work()
+    model = harness.course.crew
+    model.matches[0] = model.matches[0] | {"missing": "Nothing retries a bounced message."}
+    ask_for_draft(harness)
+    assert "`/ecos docs --lines` adds the numbers" in say(harness, "/ecos approve")
+    model.matches.pop()
+
+    proposal = ask_for_draft(harness, "/ecos docs --lines")
+
+    assert "+- [ ] Store gift cards (gerivdb/FLUENCE#21)" in proposal
+    assert "Send invoices" not in proposal
+
+
+def test_item_that_the_plan_has_become_a_part_of_is_not_linked():
+    harness = start_with_unlinked_work()
+    say(harness, "/ecos part of ECOYSTEM#236")
+    ask_for_draft(harness)
+    say(harness, f"Part of {ISSUE}", "ECOYSTEM#236")
+
+    assert "1 item is now linked" in say(harness, "/ecos approve")
 
 
 @pytest.mark.guard
@@ -133,12 +192,14 @@ def test_item_that_was_unlinked_after_the_draft_is_not_linked():
     assert harness.list_links() == {(PULL, "implements", PLAN)}
 
 
-@pytest.mark.parametrize("command", [DOCS, f"{DOCS} --auto-update"])
-def test_undo_takes_the_links_back_and_they_may_be_proposed_again(command):
+@pytest.mark.parametrize(
+    ("command", "undo"), [(DOCS, "undo section"), (DOCS, "undo"), (f"{DOCS} --auto-update", "undo section")]
+)
+def test_undo_takes_the_links_back_and_they_may_be_proposed_again(command, undo):
     harness = start_with_approval(command)
     harness.wait(HOUR).run_until_idle()
 
-    assert "The 2 links that its approval made are taken back" in say(harness, "/ecos undo section")
+    assert "The 2 links that its approval made are taken back" in say(harness, f"/ecos {undo}")
 
     assert harness.list_links() == set()
     assert find_parent_on_github(harness, ISSUE) is None
@@ -146,9 +207,10 @@ def test_undo_takes_the_links_back_and_they_may_be_proposed_again(command):
     assert f"🔗 {ISSUE}" in strip_markup(ask_for_draft(harness))
 
 
-def test_undo_leaves_a_link_that_a_person_has_stated_since():
+@pytest.mark.parametrize("statement", [f"Part of {PLAN}", f"/ecos part of {PLAN}"])
+def test_undo_leaves_a_link_that_a_person_has_stated_since(statement):
     harness = start_with_approval()
-    say(harness, f"Part of {PLAN}", ISSUE)
+    say(harness, statement, ISSUE)
 
     say(harness, "/ecos undo section")
 

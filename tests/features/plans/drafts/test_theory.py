@@ -198,11 +198,11 @@ def test_contradictions_and_gaps_come_first_with_the_marked_sentences_of_the_mod
         "**No work identified**",
         "- “Gossip”",
         "  - Missing: 🤖 *No work spreads notices.*",
-        "This update read only linked work. `/ecos docs --link-theory` searches all issues and pull requests.",
+        "Only linked work was read. `/ecos docs --link-theory` searches all issues and pull requests.",
         "**Partly covered**",
         "- “Fast appends”: FLUENCE#1 (“Ledger”) is still open.",
-        "  - 🤖 *It batches writes.*",
         "  - Missing: 🤖 *Nothing measures 10 ms.*",
+        "  - 🤖 *It batches writes.*",
         "**Still open**",
         "- “Written once”: FLUENCE#1 (found by a model) is still open.",
         "<details><summary><b>Done</b> (1)</summary>",
@@ -284,7 +284,9 @@ def test_long_comparison_folds_what_exceeds_its_words_and_loses_no_task_and_no_l
     made = replace(brief(*tasks, language=language), work=tuple(works), search=WorkSearch(900, 3, ids, ids))
 
     pairs = [PlanWorkPair(FactId(f"T{work.id[1:]}"), work.id) for work in works]
-    conflicts = [Explanation(pair.theory, conflict=f"It builds another thing, {pair.work}.") for pair in pairs]
+    conflicts = [
+        Explanation(pair.theory, how="It casts it in steel.", conflict=f"It is too big, {pair.work}.") for pair in pairs
+    ]
 
     text = render_with_sentences(made, pairs, *conflicts)
 

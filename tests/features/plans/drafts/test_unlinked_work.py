@@ -32,7 +32,8 @@ def test_draft_lists_the_found_items_unfolded_with_their_passages_and_says_what_
     unfolded = strip_markup(proposal.partition("<details>")[0])
     assert f"- 🔗 {PULL} “Send invoices by mail as PDF” (merged), for “Send invoices by mail”" in unfolded
     assert f"- 🔗 {ISSUE} “Store the gift cards” (open), for “Store gift cards”" in unfolded
-    assert "Approving links these as work of this issue" in unfolded
+    assert "The approval of this section links these as work of this issue" in unfolded
+    assert "a deleted 🔗 line links nothing" in proposal
     assert "- “Print a logo”\n\nSearched 9 issues and pull requests in 6 repositories" in unfolded
 
 
@@ -43,6 +44,8 @@ def test_outsiders_item_is_a_candidate_only_once_it_is_merged():
     readers_issue = harness.create_issue("rita", "WAZAA", "Print a logo, please")
     still_open = open_pull(harness, "stranger", "WAZAA", "Print the logo")
     merged = open_pull(harness, "stranger", "WAZAA", "Print our own logo", merged=True)
+
+    say(harness, f"Is {issue} spam?")
 
     ask_for_draft(harness)
 
@@ -68,6 +71,7 @@ def test_section_that_updates_itself_sends_no_unlinked_item_to_the_model():
     say(harness, "/ecos approve")
 
     harness.create_issue("anna", "WAZAA", "Print a logo")
+    say(harness, "Compare DevTools#162.")
     part = harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29")
     harness.wait(HOUR // 6).run_until_idle()
 
@@ -120,6 +124,15 @@ def test_item_that_a_person_has_unlinked_is_not_proposed_again(removal):
 
     assert ISSUE not in strip_markup(proposal)
     assert f"🔗 {PULL}" in strip_markup(proposal)
+    assert "Left out 1 that somebody has unlinked." in proposal
+
+
+def test_former_blocker_is_still_a_candidate():
+    harness = start_with_unlinked_work()
+    say(harness, f"/ecos blocked by {ISSUE}")
+    say(harness, f"/ecos unlink {ISSUE}")
+
+    assert f"🔗 {ISSUE}" in strip_markup(ask_for_draft(harness))
 
 
 def test_change_of_an_item_that_was_found_in_vain_leaves_the_draft_and_the_section_alone():

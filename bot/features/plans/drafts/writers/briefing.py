@@ -132,6 +132,7 @@ def build_brief(
         else WorkSearch(
             item_count=found.item_count,
             repository_count=found.repository_count,
+            refused_count=found.refused_count,
             candidates=tuple(fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids),
             added=tuple(fact_ids[work] for work in added if fact_ids[work] in unlinked_ids),
         )

@@ -5,13 +5,13 @@ about new passages or new work, but no sentence, and no pair that rests on simil
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from bot.basics.vocabulary import FactId, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.answers import Match, build_matches
-from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds
+from bot.crews.brief import UNSAID, Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds, is_withheld
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result
 from bot.crews.step_order import build_crew_result
@@ -88,7 +88,9 @@ def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audien
     """Return what was approved with ``section``, by the ids of the new ``brief``."""
     logged = load_comparison(section.steps, audience.words)
     approved = logged or _rebuild_comparison(section, audience.words)
-    new_work_ids = {work.item: work.id for work in brief.work}
+    # What was found but not linked, as the approver deleted its line, is no work.
+    found_items = {work.item for work in approved.work if work.is_unlinked}
+    new_work_ids = {work.item: work.id for work in brief.work if not (work.is_unlinked and work.item in found_items)}
     new_ids = _follow_passages(approved.theory, brief.theory)
     new_ids |= {work.id: new_work_ids[work.item] for work in approved.work if work.item in new_work_ids}
     # Any sentence may tell of any of this work.
@@ -101,28 +103,45 @@ def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audien
     for old in approved.matches:
         if (line_id := new_ids.get(old.theory)) is None or (old.work and line_id not in open_ids):
             continue
-        work_ids = [new_ids[work_id] for work_id in old.work if work_id in new_ids]
-        pairs += (PlanWorkPair(line_id, work_id) for work_id in work_ids)
-        explanation = replace(old.explanation, theory=line_id, missing=old.missing if line_id in open_ids else "")
-        if len(work_ids) < len(old.work):
-            explanation = replace(explanation, how="", conflict="")
+        kept = _keep_work(old, new_ids.keys())
+        pairs += (PlanWorkPair(line_id, new_ids[work_id]) for work_id in kept.work)
+        explanation = replace(kept.explanation, theory=line_id, missing=kept.missing if line_id in open_ids else "")
         explanations.append(explanation if may_keep_words else explanation.without_words())
     judged_ids = {new_id for old_id, new_id in new_ids.items() if old_id not in approved.unjudged}
-    # Work that a person has linked since is news, unless it has its pair.
-    linked_ids = {work.id for work in brief.work if not work.is_unlinked} - {pair.work for pair in pairs}
-    judged_ids -= linked_ids & {new_ids.get(work.id) for work in approved.work if work.is_unlinked}
+    # Work that a person has linked since is news, unless it has its pair. So is a line that had named its work.
+    paired_ids = {pair.work for pair in pairs}
+    judged_ids -= {new_ids.get(work.id) for work in approved.work if work.is_unlinked} - paired_ids
+    judged_ids -= {new_ids.get(line.id) for line in approved.theory if line.names_its_work}
     if logged is None:  # An upgrade alone adds no pair.
         judged_ids.update(line.id for line in brief.theory if line.kind is PlanLineKind.PASSAGE)
         judged_ids.update(work.id for work in brief.work if work.part_of)
-    fact_ids = (*(line.id for line in brief.theory if line.id in open_ids), *(work.id for work in brief.work))
+    fact_ids = (
+        *(line.id for line in brief.theory if line.id in open_ids),
+        *(work.id for work in brief.work if not is_withheld(work, brief)),
+    )
     return replace(
         approved,
         theory=brief.theory,
-        work=_list_work(brief),
+        # An earlier version paired mere mentions too, and those pairs stay.
+        work=tuple(replace(work, is_unlinked=False) if work.id in paired_ids else work for work in _list_work(brief)),
         matches=build_matches(brief, pairs, explanations),
         fault=None,
         unjudged=tuple(fact_id for fact_id in fact_ids if fact_id not in judged_ids),
     )
+
+
+def drop_work(comparison: Comparison, items: Container[IssueId]) -> Comparison:
+    """Return ``comparison`` without the pairs of ``items``."""
+    kept_ids = {work.id for work in comparison.work if work.item not in items}
+    return replace(comparison, matches=tuple(_keep_work(old, kept_ids) for old in comparison.matches))
+
+
+def _keep_work(old: Match, work_ids: Container[FactId]) -> Match:
+    """Return ``old`` with only ``work_ids``. If it loses work, the sentences on that go; if all, it is a gap."""
+    kept_ids = tuple(work_id for work_id in old.work if work_id in work_ids)
+    if kept_ids == old.work:
+        return old
+    return Match(old.theory, kept_ids, missing=old.missing if kept_ids else UNSAID)
 
 
 def add_what_is_new(approved: Comparison, finished: Finished, brief: Brief) -> Comparison:

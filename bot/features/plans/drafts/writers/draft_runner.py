@@ -12,7 +12,7 @@ from typing import ClassVar
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 from bot.crews import strict_json
-from bot.crews.brief import Brief
+from bot.crews.brief import Brief, drop_withheld_work
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.sentences import check_crew_result
@@ -256,7 +256,7 @@ class DraftRunner(DraftWriter):
         reservation = Reservation(lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name))
         job = Job(
             draft=name,
-            brief=crew_brief,
+            brief=drop_withheld_work(crew_brief),
             done=logged_steps,
             allowance=allowance,
             automatic=draft.anew or draft.unasked,

@@ -6,7 +6,7 @@ States and links come from facts. People's words are quoted as plain text, and a
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, field
+from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import FactId, IssueId, ItemState
 from bot.crews.brief import UNSAID, TheoryFact, WorkFact
 from bot.crews.findings import Found, counts_as_work
@@ -88,21 +88,28 @@ class FindingRow:
     """One finding as an entry of a list, in Markdown."""
 
     sentence: str
+    reasons: tuple[str, ...]
+    """The model's sentences that say why a line with work needs attention. They are never folded by themselves."""
     notes: tuple[str, ...]
-    """The model's sentences about the finding, or the item that is perhaps its work."""
+    """The model's other sentences about the finding, or the item that is perhaps its work."""
     label: str
     """The word that stands for the notes while they are folded."""
 
     @property
     def whole(self) -> str:
-        """The entry with its notes below it."""
-        return "\n".join((f"- {self.sentence}", *(f"  - {note}" for note in self.notes)))
+        """The entry with its reasons and notes below it."""
+        return "\n".join((f"- {self.sentence}", *(f"  - {note}" for note in (*self.reasons, *self.notes))))
 
     @property
     def short(self) -> str:
         """The entry with its notes folded."""
         fold = f" <details><summary>{self.label}</summary> {' '.join(self.notes)}</details>" if self.notes else ""
-        return f"- {self.sentence}{fold}"
+        return "\n".join((f"- {self.sentence}{fold}", *(f"  - {reason}" for reason in self.reasons)))
+
+    @property
+    def short_without_notes(self) -> str:
+        """What a reader sees of ``short``."""
+        return replace(self, notes=(" ",) * bool(self.notes)).short
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,14 +127,18 @@ class FindingRenderer:
 
     def render_row(self, finding: Found) -> FindingRow:
         """Render one finding as an entry of a list."""
-        notes = [
-            self.say.explanation(kind=kind, sentences=render_model_sentences(words))
-            for kind, words in list_sentences(finding)
-        ]
+        reasons: list[str] = []
+        notes: list[str] = []
+        for kind, words in list_sentences(finding):
+            is_reason = kind != "how" and any(map(counts_as_work, finding.works))
+            note = self.say.explanation(kind=kind, sentences=render_model_sentences(words))
+            (reasons if is_reason else notes).append(note)
         if guess := finding.guess:
             command = self.link_command(guess.item) if guess.is_unlinked else ""
             notes.append(self.say.perhaps(work=self._render_titled_work(guess), command=command))
-        return FindingRow(self._render_sentence(finding), tuple(notes), self.say.notes(is_guess=guess is not None))
+        return FindingRow(
+            self._render_sentence(finding), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
+        )
 
     def render_new_link(self, work: WorkFact, line: TheoryFact) -> str:
         """Render the entry for ``work`` in the list of new links, with the ``line`` that it realises."""

@@ -45,8 +45,7 @@ def _count_rows_that_fit(rows_by_status: RowsByStatus, max_words: int) -> Counte
     places.sort(key=lambda place: (place[0] not in _URGENT_STATUSES, place[1]))
     shown_counts = Counter[PlanItemStatus]()
     for status, position in places:
-        row = rows_by_status[status][position]
-        max_words -= count_words("-", row.sentence, row.label if row.notes else "")
+        max_words -= count_words(rows_by_status[status][position].short_without_notes)
         if max_words < 0:
             break
         shown_counts[status] += 1

@@ -84,7 +84,7 @@ def render_comparison_section(
 def _keep_what_fits(
     rows_by_status: RowsByStatus, link_rows: Sequence[str], max_chars: int
 ) -> tuple[RowsByStatus, list[str]]:
-    """Return the rows and the new links that fit into ``max_chars``. What is done goes first, and then links do."""
+    """Return the rows and the new links that fit into ``max_chars``. What is done is cut first, and then links are."""
     kept_rows: dict[PlanItemStatus, list[FindingRow]] = {}
     kept_links: list[str] = []
     room = max_chars
@@ -115,7 +115,8 @@ def _describe_search(brief: Brief) -> Markdown:
     say = TEXTS[brief.language]
     if brief.search is None:
         return say.not_searched()
-    return say.searched(items=brief.search.item_count, repositories=brief.search.repository_count)
+    search = brief.search
+    return say.searched(items=search.item_count, repositories=search.repository_count, refused=search.refused_count)
 
 
 def _render_small_print(brief: Brief, findings: Sequence[Found], finished: Finished) -> str:

@@ -8,12 +8,9 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import CommentId, DraftId, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief, PlanLineKind, drop_unpaired_finds
-from bot.crews.findings import Found, compute_findings
-from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, Cited
+from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
-from bot.features.plans.drafts.new_links import choose_work_link
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, Draft
 from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, read_passages_of_item
 from bot.features.plans.drafts.writers.candidate_authors import AuthorScreen
@@ -24,23 +21,16 @@ from bot.features.plans.drafts.writers.comparison import (
     carry_over_approved,
     load_comparison,
 )
+from bot.features.plans.drafts.writers.comparison_text import list_findings, render_findings
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.features.plans.drafts.writers.plan_comparison import (
-    MAX_SECTION_CHARS,
     list_cited_items,
-    render_comparison_section,
 )
 from bot.features.plans.drafts.writers.unlinked_work import MAX_CANDIDATES, UnlinkedWork, search_unlinked_work
-from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import render_link_command
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 from bot.record.observed import AppIdentitySeen
-from bot.text.section import find_section
-
-RESERVED_BODY_CHARS = 2_000
-"""The code points of a description that are kept free for a section's headings, footer and markers."""
 
 
 class TheoryRunner(DraftRunner):
@@ -95,24 +85,12 @@ class TheoryRunner(DraftRunner):
         is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
         if is_guessed and all(line.kind is PlanLineKind.PASSAGE for line in crew_brief.theory):
             raise NoDraft(finished.fault or CrewFault.NO_PLAN, finished.trouble)
-        findings = _list_findings(crew_brief, finished)
+        findings = list_findings(crew_brief, finished)
         if not findings:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)
-        body = audience.state.items[draft.item].body
-        description = (audience.words(body) if body else None) or ""
-        replaced_section = find_section(description, LINK_THEORY_ASPECT)
-        body_chars = len(description) - len(replaced_section.content if replaced_section else "")
         comparison = load_comparison(draft.steps, audience.words)
-        text = render_comparison_section(
-            crew_brief,
-            findings,
-            finished,
-            audience.render_item_link,
-            lambda item: render_link_command(choose_work_link(item, draft.item, audience.work), audience),
-            max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
-            unjudged=comparison.unjudged if comparison else (),
-        )
+        text = render_findings(crew_brief, findings, finished, audience, comparison.unjudged if comparison else ())
         return text, list_cited_items(crew_brief, findings)
 
 
@@ -121,17 +99,9 @@ def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen)
     return search_unlinked_work(plan, [passage.text or passage.words for passage in passages], audience)
 
 
-def _list_findings(brief: Brief, finished: Finished) -> tuple[Found, ...]:
-    is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
-    findings = compute_findings(
-        brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
-    )
-    return add_guesses(findings, brief) if is_guessed else findings
-
-
 def _keep_stamps_of_shown_items(draft: Draft, brief: Brief, comparison: Comparison) -> tuple[Cited, ...]:
     """Return the draft's stamps without those of what the search has found in vain, whose changes do not matter."""
-    findings = _list_findings(brief, comparison.to_crew_result())
+    findings = list_findings(brief, comparison.to_crew_result())
     guessed_work = (found.guess for found in findings if found.guess)
     kept_items = {work.item for work in (*drop_unpaired_finds(brief, comparison.pairs).work, *guessed_work)}
     return tuple(cited for cited in draft.stands if cited.item in kept_items or cited.item == draft.item)

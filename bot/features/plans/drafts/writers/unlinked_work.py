@@ -28,6 +28,8 @@ class UnlinkedWork:
     item_count: int
     """The number of items that were searched."""
     repository_count: int
+    refused_count: int
+    """The number of items that a person has unlinked from the plan, or rejected for it."""
 
 
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
@@ -53,6 +55,7 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
         candidates=tuple(dict.fromkeys(ranked)),
         item_count=len(searched),
         repository_count=len({plan.repo, *(item.repo for item in searched)}),
+        refused_count=len(untied) - len(allowed),
     )
 
 

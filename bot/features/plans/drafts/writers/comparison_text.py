@@ -1,0 +1,82 @@
+"""Makes the text of a comparison from its brief and its pairs, also after an approver has deleted new links. Pure."""
+
+from collections.abc import Collection, Sequence
+
+from bot.basics.vocabulary import FactId, IssueId
+from bot.crews import strict_json
+from bot.crews.brief import Brief
+from bot.crews.findings import Found, compute_findings
+from bot.crews.matching import add_guesses
+from bot.crews.port import Finished
+from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.inbounds import BRIEF_STEP
+from bot.features.plans.drafts.new_links import choose_work_link, read_listed_items, strip_listed_items
+from bot.features.plans.drafts.table import Draft
+from bot.features.plans.drafts.texts import TEXTS
+from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
+from bot.features.plans.drafts.writers.plan_comparison import MAX_SECTION_CHARS, render_comparison_section
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import render_link_command
+from bot.record.draft import DraftAuthorKind
+from bot.text.section import find_section
+
+RESERVED_BODY_CHARS = 2_000
+"""The code points of a description that are kept free for a section's headings, footer and markers."""
+
+
+def list_findings(brief: Brief, finished: Finished) -> tuple[Found, ...]:
+    """Return the findings that a section shows for the result of a crew, or of matching by words."""
+    is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
+    findings = compute_findings(
+        brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
+    )
+    return add_guesses(findings, brief) if is_guessed else findings
+
+
+def render_findings(
+    brief: Brief, findings: Sequence[Found], finished: Finished, audience: Audience, unjudged: Collection[FactId] = ()
+) -> str:
+    """Render ``findings`` as a section that fits into the description of the plan."""
+    body = audience.state.items[brief.target].body
+    description = (audience.words(body) if body else None) or ""
+    replaced_section = find_section(description, LINK_THEORY_ASPECT)
+    body_chars = len(description) - len(replaced_section.content if replaced_section else "")
+    return render_comparison_section(
+        brief,
+        findings,
+        finished,
+        audience.render_item_link,
+        lambda item: render_link_command(choose_work_link(item, brief.target, audience.work), audience),
+        max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
+        unjudged=unjudged,
+    )
+
+
+def render_without_deleted_links(draft: Draft, edited_text: str, audience: Audience) -> str | None:
+    """Return the section as it is without the items whose lines a person has deleted from its list of new links.
+
+    Otherwise such an item would stay the work of its passage, and hide a gap. Return None if ``edited_text`` has any
+    other change, since the text is then the person's own.
+    """
+    state = audience.state
+    comparison = load_comparison(draft.steps, audience.words)
+    brief_id = dict(draft.steps).get(BRIEF_STEP)
+    brief_text = audience.words(brief_id) if brief_id else None
+    if comparison is None or brief_text is None or comparison.engine is not DraftAuthorKind.CREW:
+        return None
+    if not all(work.item in state.items and audience.can_see_item(work.item) for work in comparison.work):
+        return None
+    brief = strict_json.parse_brief(brief_text)
+
+    def render_without(items: Collection[IssueId]) -> str:
+        finished = drop_work(comparison, items).to_crew_result()
+        return render_findings(brief, list_findings(brief, finished), finished, audience)
+
+    proposed_text = render_without(())
+    heading = TEXTS[brief.language].new_links()
+    proposed_items, kept_items = (set(read_listed_items(text, draft, state)) for text in (proposed_text, edited_text))
+    has_other_changes = strip_listed_items(proposed_text, heading) != strip_listed_items(edited_text, heading)
+    return (
+        render_without(proposed_items - kept_items) if kept_items < proposed_items and not has_other_changes else None
+    )
