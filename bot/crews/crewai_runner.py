@@ -144,7 +144,9 @@ class _AgentStep:
 
         It includes the previous answer because CrewAI drops a task's context when an answer is refused.
         """
-        blocks = [self._get_task(brief)["description"], render_data_block(brief)]
+        task = self._get_task(brief)
+        about_unlinked_work = task.get("unlinked", "") if any(work.is_unlinked for work in brief.work) else ""
+        blocks = [task["description"].replace("{unlinked}", about_unlinked_work), render_data_block(brief)]
         if self.before:
             blocks.append(render_answer_block(self.before.name, self._narrow_previous_answer(brief) or ""))
         return "\n\n".join(blocks)

@@ -87,7 +87,8 @@ def _parse_theory_fact(row: dict[str, Any]) -> TheoryFact:
 
 
 def _parse_work_fact(row: dict[str, Any]) -> WorkFact:
-    relation, inverse = _RELATIONS_BY_WORD[row["relation"]]
+    is_unlinked = row["relation"] == "none"
+    relation, inverse = (Relation.RELATES, False) if is_unlinked else _RELATIONS_BY_WORD[row["relation"]]
     return WorkFact(
         id=FactId(row["id"]),
         item=_PLACEHOLDER_ITEM,
@@ -99,6 +100,7 @@ def _parse_work_fact(row: dict[str, Any]) -> WorkFact:
         visibility=Visibility.PUBLIC,
         pull_request=row["pull_request"],
         body=row["body"],
+        is_unlinked=is_unlinked,
     )
 
 

@@ -16,21 +16,23 @@ matching link-theory:
   description: |-
     The data below is a document (theory: T1, T2 … in its order) and the issues and pull requests that may realise it (work: W1, W2 …). Its readers know the document. Tell them which work realises what, and what is still missing.
 
-    Work whose `relation` is `none` was found by a search, the likeliest first; the document was opened on day 0. Much of it belongs to other plans. What you name is linked to this document as its work, so name all that its author would file under it: what builds an item, and also what finishes, mends, tests or documents the very thing that an item builds, while this plan is being carried out. Give that to the item that describes the thing, or else to the one that states the plan's aim. Do not name what only shares a subject, later features, upkeep long after, or releases.
-
-    Go through every item that states a concept, a requirement, an aim, a task or an open question, also if another item says nearly the same. Read an item's `text` if it has one; `words` are then only its start or its heading. Give an entry to each such item that has work, or lacks some:
-    - work: all work that does what the item describes or asks for, or a clear part of it, or settles its question. If an issue and a pull request both do, name both. They need not share a word or a language, and it does not matter whether the work is open or closed. Work that only tests, documents, mends or follows up something else that is near does not realise an item, unless the item asks for just that. Where a part (`part_of`) does it, name the part and not its master issue.
+    {unlinked}Go through every item that states a concept, a requirement, an aim, a task or an open question, also if another item says nearly the same. Read an item's `text` if it has one; `words` are then only its start or its heading. Give an entry to each such item that has work, or lacks some:
+    - work: all work that does what the item describes or asks for, or a clear part of it, or settles its question. If an issue and a pull request both do, name both. They need not share a word or a language, and the work may be open or closed. Work that only tests, documents, mends or follows up something else that is near does not realise an item, unless the item asks for just that. Where a part (`part_of`) does it, name the part and not its master issue.
     - how: one sentence on how this work realises the item. Say what the titles do not show, or leave it empty.
-    - missing: one sentence on what the item asks for and none of the work does, with its figures. Leave it empty if all is covered. You see only the start of each description, and no code: a detail that work on the same thing may well include is not missing. An item that asks for something and has no work at all gets "work":[] and this sentence, or just "missing":"all" if the sentence would repeat the item.
-    - conflict: one sentence, only if the item's work does something else than the item says, in a way that matters to its readers.
+    - missing: one sentence on what the item asks for and none of the work does, with its figures. Leave it empty if all is covered. You see only the start of each description, and no code: a detail that work on the same thing may well include is not missing. An item that asks for something and has no work gets "work":[] and this sentence, or "missing":"all" if the sentence would repeat the item.
+    - conflict: one sentence, only if the item's work does something else than the item says, in a way that matters.
 
     Then go through the work once more, piece by piece, and add each pair that you have overlooked.
 
     Each `task` that asks for work in this plan needs an entry, unless it `refers` to work or has tasks under it. Give no entry to items that only sum up others, nor to introductions, background, definitions, sources, examples, alternatives that were rejected, or what is out of scope. Report a gap or a conflict once, at the item that states it best. Give a heading an entry only if nothing is under it, or if the same work realises all that is under it: then those items need none, except tasks. An item that `refers` to work has its work: it gets an entry only for a conflict.
 
-    Write in the target's `language`, in plain text, at most 20 words a sentence. Name work by its id, and name no other issue and no item of the theory. Do not say whether work is open, closed or done, and do not count it: ecos adds that, and keeps it current. A closed pull request was never merged, so it only proposed something.
+    Write in the target's `language`, in plain text, at most 20 words a sentence. Name work by its id, and name no other issue and no item of the theory. Do not say whether work is open, closed or done, and do not count it: ecos adds that. A closed pull request was never merged, so it only proposed something.
 
-    If a reviewer's answer follows, give only the items that have wrong work. Give each anew, without that work, with better work if there is some, and with sentences that fit.
+    If a reviewer's answer follows, give only the items that have wrong work. Give each anew, without that work, with any better work, and with sentences that fit.
+  # It replaces {unlinked} only if the data has such work, since a small context has no room to spare.
+  unlinked: |+
+    Work whose `relation` is `none` was found by a search, the likeliest first; the document was opened on day 0. Much of it belongs to other plans. What you name is linked to this document as its work, so name all that its author would file under it: what builds an item, and also what finishes, mends, tests or documents the very thing that an item builds, while this plan is being carried out. Give that to the item that describes the thing, or else to the one that states the plan's aim. Do not name what only shares a subject, later features, upkeep long after, or releases.
+
   expected_output: >-
     JSON and nothing else, in this form but with ids of the data. Empty sentences may be left out:
     {"pairs":[{"theory":"T901","work":["W901","W902"],"how":"…","missing":"…"},{"theory":"T902","work":[],"missing":"…"}]}

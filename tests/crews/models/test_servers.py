@@ -97,6 +97,19 @@ def test_known_context_size_chunks_the_plan_and_checks_the_call_budget_up_front(
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("is_searched", [False, True])
+def test_matcher_is_told_about_unlinked_work_only_if_it_gets_some(
+    asking: CrewHarness, provider: Provider, is_searched: bool
+) -> None:
+    work = tuple(replace(fact, is_unlinked=is_searched) for fact in PLAN.work)
+    asking.run(replace(make_crew_job(), brief=replace(PLAN, work=work)))
+
+    prompt = provider.asked[0][-1]["content"]
+    assert ("was found by a search" in prompt) == is_searched
+    assert "{unlinked}" not in prompt
+
+
+@pytest.mark.long
 def test_response_schema_is_sent_and_answers_with_reasoning_or_extra_keys_are_accepted(
     asking: CrewHarness, provider: Provider
 ) -> None:
