@@ -165,8 +165,8 @@ def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> N
             assert visitor.get(f"/masters/gerivdb/WAZAA/{number}{end}").status_code == 200
     assert "in a cycle" in visitor.html("/masters/gerivdb/WAZAA/32")
     assert "has no work yet" in visitor.html("/masters/gerivdb/WAZAA/36?view=board")
-    assert visitor.json(PAGE)["counts"]["open"]["repeated"] == 1
-    assert "The bar counts the plan’s own entries." in visitor.html(PAGE)
+    assert visitor.json(PAGE)["counts"]["open"]["own"] == 1, "two lines name one item"
+    assert "The bar counts the plan’s own entries." in visitor.html("/masters/gerivdb/WAZAA/32")
     harness.edit_body("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
     for number in (31, 34, 35):
         harness.act_and_settle(acts.CloseIssue, "anna", f"WAZAA#{number}")

@@ -51,7 +51,7 @@ def test_why_command_traces_draft_from_request_to_its_replacement(drafted: Playe
     assert in_order(
         told,
         "anna (admin rights) asked for a draft (link-theory) for docs#8, to be kept up to date",
-        "ecos noted the facts to write it from\n    3 about the plan and 1 about the work",
+        "ecos noted the facts to write it from\n    3 about the plan and 2 about the work",
         "ecos noted its pairs and sentences",
         f"drafted {kept.draft}, resting on 2 items",
         f"anna (admin rights) approved draft {kept.draft}\n    in thumb:",
