@@ -24,36 +24,36 @@ from tests.end_to_end.process import EcosProcess, run_ecos_serve, spawn_ecos, wa
 from tests.orchestrator.decider import Decider
 
 ROOT = Path(__file__).parents[1]
-FOLDER = "bot/features/upkeep/wave"
+FOLDER = "bot/features/upkeep/salute"
 SLOW = {"ecos-deadline": "60000"}
 
 EDITS = (
     (
         "bot/features/feature_list.py",
         "\nfrom bot.orchestrator",
-        "\nfrom bot.features.upkeep.wave.feature import WAVE\nfrom bot.orchestrator",
+        "\nfrom bot.features.upkeep.salute.feature import SALUTE\nfrom bot.orchestrator",
     ),
-    ("bot/features/feature_list.py", "\n)\n", "\n    WAVE,\n)\n"),
+    ("bot/features/feature_list.py", "\n)\n", "\n    SALUTE,\n)\n"),
     (
         "bot/orchestrator/rules/ruleset.py",
         f"RULES_VERSION = {RULES_VERSION}\n",
         f"RULES_VERSION = {RULES_VERSION + 1}\n",
     ),
-    ("CHANGELOG.md", "# Changelog\n", "# Changelog\n\n- `/ecos wave` greets an item.\n"),
+    ("CHANGELOG.md", "# Changelog\n", "# Changelog\n\n- `/ecos salute` greets an item.\n"),
 )
 """All that a person edits outside of the folder."""
 SCENARIOS = {
-    "tests/scenarios/comments/wave.txt": """=== a wave
-/ecos wave
-/ecos wave FLUENCE#20
-/ecos wav
-/ecos wave twice
+    "tests/scenarios/comments/salute.txt": """=== a salute
+/ecos salute
+/ecos salute FLUENCE#20
+/ecos salut
+/ecos salute twice
 =>
 """,
-    "tests/orchestrator/conversations/wave.txt": """=== a wave, for those who may write
-- {by: tom, comment: "WAZAA#29", body: "/ecos wave"}
-- {by: anna, comment: "WAZAA#29", body: "/ecos wave\\n/ecos help wave"}
-- {by: anna, comment: "WAZAA#30", body: "/ecos wave #29"}
+    "tests/orchestrator/conversations/salute.txt": """=== a salute, for those who may write
+- {by: tom, comment: "WAZAA#29", body: "/ecos salute"}
+- {by: anna, comment: "WAZAA#29", body: "/ecos salute\\n/ecos help salute"}
+- {by: anna, comment: "WAZAA#30", body: "/ecos salute #29"}
 =>
 """,
 }
@@ -64,41 +64,41 @@ WRITTEN = {
     "docs/reference/commands.md",
     "tests/orchestrator/conversations/commands.txt",
     "tests/orchestrator/conversations/french.txt",
-    "tests/record/golden/wave-called.json",
-    "tests/record/golden/waved.json",
-    "tests/record/golden/waves-shown.json",
+    "tests/record/golden/salute-called.json",
+    "tests/record/golden/saluted.json",
+    "tests/record/golden/salutes-shown.json",
 }
 """What it writes: the list of commands, and how the log spells the new types."""
 
 READ = """
-command wave | /ecos wave
-command wave fluence#20 | /ecos wave FLUENCE#20
-mistake unknown-command, perhaps wave | wav
+command salute | /ecos salute
+command salute fluence#20 | /ecos salute FLUENCE#20
+mistake unknown-command, perhaps salute | salut
 mistake bad-reference | twice
 """
 SAID = """
 tom · comment WAZAA#29
   reaction-created on WAZAA#29: eyes
   comment-created on WAZAA#29
-    `wave` needs write rights in this repository. Ask somebody who has them to write it.
+    `salute` needs write rights in this repository. Ask somebody who has them to write it.
   reaction-created on WAZAA#29: confused
 anna · comment WAZAA#29
   reaction-created on WAZAA#29: eyes
   comment-created on WAZAA#29
-    Waves to [WAZAA\\#29] so far: 1.
+    Salutes to [WAZAA\\#29] so far: 1.
 
-    `/ecos wave [<item>]` Greet this item, or another.
+    `/ecos salute [<item>]` Greet this item, or another.
     It needs write rights in this repository.
 
     ```text
-    /ecos wave
-    /ecos wave WAZAA#29
+    /ecos salute
+    /ecos salute WAZAA#29
     ```
   reaction-created on WAZAA#29: rocket
 anna · comment WAZAA#30
   reaction-created on WAZAA#30: eyes
   comment-created on WAZAA#30
-    Waves to [WAZAA\\#29] so far: 2.
+    Salutes to [WAZAA\\#29] so far: 2.
   reaction-created on WAZAA#30: rocket
 links
 """
@@ -119,7 +119,7 @@ def copy(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The project with the feature in it, and all that is written by itself."""
     if (ROOT / FOLDER).exists():
         pytest.skip(f"{FOLDER} is there already: somebody tries what the page tells")
-    copy = tmp_path_factory.mktemp("wave")
+    copy = tmp_path_factory.mktemp("salute")
     for name in ("bot", "tests", "docs"):
         shutil.copytree(ROOT / name, copy / name, ignore=shutil.ignore_patterns("__pycache__"))
     for name in ("pyproject.toml", "CHANGELOG.md"):
@@ -186,7 +186,7 @@ def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() ->
         "tests/example/",
         "operations.py",
         "feature.py",
-        "work.wave",
+        "work.salute",
         "tests/test_contributing.py",
         "tests/features/test_rows.py",
     }
@@ -222,9 +222,9 @@ def test_project_tests_still_pass_after_adding_example_feature(copy: Path) -> No
 
 @pytest.mark.long
 def test_replay_of_log_from_before_new_feature_reports_other_rules_version(copy: Path, tmp_path: Path) -> None:
-    """Who waved before was told that there is no such command."""
+    """Who saluted before was told that there is no such command."""
     decider, log = Decider(), tmp_path / "log"
-    decider.receive_and_decide(TerminalCommandSubmitted("root", ("wave",)))
+    decider.receive_and_decide(TerminalCommandSubmitted("root", ("salute",)))
     log.write_bytes(pickle.dumps(decider.entries))
 
     assert python(copy, "-c", REPLAY, str(log)) == "OTHER_RULES\n"
@@ -233,7 +233,7 @@ def test_replay_of_log_from_before_new_feature_reports_other_rules_version(copy:
 @pytest.mark.long
 @pytest.mark.anyio
 async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(copy: Path, tmp_path: Path) -> None:
-    """Each of them waves to the same issue, so the count goes up."""
+    """Each of them salutes to the same issue, so the count goes up."""
     command = (sys.executable, "-P", "-m", "bot")
 
     async def ecos(*words: str) -> str:
@@ -252,17 +252,17 @@ async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(copy: Path,
         environment = life.environment | {"PYTHONPATH": str(copy)}
         async with run_ecos_serve(environment, command) as bot:
             life.box.webhook_url = f"{bot.url}/webhooks"
-            life.say("anna", "/ecos wave")
+            life.say("anna", "/ecos salute")
             await wait_until(lambda: any("so far: 1." in text for text in life.comments()), bot.process)
 
-            assert await ecos("wave", "WAZAA#29") == "Waves to gerivdb/WAZAA#29: 2."
-            assert json.loads(await ecos("wave", "WAZAA#29", "--json"))["waves"] == 3
-            assert "Greet an issue." in await ecos("help", "wave")
+            assert await ecos("salute", "WAZAA#29") == "Salutes to gerivdb/WAZAA#29: 2."
+            assert json.loads(await ecos("salute", "WAZAA#29", "--json"))["salutes"] == 3
+            assert "Greet an issue." in await ecos("help", "salute")
 
             token = await ecos("agent", "add", "ada", "--repositories", "WAZAA")
             item = {"item": "WAZAA#29"}
-            assert (await post("/rpc", "work.wave", item))["waves"] == 4
+            assert (await post("/rpc", "work.salute", item))["salutes"] == 4
 
-            assert "wave" in [tool["name"] for tool in (await post("/mcp", "tools/list", {}))["tools"]]
-            called = await post("/mcp", "tools/call", {"name": "wave", "arguments": item})
-            assert called["structuredContent"]["waves"] == 5
+            assert "salute" in [tool["name"] for tool in (await post("/mcp", "tools/list", {}))["tools"]]
+            called = await post("/mcp", "tools/call", {"name": "salute", "arguments": item})
+            assert called["structuredContent"]["salutes"] == 5

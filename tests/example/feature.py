@@ -1,4 +1,4 @@
-"""An example feature: ``/ecos wave`` greets an issue or pull request, and the reply says how often it was greeted."""
+"""An example feature: ``/ecos salute`` greets an issue or pull request, and the reply says how often it was greeted."""
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
@@ -24,90 +24,90 @@ from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
-WAVES = FeatureTable("waves", IssueId, int)
-"""For each item, how often people waved to it."""
+SALUTES = FeatureTable("salutes", IssueId, int)
+"""For each item, how often people saluted to it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Wave(Command):
-    """The command ``/ecos wave``."""
+class Salute(Command):
+    """The command ``/ecos salute``."""
 
     target: ItemMention | None = None
     """The item to greet. ``None`` means the item on which the command was written."""
 
 
-@kind("waved")
-class Waved(Fact):
-    """The fact that somebody waved to an item."""
+@kind("saluted")
+class Saluted(Fact):
+    """The fact that somebody saluted to an item."""
 
     item: IssueId
     provenance: Provenance
 
 
-@kind("wave-called")
-class WaveCalled(FeatureInbound):
-    """The log entry that the ``wave`` tool appends when it is called."""
+@kind("salute-called")
+class SaluteCalled(FeatureInbound):
+    """The log entry that the ``salute`` tool appends when it is called."""
 
     item: IssueId
     provenance: Provenance
 
 
-@kind("waves-shown")
-class WavesShown(Message):
-    """The reply that says how often people waved to an item."""
+@kind("salutes-shown")
+class SalutesShown(Message):
+    """The reply that says how often people saluted to an item."""
 
     item: IssueId
 
 
-def _handle_wave_command(command: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Record a wave that somebody wrote as a command, and reply with the count."""
+def _handle_salute_command(command: Salute, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Record a salute that somebody wrote as a command, and reply with the count."""
     greeted = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(greeted, MistakeNoted):
         return CommandAnswer(greeted)
-    return CommandAnswer(WavesShown(greeted), facts=(Waved(greeted, speaker.provenance),))
+    return CommandAnswer(SalutesShown(greeted), facts=(Saluted(greeted, speaker.provenance),))
 
 
-def _decide_wave_call(inbound: Inbound, situation: Situation) -> Decision:
-    """Record a wave that came through the tool. A rule sees every inbound, and ignores those of others."""
-    if not isinstance(inbound, WaveCalled):
+def _decide_salute_call(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a salute that came through the tool. A rule sees every inbound, and ignores those of others."""
+    if not isinstance(inbound, SaluteCalled):
         return EMPTY_DECISION
-    waved = Waved(inbound.item, inbound.provenance)
-    return Decision(facts=(waved, TerminalCommandAnswered(())))
+    saluted = Saluted(inbound.item, inbound.provenance)
+    return Decision(facts=(saluted, TerminalCommandAnswered(())))
 
 
-def _count_wave(branch: State, fact: Waved, index: Index, now: Instant) -> None:
-    count = WAVES.of(branch).get(fact.item, 0)
-    WAVES.put(branch, fact.item, count + 1, index)
+def _count_salute(branch: State, fact: Saluted, index: Index, now: Instant) -> None:
+    count = SALUTES.of(branch).get(fact.item, 0)
+    SALUTES.put(branch, fact.item, count + 1, index)
 
 
-def _render_wave_reply(message: WavesShown, audience: Audience) -> Markdown:
-    return TEXTS[audience.language].waves_shown(
-        name=audience.render_item_link(message.item), count=WAVES.of(audience.state).get(message.item, 0)
+def _render_salute_reply(message: SalutesShown, audience: Audience) -> Markdown:
+    return TEXTS[audience.language].salutes_shown(
+        name=audience.render_item_link(message.item), count=SALUTES.of(audience.state).get(message.item, 0)
     )
 
 
-def _describe_wave(fact: Waved | WaveCalled, log: LogFormatter) -> str:
-    return f"{format_provenance(fact.provenance)} waved to {log.format_item(fact.item)}"
+def _describe_salute(fact: Saluted | SaluteCalled, log: LogFormatter) -> str:
+    return f"{format_provenance(fact.provenance)} saluted to {log.format_item(fact.item)}"
 
 
-WAVE = Feature(
+SALUTE = Feature(
     commands=(
         CommandSpec(
-            value=Wave,
+            value=Salute,
             group=CommandGroup.VIEWS,
             permission=Permission.WRITE,
             acting=True,
             slots=(ArgumentSlot.TARGET,),
-            build=lambda arguments: Wave(arguments.target),
+            build=lambda arguments: Salute(arguments.target),
             words=lambda command: format_item_argument(command.target),
-            usage="/ecos wave [<item>]",
-            examples=("/ecos wave", "/ecos wave WAZAA#29"),
+            usage="/ecos salute [<item>]",
+            examples=("/ecos salute", "/ecos salute WAZAA#29"),
         ),
     ),
-    command_handlers=(CommandHandler(Wave, _handle_wave_command),),
-    rules=(_decide_wave_call,),
-    folds=(FactFold(Waved, _count_wave),),
-    tables=(WAVES,),
-    message_renderers=(MessageRenderer(WavesShown, _render_wave_reply),),
-    log_descriptions=(LogDescription(Waved, _describe_wave), LogDescription(WaveCalled, _describe_wave)),
+    command_handlers=(CommandHandler(Salute, _handle_salute_command),),
+    rules=(_decide_salute_call,),
+    folds=(FactFold(Saluted, _count_salute),),
+    tables=(SALUTES,),
+    message_renderers=(MessageRenderer(SalutesShown, _render_salute_reply),),
+    log_descriptions=(LogDescription(Saluted, _describe_salute), LogDescription(SaluteCalled, _describe_salute)),
 )

@@ -1,4 +1,4 @@
-"""Defines the ``wave`` tool for agents and for the terminal."""
+"""Defines the ``salute`` tool for agents and for the terminal."""
 
 from typing import TYPE_CHECKING
 
@@ -9,33 +9,33 @@ if TYPE_CHECKING:
     from bot.api.caller import Caller
 
 
-class Wave(Arguments, frozen=True):
+class Salute(Arguments, frozen=True):
     """Greet an issue."""
 
     item: Item
 
 
-class WaveResult(Outcome):
-    """The answer of the ``wave`` tool."""
+class SaluteResult(Outcome):
+    """The answer of the ``salute`` tool."""
 
-    waves: int
-    """How often people have waved to the item, including this call."""
+    salutes: int
+    """How often people have saluted to the item, including this call."""
 
 
-def _build_handler(parts: HandlerParts) -> Handler[Wave, WaveResult]:
+def _build_handler(parts: HandlerParts) -> Handler[Salute, SaluteResult]:
     """Build the tool's handler. It imports here, since the command line loads this file without the bot."""
     from bot.api.calls import Calls
 
-    from .feature import WAVES, WaveCalled
+    from .feature import SALUTES, SaluteCalled
 
-    async def handle_wave(caller: "Caller", arguments: Wave) -> WaveResult:
+    async def handle_salute(caller: "Caller", arguments: Salute) -> SaluteResult:
         item = caller.resolve_workable_item(arguments.item)
         provenance = await caller.fetch_provenance(item.repo)
-        await parts[Calls].submit_and_await_decision(WaveCalled(item, provenance))
-        waves = WAVES.of(caller.state)[item]
-        return {"ok": True, "message": f"Waves to {caller.format_item_name(item)}: {waves}.", "waves": waves}
+        await parts[Calls].submit_and_await_decision(SaluteCalled(item, provenance))
+        salutes = SALUTES.of(caller.state)[item]
+        return {"ok": True, "message": f"Salutes to {caller.format_item_name(item)}: {salutes}.", "salutes": salutes}
 
-    return handle_wave
+    return handle_salute
 
 
-WAVE = Tool("work.wave", Wave, WaveResult, _build_handler, title="Wave")
+SALUTE = Tool("work.salute", Salute, SaluteResult, _build_handler, title="Salute")
