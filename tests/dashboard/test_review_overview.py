@@ -1,5 +1,6 @@
 """The first screen of a review says whether one can merge, and a merge then does as it said."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -165,8 +166,8 @@ def test_required_review_of_only_a_dependent_is_an_obstacle_as_in_a_merge():
 def test_reload_shows_a_push_that_no_poll_has_found_yet():
     desk = MergeHarness(polls=True)
     read_outlook(desk)
-    desk.do(acts.Push, FIRST, {"a.py": "2"})
-    assert read_outlook(desk)["answer"] == "after-checks", "GitHub has yet to look for conflicts"
+    desk.do(acts.Push, FIRST, {"a.py": "pushed just now"})
+    assert "pushed just now" in re.sub("<[^>]*>", "", Visitor(desk, "anna").html(get_path(desk)))
 
 
 @pytest.mark.guard

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.vocabulary import HOUR, Permission, RepoName
+from bot.basics.vocabulary import HOUR, Permission, RepoName, Visibility
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.new_links import read_listed_items
 from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
@@ -235,6 +235,40 @@ def test_undo_that_would_free_a_gated_pull_request_needs_write_rights_in_its_rep
 
     assert "write rights" in say(harness, "/ecos undo section", by="rita")
     assert harness.list_links() >= BOTH_LINKS
+
+
+@pytest.mark.guard
+def test_undo_needs_the_rights_of_an_approval():
+    harness = start_with_approval()
+    harness.act(acts.SetRole("anna", RepoName("gerivdb", "WAZAA"), "rita", Permission.TRIAGE))
+
+    assert "write" in say(harness, "/ecos undo section", by="rita")
+    assert harness.list_links() == BOTH_LINKS
+
+
+def hide_repository_of_issue(harness):
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    harness.run_until_idle()
+
+
+@pytest.mark.guard
+def test_item_that_was_hidden_after_the_draft_is_not_linked():
+    harness = start_with_unlinked_work()
+    ask_for_draft(harness)
+    hide_repository_of_issue(harness)
+
+    say(harness, "/ecos approve")
+
+    assert (ISSUE, "part-of", PLAN) not in harness.list_links()
+
+
+@pytest.mark.guard
+def test_undo_neither_removes_nor_counts_a_link_to_an_item_that_is_hidden_by_now():
+    harness = start_with_approval()
+    hide_repository_of_issue(harness)
+
+    assert "2 links" not in say(harness, "/ecos undo section")
+    assert harness.list_links() == {(ISSUE, "part-of", PLAN)}
 
 
 LINE = "- 🔗 [api\\#2](https://redirect.github.com/acme/api/issues/2) “Cards” (open), for “Store cards”"
