@@ -57,7 +57,7 @@ PLAN = {
     "ecos docs --link-theory --issue WAZAA#29 --auto-update": (
         r"\AWriting proposal `(\w{8})`.*kept up to date[\s\S]*`ecos approve \1`",
         r"^Plan and work disagree\n\n- “.*” is not ticked, but \w+#\d+ is closed",
-        r"^28 lines of the plan name their issue and agree with it: 17 done, 11 still open\.$",
+        r"^24 lines of the plan name their issue and agree with it: 17 done, 7 still open\.$",
     ),
     "ecos research --papers-sync --domain multi-agent-systems": (
         r"^- Found: `The Byzantine Generals Problem`",

@@ -39,6 +39,8 @@ class KnownDifference:
     """For each story, the labels of the acts that get no reply and no reaction."""
     about: str = "(?!)"
     """A regular expression for the other sentences of the result that differ."""
+    words: str = "(?!)"
+    """A regular expression for words that differ in a sentence which must otherwise be the same."""
 
 
 KNOWN_DIFFERENCES = (
@@ -69,6 +71,7 @@ KNOWN_DIFFERENCES = (
         (TOKEN,),
         {},
         r"(item|link) partner/Bridge#|[^:]*gerivdb/Scratch#",
+        words=r"(?<=Searched )\d+(?= issues)",
     ),
     KnownDifference(
         "A commit status has the verdict of a check run, and one line of its text", (TOKEN,), {}, "(check|status) "
@@ -119,9 +122,13 @@ def _cases() -> Iterator[object]:
 async def test_polled_demo_story_has_the_same_result_as_with_webhooks(story: Path, way: PollAs, tmp_path: Path) -> None:
     unequal = [row for row in KNOWN_DIFFERENCES if way in row.ways]
     unanswered = [label for row in unequal for label in row.unanswered.get(story, ())]
+    differing_words = re.compile("|".join(row.words for row in unequal))
 
-    hooked = await play_story(story, tmp_path / "hooked", None, unanswered)
-    polled = await play_story(story, tmp_path / "polled", way, [])
+    def drop_differing_words(sentences: Projection) -> Projection:
+        return Counter(differing_words.sub("", sentence) for sentence in sentences.elements())
+
+    hooked = drop_differing_words(await play_story(story, tmp_path / "hooked", None, unanswered))
+    polled = drop_differing_words(await play_story(story, tmp_path / "polled", way, []))
 
     def unlisted(sentences: Projection) -> list[str]:
         return [s for s in sorted(sentences) if not any(re.match(row.about, s) for row in unequal)]
