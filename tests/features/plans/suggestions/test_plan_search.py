@@ -40,8 +40,8 @@ def rank_numbers(days_by_number: dict[int, int], similarities_by_number: dict[in
         (365, ItemKind.ISSUE, 0.25),
         (-1, ItemKind.ISSUE, 0.948),
         (-14, ItemKind.ISSUE, 0.210),
-        (0, ItemKind.PULL_REQUEST, 0.7),
-        (-365, ItemKind.PULL_REQUEST, 0.07),
+        (0, ItemKind.PULL_REQUEST, 0.6),
+        (-365, ItemKind.PULL_REQUEST, 0.06),
     ],
 )
 def test_nearness_is_lower_for_later_items_older_items_and_pull_requests(
