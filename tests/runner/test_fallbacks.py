@@ -146,7 +146,7 @@ IDLE = f"case $PWD in *trial*) echo ok > {PROBE_FILE_NAME};; *) echo 'It is too 
     [
         pytest.param(QUOTA, 3, ["quota"], "used up its quota", marks=pytest.mark.slow),
         pytest.param("echo top > top.txt; touch broken", 1, ["tests-failed"], "It failed", marks=pytest.mark.long),
-        pytest.param("echo top > top.txt; exit 3", 1, ["crashed"], "may be incomplete", marks=pytest.mark.long),
+        pytest.param("echo top > top.txt; exit 3", 1, ["crashed"], "may be unfinished", marks=pytest.mark.long),
         pytest.param(IDLE, 5, ["no-change"] * 2, "It failed", marks=pytest.mark.long),
     ],
     ids=["quota", "tests", "crash", "words"],
