@@ -1,7 +1,7 @@
 """Calls the bot's operations. The bot's address is looked up for each call, since a restart may change its port."""
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import aclosing
 
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
@@ -19,6 +19,24 @@ MAX_FAILED_CALLS = 3
 REPORT_INTERVAL_SECONDS = 2
 """How often a job or a review tells the bot what it has used."""
 LAST_REPORT_TIMEOUT_SECONDS = 5
+
+
+async def retry_until_answered(call_bot: Callable[[], Awaitable[Result]]) -> Result:
+    """Repeat ``call_bot`` with growing pauses while it raises Outage.
+
+    Raises OperationFailed once the bot has answered with that ``MAX_FAILED_CALLS`` times.
+    """
+    tries = 0
+    failed_calls = 0
+    while True:
+        try:
+            return await call_bot()
+        except Outage as outage:
+            failed_calls += isinstance(outage, OperationFailed)
+            if failed_calls == MAX_FAILED_CALLS:
+                raise
+        await asyncio.sleep(compute_backoff(INITIAL_BACKOFF_SECONDS, tries, MAX_BACKOFF_SECONDS))
+        tries += 1
 
 
 class BotConnection:
@@ -59,17 +77,7 @@ class BotConnection:
 
         Raises OperationFailed if the bot has answered with that ``MAX_FAILED_CALLS`` times.
         """
-        tries = 0
-        failed_calls = 0
-        while True:
-            try:
-                return await self.call(operation, params, token)
-            except Outage as outage:
-                failed_calls += isinstance(outage, OperationFailed)
-                if failed_calls == MAX_FAILED_CALLS:
-                    raise
-            await asyncio.sleep(compute_backoff(INITIAL_BACKOFF_SECONDS, tries, MAX_BACKOFF_SECONDS))
-            tries += 1
+        return await retry_until_answered(lambda: self.call(operation, params, token))
 
     async def call_if_offered(self, operation: Operation[Params, Result], params: Params) -> Result | None:
         """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.

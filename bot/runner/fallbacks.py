@@ -7,10 +7,9 @@ from dataclasses import replace
 
 from msgspec import structs
 
-from bot.basics.backoff import compute_backoff
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, UserMistake
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.connection import INITIAL_BACKOFF_SECONDS, MAX_BACKOFF_SECONDS, MAX_FAILED_CALLS
+from bot.runner.connection import retry_until_answered
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
@@ -76,7 +75,7 @@ class FallbackRequests:
         profile = parts.profile
         if profile.name not in self._enrolled:
             try:
-                await self._enroll_with_retry(parts)
+                await retry_until_answered(lambda: enroll_profile(parts.bot, profile, self._tell))
             except OperationFailed as failure:
                 if profile.name not in self._told_as_left_out:
                     self._told_as_left_out.add(profile.name)
@@ -87,20 +86,6 @@ class FallbackRequests:
                 return
             self._warn_of_faults(parts)
         self._enrolled[profile.name] = profile
-
-    async def _enroll_with_retry(self, parts: RunnerParts) -> None:
-        """Enroll a profile once the bot answers. Raises OperationFailed after ``MAX_FAILED_CALLS`` of those."""
-        tries = 0
-        failed_calls = 0
-        while True:
-            try:
-                return await enroll_profile(parts.bot, parts.profile, self._tell)
-            except Outage as outage:
-                failed_calls += isinstance(outage, OperationFailed)
-                if failed_calls == MAX_FAILED_CALLS:
-                    raise
-            await asyncio.sleep(compute_backoff(INITIAL_BACKOFF_SECONDS, tries, MAX_BACKOFF_SECONDS))
-            tries += 1
 
     def _warn_of_faults(self, parts: RunnerParts) -> None:
         with suppress(OSError):

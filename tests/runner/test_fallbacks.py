@@ -119,7 +119,7 @@ async def test_runner_says_once_that_the_bot_refuses_its_fallback_and_goes_on_wi
 async def test_fallback_whose_enrolment_keeps_failing_is_left_out_of_that_request_only(
     tmp_path, monkeypatch, failed_calls, offered, notice_count
 ):
-    monkeypatch.setattr("bot.runner.fallbacks.INITIAL_BACKOFF_SECONDS", 0)
+    monkeypatch.setattr("bot.runner.connection.INITIAL_BACKOFF_SECONDS", 0)
     answers = [*[OperationFailed("the call is parked")] * failed_calls, Mock(profiles=()), "second"]
     bot = Mock(call=AsyncMock(side_effect=answers), call_with_retry=AsyncMock())
     profile = load_first(tmp_path, command=[sys.executable], wrapper=[sys.executable], limits={"daily_minutes": 9})
