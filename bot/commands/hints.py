@@ -53,11 +53,11 @@ def is_safe_hint(word: str, name: str) -> bool:
     What closes an item or opens a gate is suggested only for an obvious typo, since people copy a hint unread.
     """
     if spec := find_command_spec(map_spellings_to_names().get(name, "")):
-        is_grave = spec.opens_gate or spec.closes_items
+        closes_or_opens_gate = spec.opens_gate or spec.closes_items
     else:
         meaning = get_default_relation_words().get(normalize_words(name))
-        is_grave = meaning is not None and meaning.relation in _CLOSING_RELATIONS
-    return not is_grave or _is_obvious_typo(word.lower(), name)
+        closes_or_opens_gate = meaning is not None and meaning.relation in _CLOSING_RELATIONS
+    return not closes_or_opens_gate or _is_obvious_typo(word.lower(), name)
 
 
 def _measure_similarity(name: str, word: str) -> float:

@@ -1,4 +1,4 @@
-"""Keeps the open and the unmerged items of outsiders away from a crew that looks for a plan's work.
+"""Keeps an outsider's item away from a crew that looks for a plan's work, unless it is merged or approved.
 
 Anybody can open an item with the words of a public plan, and so write into a model's prompt.
 """
