@@ -15,11 +15,11 @@ from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
-from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.agents.runs.run_harness import NUMBER, PROFILE, RunHarness
 from tests.features.oversight.awareness.needs_harness import read_stage, view
 from tests.features.pulls.merging.joint_runs_harness import request_merge
 from tests.features.pulls.merging.pages_harness import locate
-from tests.replica.harness import parse_issue_name
+from tests.replica.harness import build_seeded_store, parse_issue_name
 
 pytestmark = pytest.mark.slow
 
@@ -111,6 +111,19 @@ def test_dropped_issues_and_manual_steps_are_counted_apart():
     night.wait(300_000)
     assert read_position(night) == ("merged", "2 issues merged", "2 of 3 done", *apart)
     assert read_stage(night).label == "Merged, but work is left"
+
+
+def test_plan_has_work_left_if_an_issue_stays_open_after_its_merge():
+    store = build_seeded_store()
+    name = parse_issue_name(f"{API}#1").repo
+    repository = replace(store.repository_named(name), closes_issues_on_merge=False)
+    harness = RunHarness(store=store.with_repository(repository))
+    harness.deliver(harness.job())
+    harness.act(acts.MergePull("anna", name, NUMBER))
+    harness.wait(300_000)
+
+    assert read_position(harness) == ("merged", "1 issue merged", "0 of 1 done")
+    assert read_stage(harness).label == "Merged, but work is left"
 
 
 def test_merged_issue_and_closed_manual_step_do_not_count_as_unready_for_review():

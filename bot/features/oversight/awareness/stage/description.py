@@ -93,9 +93,7 @@ def describe_position(
 
 def _has_work_left(counts: StageCounts, plan_count: PlanCount) -> bool:
     """Return whether anything is open in a plan whose issues are all merged."""
-    # If the pieces are just those issues, an open one is merged too: ecos has only not read its closing yet.
-    has_open_piece = plan_count.total != counts.total and plan_count.done < plan_count.total
-    return bool(has_open_piece or plan_count.also_open or counts.manual_steps or counts.tasks)
+    return bool(counts.unclosed or plan_count.also_open or counts.manual_steps or counts.tasks)
 
 
 def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:

@@ -72,7 +72,7 @@ class StageFinder:
         if not self._is_given_to_agents(plan, issues, turns):
             return None
         unmerged = [turn for turn in turns if not self._is_merged(turn)]
-        counts = self._count_issues(plan, issues, unmerged)
+        counts = self._count_issues(plan, issues, turns)
         return self._find_open_position(plan, unmerged, counts) if counts.total else None
 
     def list_turns_with_proposal(self, plan: IssueId) -> list[Turn]:
@@ -117,12 +117,13 @@ class StageFinder:
             return False
         return turn.pull in LANDINGS.of(self._state) or is_done(turn.pull, self._state)
 
-    def _count_issues(self, plan: IssueId, issues: set[IssueId], unmerged: Iterable[Turn]) -> StageCounts:
+    def _count_issues(self, plan: IssueId, issues: set[IssueId], all_turns: Collection[Turn]) -> StageCounts:
         work = self._work
+        contained = find_contained_work(plan, work)
         dropped = {issue for issue in issues if work.get_final_status(issue) is WorkStatus.DROPPED}
         manual_steps = {issue for issue in issues if is_manual_step(issue, self._state)}
         counted = issues - dropped - manual_steps
-        turns = [turn for turn in unmerged if turn.item in counted]
+        turns = [turn for turn in all_turns if turn.item in counted and not self._is_merged(turn)]
         done = counted - {turn.item for turn in turns}
         return StageCounts(
             total=len(counted),
@@ -133,6 +134,7 @@ class StageFinder:
             manual_steps=sum(map(work.is_open, manual_steps)),
             tasks=sum(map(len, list_unticked_tasks_by_plan(plan, work).values())),
             unchanged=sum(bool(find_accepted_no_change(issue, self._state)) for issue in done),
+            unclosed=sum(turn.cause is TurnCause.NOT_CLOSED and turn.item in contained for turn in all_turns),
         )
 
     def _find_closed_position(self, plan: IssueId, issues: set[IssueId]) -> PlanPosition | None:

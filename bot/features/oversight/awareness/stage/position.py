@@ -85,6 +85,8 @@ class StageCounts:
     """The unticked entries that have no issue."""
     unchanged: int = 0
     """Those of ``done`` that a batch closed because they needed no change."""
+    unclosed: int = 0
+    """The issues and sub-plans that stay open although their work is merged."""
 
 
 @dataclass(frozen=True, slots=True)
