@@ -82,6 +82,13 @@ _SUBORDINATE_CLAUSE = compile_lazily(
 )
 """Matches a subordinate clause up to its verb, as in ``fix crash when the list is``."""
 _CONJUNCTIONS = make_word_set("and but so because since mais et donc car")
+_SIGNS_FOR_IS = make_word_set(": → =")
+"""The signs that stand for "is" after a subject, as in ``Caching: part of #1``."""
+_LABELS_OF_REMARKS = make_word_set(
+    "note notes context background why motivation summary description scope ps edit update fyi ref refs reference "
+    "references related link links issue issues epic parent plan tracking remarque contexte lien liens"
+)
+"""The labels that introduce a remark about the text's own item, and so are no subject."""
 
 
 def is_own_item_the_subject(
@@ -105,6 +112,9 @@ def is_own_item_the_subject(
         return _does_pronoun_mean_own_item(earlier, previous_sentence)
     if not _NO_SUBJECT.fullmatch(_join_words(clause)):
         return False
+    if not _SIGNS_FOR_IS.isdisjoint(earlier[-1:]):
+        label = extract_last_clause(earlier[:-1])
+        return (bool(label) and _LABELS_OF_REMARKS.issuperset(label)) or _is_about_own_item(earlier)
     # In "caching takes long and falls under #1" and in "caching (part of #1) is late", a subject came earlier.
     has_earlier_subject = not (_CONJUNCTIONS.isdisjoint(earlier[-1:]) and _FINITE_VERBS.isdisjoint(rest[1:2]))
     has_finite_verb = not FINITE_VERBS_OF_PARENT_PHRASES.isdisjoint((*clause, *phrase[:1]))
@@ -115,7 +125,7 @@ def is_own_item_the_subject(
 
 def _ends_with_insertion(words: Sequence[str]) -> bool:
     """Return whether ``words`` may end with a remark between a subject and its verb, as in ``caching, I think,``."""
-    if not words or words[-1] in ("(", "[", ":"):
+    if not words or words[-1] in ("(", "["):
         return False
     return words[-1] not in (",", "-", "–", "—") or not CLAUSE_ENDS.isdisjoint(words[:-1])
 
