@@ -162,7 +162,7 @@ def test_all_views_give_the_same_count_and_fill_their_bars_only_if_nothing_is_op
     assert read_last_event(harness, "stranger") == f"done={done} total={total}"
     assert Visitor(harness).json(PAGE)["summary"]["trend"][-1] == {"done": done, "total": total}
     for path in ("/", PAGE, "/map?plan=gerivdb/WAZAA/29"):
-        assert f'<progress value="{done}" max="{total + also_open}"' in Visitor(harness).html(path), path
+        assert f'<progress value="{100 * done // (total + also_open)}" max="100"' in Visitor(harness).html(path), path
     counts = dict(read_counts(harness))
     assert counts == dict.fromkeys(counts, count)
 
