@@ -1,6 +1,7 @@
 """One entry of a proposal gives an issue in each repository, which a script or an agent does."""
 
 import re
+from collections import Counter
 from dataclasses import replace
 from html import unescape
 
@@ -227,10 +228,15 @@ def test_two_hundred_issues_are_filed_with_one_write_each():
     before = len([*harness.iter_app_writes()])
     harness.approve()
     harness.wait(10 * MINUTE)
+    assert len(harness.list_filed()) == 150  # GitHub takes no more in an hour.
+    harness.wait(60 * MINUTE)
 
     assert len(harness.list_filed()) == 200
     assert "shop-199#1" in harness.read_last_reply()
-    assert len([*harness.iter_app_writes()]) - before < 230
+    writes = Counter(write.kind for write in [*harness.iter_app_writes()][before:])
+    assert writes.pop("issue-opened") == 200
+    assert writes.pop("comment-edited") < 25  # The roll-up follows the filing.
+    assert writes.total() < 10
 
 
 def test_issue_of_a_batch_waits_for_its_own_repository_or_else_for_all():
