@@ -49,6 +49,8 @@ ISSUES = ("shop/api#2", "shop/api#3", "shop/web#1")
 LIBRARY_PULL = "shop/api#4"
 TEST_COMMAND = ("sh", "-c", "test ! -e issue-1.txt || test -e api/issue-3.txt")
 """The work in the app passes only with that in the library."""
+READ_OF_AWAITED_RUN = "bot GET /actions/runs/{run_id}"
+"""The bot sends this only while a pull request waits for CI."""
 MAX_IDLE_GLANCES = 1_000
 """A step has stalled after this many glances at which nothing was at work."""
 
@@ -127,6 +129,10 @@ class WholePath:
 
     async def _review_and_merge(self):
         lab = self._lab
+        # If CI answered at once, a race would decide whether this run has that request.
+        self._ci.slow = set(ISSUES)
+        await self._wait("run", lambda: READ_OF_AWAITED_RUN in self.network.kinds)
+        self._ci.slow = set()
         await self._wait("run", lambda: self._is_ready_for_review(deliveries=3))
         lab.comment(LIBRARY_PULL, "/ecos repair Add a line.")
         await self._wait("repair", lambda: self._is_ready_for_review(deliveries=4))
