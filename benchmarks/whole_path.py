@@ -29,7 +29,7 @@ from benchmarks.push_check import run_git
 from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import RepoId, RepoName
 from bot.features.plans.drafts.table import list_open_drafts
-from bot.features.pulls.merging.check_guard import CHECKS_GRACE_PERIOD
+from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import MACHINE, OWNER, PROFILE, Lab, Runner, run_lab, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins

@@ -15,7 +15,8 @@ from bot.app import lifecycle
 from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.cli.client import awake
-from bot.features.pulls.merging import check_guard, judge, worker
+from bot.features.pulls.merging.guards import check_guard, judge
+from bot.features.pulls.merging.workers import worker
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
 

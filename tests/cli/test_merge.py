@@ -13,8 +13,8 @@ from bot.cli.main import main
 from bot.cli.plans.merge import is_same_list
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth
-from bot.features.pulls.merging.arguments import MergeList, MergeListRow
 from bot.features.pulls.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.request.arguments import MergeList, MergeListRow
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
 from bot.state.feature_tables.merges import MERGE_REQUESTS

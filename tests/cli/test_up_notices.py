@@ -3,7 +3,7 @@
 import pytest
 
 from bot.cli.up.needs import NeedsTracker
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.oversight.awareness.needs_harness import view

@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import PinKind
 from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.render import get_template_environment
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.runner_api import pins

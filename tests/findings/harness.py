@@ -6,7 +6,7 @@ from dataclasses import replace
 from bot.cli.client.ledger import LedgerView
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.review.builder import describe_review
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import (

@@ -20,10 +20,10 @@ from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge
 from bot.features.pulls.merging.findings.listing import MergeScope, list_findings, pin_known_pulls
 from bot.features.pulls.merging.findings.warnings import word_warnings
-from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.tools.service import fetch_judged_listing
 from bot.findings.kinds import FindingKind

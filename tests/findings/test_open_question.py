@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.findings.kinds import FindingKind
 from tests.dashboard.visitor import Visitor
 from tests.findings import cases

@@ -31,7 +31,7 @@ from bot.features.pulls.branches.closing import CloseMerged
 from bot.features.pulls.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.pulls.checks.facts import QUEUE_CHECK, TESTS_CHECK, VERDICT_CHECK
 from bot.features.pulls.ci.rerun import RerunFailedJobs
-from bot.features.pulls.merging.plan_closing import CloseMergedPlan
+from bot.features.pulls.merging.request.plan_closing import CloseMergedPlan
 from bot.features.upkeep.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.upkeep.config_files.check import ConfigCheckPlan
 from bot.features.upkeep.folding.write import MinimizeComment

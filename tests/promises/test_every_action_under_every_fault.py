@@ -12,7 +12,7 @@ from types import ModuleType
 import pytest
 
 from bot.basics.vocabulary import Duration, Instant
-from bot.features.pulls.merging.write import MergePull
+from bot.features.pulls.merging.workers.write import MergePull
 from bot.github.writes import maintained_comment, reply
 from bot.github.writes.own_comments import Found
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask, WriteTimeouts

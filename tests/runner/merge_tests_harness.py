@@ -6,8 +6,8 @@ from contextlib import asynccontextmanager
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.released.arguments import OfferMergeTests
 from bot.features.agents.runs.released.operations import OFFER_MERGE_TESTS
-from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from tests.runner.pins.harness import PLAN, PinnedPlan, open_pinned_plan

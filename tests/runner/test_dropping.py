@@ -9,8 +9,8 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.operations import DROP, FOLLOW_DROP
 from bot.features.agents.tools.operations import ADD_AGENT
-from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

@@ -12,8 +12,8 @@ from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.plans.merge import _report_merge_result
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.agents.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
-from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestRegistration

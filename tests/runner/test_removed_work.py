@@ -8,8 +8,8 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.operations import TOGETHER
-from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner_api import runs

@@ -9,7 +9,7 @@ from bot.api.arguments import StatusArguments
 from bot.basics.vocabulary import FOREVER, Visibility
 from bot.cli.scan import screen
 from bot.cli.scan.report import PlanReport
-from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.request.selection import find_parts
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from tests.dashboard.visitor import Visitor

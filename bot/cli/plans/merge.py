@@ -33,7 +33,9 @@ from bot.cli.plans.remarks import format_remarks
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
-from bot.features.pulls.merging.arguments import (
+from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.policy_key import turn_on_merging
+from bot.features.pulls.merging.request.arguments import (
     MAX_DETAILED_PULLS,
     MERGING_OFF_MESSAGE,
     UNREADABLE_STAGE,
@@ -45,8 +47,6 @@ from bot.features.pulls.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
-from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
-from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST
 from bot.state.feature_tables.merges import MergeStage

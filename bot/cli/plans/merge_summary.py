@@ -8,8 +8,8 @@ import click
 from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text
-from bot.features.pulls.merging.arguments import ClosePlan, MergeList, MergeStepName, PinFinding
 from bot.features.pulls.merging.operations import CLOSE_OPERATION
+from bot.features.pulls.merging.request.arguments import ClosePlan, MergeList, MergeStepName, PinFinding
 from bot.text.equal_diffs import group_equal, group_repeated
 
 MAX_OPEN_ENTRIES_SHOWN = 10

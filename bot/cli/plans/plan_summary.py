@@ -32,8 +32,8 @@ from bot.features.oversight.review.plan_command import (
     render_partly_merged_cycle,
 )
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.prediction_texts import explain_order
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.predicting.prediction_texts import explain_order
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedVerdict
 from bot.orchestrator.say import replies

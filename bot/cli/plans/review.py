@@ -27,14 +27,14 @@ from bot.features.oversight.review.data import (
 )
 from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
-from bot.features.pulls.merging.arguments import CheckSummary, FailedCheckRow, JudgeChecks, JudgedChecks
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import foresee_scope
-from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
+from bot.features.pulls.merging.observed.observed_findings import ObservedFinding, list_comment_findings
 from bot.features.pulls.merging.operations import CHECKS_OPERATION
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.prediction_data import MergePrediction
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.request.arguments import CheckSummary, FailedCheckRow, JudgeChecks, JudgedChecks
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.remark import Remark

@@ -26,8 +26,8 @@ from bot.features.oversight.preflight.operations import CHECK
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import Review
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
 from bot.features.pulls.merging.operations import CLOSE_OPERATION, LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.request.arguments import ClosePlan, ListMerge, MergeList, RequestMerge, ShownPull
 from bot.findings.kinds import Verdict
 from bot.lab.runs.lab import PROFILE
 from bot.orchestrator.say.audience import Audience

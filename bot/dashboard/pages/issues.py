@@ -23,7 +23,7 @@ from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.texts import TurnDescription, describe_turn
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.review.data import NamedItem
-from bot.features.pulls.merging.repair_advice import may_offer_repair
+from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID

@@ -18,11 +18,17 @@ from bot.dashboard.translation import message
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.conversation import describe_unanswered_comments
 from bot.features.oversight.review.data import NamedItem, UnansweredComment
-from bot.features.pulls.merging.arguments import MergeListRow, MergeStepState, MergeSummary, RequestMerge, ShownPull
-from bot.features.pulls.merging.check_waivers import Waivers
-from bot.features.pulls.merging.listing import MergeListing
 from bot.features.pulls.merging.policy_key import turn_on_merging
-from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.predicting.listing import MergeListing
+from bot.features.pulls.merging.request.arguments import (
+    MergeListRow,
+    MergeStepState,
+    MergeSummary,
+    RequestMerge,
+    ShownPull,
+)
+from bot.features.pulls.merging.request.check_waivers import Waivers
+from bot.features.pulls.merging.request.selection import find_parts
 from bot.features.pulls.merging.tools.pacing import choose_sender
 from bot.features.pulls.merging.tools.service import (
     ListOutdated,

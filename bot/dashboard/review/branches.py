@@ -16,8 +16,8 @@ from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffF
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.progress import ViewerProgress
 from bot.dashboard.review.rows import CommitRow, PullRow, find_named_item
-from bot.features.pulls.merging.arguments import CheckSummary
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.features.pulls.merging.request.arguments import CheckSummary
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.findings.stored import has_untested_commits, list_issue_findings
 from bot.findings.wording import word_verdict
 from bot.github.files.comparison import ComparedCommit

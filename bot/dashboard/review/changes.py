@@ -15,8 +15,8 @@ from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.folding import AttributeRule, has_generated_header, parse_attribute_rules
 from bot.dashboard.threads import SharedJobs
-from bot.features.pulls.merging.arguments import CheckSummary
-from bot.features.pulls.merging.check_summary import fetch_check_summary
+from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
+from bot.features.pulls.merging.request.arguments import CheckSummary
 from bot.github.files.comparison import (
     MAX_COMPARISON_FILES,
     ChangedFile,

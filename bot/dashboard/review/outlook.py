@@ -13,10 +13,10 @@ from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem, ReviewWarning
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.pulls.merging.listing import MergeListing, judge_completion
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.prediction_data import LeftOut, MergePrediction
-from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.predicting.listing import MergeListing, judge_completion
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import explain_omission
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.findings.kinds import FindingKind

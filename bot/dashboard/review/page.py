@@ -32,10 +32,10 @@ from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import list_verdicts
 from bot.features.oversight.review.pin_review import describe_pins
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings, pin_known_pulls
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.rehearsal_texts import (
+from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
 )
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.feature_tables.repairs import get_right_to_ask

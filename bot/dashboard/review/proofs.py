@@ -10,7 +10,7 @@ from bot.dashboard.review.rows import PullRow
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.oversight.review.builder import describe_warnings
 from bot.features.oversight.review.data import ReviewWarning
-from bot.features.pulls.merging.rehearsal_texts import (
+from bot.features.pulls.merging.pins.rehearsal_texts import (
     list_pin_repos,
 )
 from bot.findings.finding import Finding

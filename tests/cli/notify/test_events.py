@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.features.oversight.awareness.news.tracker import LASTING_AFTER
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs

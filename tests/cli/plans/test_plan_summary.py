@@ -12,7 +12,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.summary import wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
 from bot.cli.plans.proposal_table import show_draft
-from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Ask

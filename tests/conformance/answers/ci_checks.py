@@ -1,6 +1,6 @@
 """Checks what ecos reads from real answers about workflow runs, check runs and commit statuses."""
 
-from bot.features.pulls.merging.ci_results import fetch_ci_results
+from bot.features.pulls.merging.checks.ci_results import fetch_ci_results
 from bot.features.upkeep.polling.ci_results import _build_result_webhook
 from bot.github import ci
 from bot.github.evidence.failures import fetch_failures

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.basics.vocabulary import InstallationId, Instant, IssueId, IssueRef, RepoId, RepoName
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.feedback import FeedbackReader
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.task import TimedOutcome, WriteTask

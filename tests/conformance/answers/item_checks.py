@@ -3,7 +3,7 @@
 import json
 
 from bot.basics.vocabulary import DeliveryId, IssueRef, ItemKind
-from bot.features.pulls.merging.sending import MergeOutcome, send_merge
+from bot.features.pulls.merging.remote.sending import MergeOutcome, send_merge
 from bot.features.upkeep.polling import webhooks
 from bot.github import changes, comment, listing, native_relations, reader, thumbs
 from bot.github.writes import label, new_issue, own_comments, reply, single_call

@@ -5,7 +5,7 @@ from base64 import b64decode
 from bot.basics.vocabulary import Visibility
 from bot.cli.scan.repositories import _parse_repository
 from bot.dashboard.review.diffs import describe_file
-from bot.features.pulls.merging.branch_rules import list_merge_methods
+from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
 from bot.github import reader
 from bot.github.files import changed_lines, comparison, contents, git_objects, tree
 from bot.preflight.rights import check_token_scopes

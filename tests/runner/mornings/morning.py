@@ -17,7 +17,7 @@ from bot.basics.errors import Outage
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.released.arguments import ListChores
 from bot.features.agents.runs.released.operations import CHORES
-from bot.features.pulls.merging.write import MergePull
+from bot.features.pulls.merging.workers.write import MergePull
 from bot.lab.demo.polling import PACE, PollAs
 from bot.lab.demo.rest import asleep
 from bot.lab.demo.run import Variant

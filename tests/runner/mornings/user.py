@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from bot.basics.errors import UserMistake
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.orchestrator.say.audience import Audience
 from tests.runner.machine import RunnerMachine
 from tests.runner.mornings.mishaps import People

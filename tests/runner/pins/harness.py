@@ -10,8 +10,8 @@ from tempfile import mkdtemp
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.operations import TOGETHER
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.runs.scripts import Step

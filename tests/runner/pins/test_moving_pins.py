@@ -10,7 +10,7 @@ from bot.basics.vocabulary import RepoName
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.features.agents.runs.released.arguments import ListChores
 from bot.features.agents.runs.released.operations import CHORES, REPORT_PINS
-from bot.features.pulls.merging.arguments import NamedRelease
+from bot.features.pulls.merging.request.arguments import NamedRelease
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step

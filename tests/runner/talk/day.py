@@ -14,8 +14,8 @@ from random import Random
 import httpx
 
 from bot.features.agents.runs.operations import TOGETHER
-from bot.features.pulls.merging.arguments import ListMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.demo.rest import asleep
 from bot.lab.runs.lab import PROFILE, REVIEWER, STILL_S, USER

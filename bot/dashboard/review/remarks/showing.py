@@ -15,8 +15,8 @@ from bot.dashboard.review.remarks.rows import Remarking, RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark, UnsentRemarks
 from bot.dashboard.submitting import format_item_path
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX
-from bot.features.pulls.merging.repair_advice import may_offer_repair
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.features.pulls.merging.request.repair_advice import may_offer_repair
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import get_right_to_ask, list_open_repair_requests

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId, Language, Permission
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
 from bot.orchestrator.decide.writer_trust import is_known_untrusted

@@ -6,7 +6,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, PinStage
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.joint_rules import build_retest_request
-from bot.features.pulls.merging.facts import MergeStepDue, find_pinned_pull
+from bot.features.pulls.merging.request.facts import MergeStepDue, find_pinned_pull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation

@@ -35,9 +35,9 @@ from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS, Awareness
 from bot.features.oversight.awareness.stalls import group_stalls
 from bot.features.plans.drafts.session_quotes import are_quotes_outdated
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
-from bot.features.pulls.merging.dropped_work import list_dropped_issues, list_pulls_with_dropped_work
 from bot.features.pulls.merging.harms import find_harmful_landings
-from bot.features.pulls.merging.pin_texts import describe_pin_stage
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues, list_pulls_with_dropped_work
+from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS

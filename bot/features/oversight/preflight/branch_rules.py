@@ -1,7 +1,7 @@
 """Checks whether the rules of a default branch let ecos merge an agent's pull request."""
 
-from bot.features.pulls.merging.branch_rules import list_merge_methods
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.runner_api.preflight import PreflightFinding, Problem
 
 _FORBIDDING_RULE_TYPES = ("update", "lock_branch", "merge_queue", "required_deployments")

@@ -39,7 +39,6 @@ from bot.features.oversight.review.issue_review import (
 )
 from bot.features.oversight.review.pin_review import describe_pins
 from bot.features.pulls.checks.rendering import describe_dependency_state, find_head_commit
-from bot.features.pulls.merging.check_summary import summarize_stored_checks
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
     UsersFinding,
@@ -48,17 +47,18 @@ from bot.features.pulls.merging.findings.listing import (
     list_warnings,
 )
 from bot.features.pulls.merging.findings.warnings import word_warnings
+from bot.features.pulls.merging.guards.check_summary import summarize_stored_checks
 from bot.features.pulls.merging.harms import describe_harmful_landings
 from bot.features.pulls.merging.outside.texts import find_missing_issues
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.prediction_data import MergePrediction
-from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order, explain_stop
-from bot.features.pulls.merging.rehearsal_texts import (
+from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
 )
-from bot.features.pulls.merging.repair_advice import is_in_repair, may_offer_repair
-from bot.features.pulls.merging.tested_texts import announce_gap, announce_test
-from bot.features.pulls.merging.testers import find_last_gap, preview_merge_test
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.predicting.prediction_texts import ExplainedOrder, explain_order, explain_stop
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
+from bot.features.pulls.merging.testing.tested_texts import announce_gap, announce_test
+from bot.features.pulls.merging.testing.testers import find_last_gap, preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
 from bot.findings.finding import Finding
 from bot.findings.stored import has_untested_commits, list_delivered_commits

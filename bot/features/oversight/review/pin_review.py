@@ -6,9 +6,9 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import PinProgress
 from bot.features.pulls.checks.rendering import find_head_commit
-from bot.features.pulls.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.prediction import pin_stored_pulls
-from bot.features.pulls.merging.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
+from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MergeStage, PinnedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_stage

@@ -20,18 +20,18 @@ from bot.features.pulls.checks.rendering import (
     find_head_commit,
 )
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
-from bot.features.pulls.merging.check_waivers import find_requested_item
 from bot.features.pulls.merging.commands import is_new_comment_by_person, make_read_round, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
-from bot.features.pulls.merging.listing import may_merge
-from bot.features.pulls.merging.prediction import fetch_thorough_prediction, predict_from_state
-from bot.features.pulls.merging.prediction_data import MergePrediction
-from bot.features.pulls.merging.prediction_texts import ExplainedOrder, explain_order
-from bot.features.pulls.merging.rehearsal_texts import list_pin_repos
+from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
+from bot.features.pulls.merging.predicting.listing import may_merge
+from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
+from bot.features.pulls.merging.predicting.prediction_texts import ExplainedOrder, explain_order
 from bot.features.pulls.merging.replies import render_pins
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
-from bot.features.pulls.merging.testers import preview_merge_test
+from bot.features.pulls.merging.request.check_waivers import find_requested_item
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS, find_open_pulls
+from bot.features.pulls.merging.testing.testers import preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
 from bot.findings.finding import Finding
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item

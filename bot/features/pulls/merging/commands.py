@@ -16,19 +16,19 @@ from bot.commands.canonical import format_reference
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
-from bot.features.pulls.merging.arguments import NamedRelease
-from bot.features.pulls.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
-from bot.features.pulls.merging.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
 from bot.features.pulls.merging.findings.shown import fetch_shown_warnings, list_warning_keys
-from bot.features.pulls.merging.list_size import fits_into_one_entry
-from bot.features.pulls.merging.listing import MergeListing, add_observed_findings, fetch_merge_listing, may_merge
-from bot.features.pulls.merging.observed_findings import ObservedFinding
-from bot.features.pulls.merging.outages import read_without_failing_repos
+from bot.features.pulls.merging.guards.outages import read_without_failing_repos
+from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
 from bot.features.pulls.merging.outside.announcing import add_outside_users
-from bot.features.pulls.merging.prediction import fetch_prediction
-from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut
-from bot.features.pulls.merging.remote_repository import MergeablePull, find_remote_repository
+from bot.features.pulls.merging.predicting.listing import (
+    MergeListing,
+    add_observed_findings,
+    fetch_merge_listing,
+    may_merge,
+)
+from bot.features.pulls.merging.predicting.prediction import fetch_prediction
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
 from bot.features.pulls.merging.replies import (
     LongListRefused,
     MergeAccepted,
@@ -39,9 +39,14 @@ from bot.features.pulls.merging.replies import (
     ReleaseRefused,
     foresee_halts,
 )
+from bot.features.pulls.merging.request.arguments import NamedRelease
+from bot.features.pulls.merging.request.check_waivers import Waivers, list_stray_waivers, waive_checks
+from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME, MergeEnded, MergeReported, MergeRequested
+from bot.features.pulls.merging.request.list_size import fits_into_one_entry
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.rules import list_cancellations
-from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.write import is_merge_under_way
+from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.findings.finding import Finding
 from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome

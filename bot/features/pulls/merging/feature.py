@@ -1,12 +1,14 @@
 """Declares the feature that merges pull requests in order."""
 
-from bot.features.pulls.merging import commands, landing_facts, plan_closing, rules, write
-from bot.features.pulls.merging.facts import FOLDS
-from bot.features.pulls.merging.landing_worker import LandingWatcher
+from bot.features.pulls.merging import commands, rules
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS
-from bot.features.pulls.merging.stop_worker import StopWatcher
+from bot.features.pulls.merging.request import landing_facts, plan_closing
+from bot.features.pulls.merging.request.facts import FOLDS
 from bot.features.pulls.merging.texts import LOG_DESCRIPTIONS
-from bot.features.pulls.merging.worker import MergeWatcher
+from bot.features.pulls.merging.workers import write
+from bot.features.pulls.merging.workers.landing_worker import LandingWatcher
+from bot.features.pulls.merging.workers.stop_worker import StopWatcher
+from bot.features.pulls.merging.workers.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS

@@ -3,7 +3,7 @@
 from functools import partial
 
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
-from bot.features.pulls.merging.arguments import (
+from bot.features.pulls.merging.request.arguments import (
     ClosePlan,
     JudgeChecks,
     JudgedChecks,

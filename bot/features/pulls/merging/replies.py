@@ -6,7 +6,6 @@ from typing import ClassVar
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.arguments import MAX_DETAILED_PULLS
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
 from bot.features.pulls.merging.findings.shown import (
@@ -15,20 +14,21 @@ from bot.features.pulls.merging.findings.shown import (
     list_warning_keys,
     render_warning_mark,
 )
-from bot.features.pulls.merging.observed_findings import ObservedFinding
-from bot.features.pulls.merging.outages import is_landing_overdue
-from bot.features.pulls.merging.pin_texts import announce_pins
-from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut
-from bot.features.pulls.merging.progress.summary import summarize_merge
-from bot.features.pulls.merging.rehearsal_texts import (
+from bot.features.pulls.merging.guards.outages import is_landing_overdue
+from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
+from bot.features.pulls.merging.pins.pin_texts import announce_pins
+from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
     describe_moved_pins,
     describe_old_pins,
     list_pin_findings,
     name_unshown_findings,
 )
-from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.tested_texts import (
+from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.request.arguments import MAX_DETAILED_PULLS
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut
+from bot.features.pulls.merging.request.selection import find_open_pulls
+from bot.features.pulls.merging.testing.tested_texts import (
     announce_test,
     announce_update,
     explain_merged_gap,

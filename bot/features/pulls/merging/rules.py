@@ -3,7 +3,8 @@
 from collections.abc import Collection, Iterator
 
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.facts import (
+from bot.features.pulls.merging.replies import MergeFinished
+from bot.features.pulls.merging.request.facts import (
     MergeCalled,
     MergeCleared,
     MergeEnded,
@@ -16,8 +17,7 @@ from bot.features.pulls.merging.facts import (
     MergeWaitNoted,
     find_pinned_pull,
 )
-from bot.features.pulls.merging.replies import MergeFinished
-from bot.features.pulls.merging.write import MergePull
+from bot.features.pulls.merging.workers.write import MergePull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply

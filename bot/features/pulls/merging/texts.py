@@ -4,18 +4,19 @@ from collections.abc import Callable, Iterable
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, PinStage
-from bot.features.pulls.merging import facts
-from bot.features.pulls.merging.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
-from bot.features.pulls.merging.dropped_work import build_drop_note
-from bot.features.pulls.merging.ended_stops import can_recheck
-from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
+from bot.features.pulls.merging.observed.dropped_work import build_drop_note
 from bot.features.pulls.merging.outside.texts import explain_user_stop
-from bot.features.pulls.merging.pin_texts import describe_pin_stage
-from bot.features.pulls.merging.prediction_data import HaltedPull, LeftOut, OmissionReason
-from bot.features.pulls.merging.repair_advice import may_offer_repair
-from bot.features.pulls.merging.selection import list_pulls_in_cycle
-from bot.features.pulls.merging.tested_texts import (
+from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
+from bot.features.pulls.merging.request import facts
+from bot.features.pulls.merging.request.check_waivers import find_requested_item, format_command_without_ci
+from bot.features.pulls.merging.request.ended_stops import can_recheck
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, OmissionReason
+from bot.features.pulls.merging.request.repair_advice import may_offer_repair
+from bot.features.pulls.merging.request.selection import list_pulls_in_cycle
+from bot.features.pulls.merging.request.texts import render_merge_command
+from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
+from bot.features.pulls.merging.testing.tested_texts import (
     describe_failures,
     describe_gap,
     explain_doubts,
@@ -236,10 +237,9 @@ def _is_by_script(pull: IssueId, state: State) -> bool:
 
 def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say how this reader asks for the merge of ``item`` again: in its thread, or on the terminal."""
-    thread = audience.render_item_link(item) if audience.where else ""
     request = MERGE_REQUESTS.of(audience.state).get(item)
     options = " --without-ci" if request and request.without_ci else ""
-    return TEXTS[language].how_to_ask(name=str(get_issue_ref(audience.state, item)), thread=thread, options=options)
+    return render_merge_command(item, audience, language, options)
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:

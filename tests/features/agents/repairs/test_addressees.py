@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Permission, UserId
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import User
 from bot.record.clients import AgentAttemptEnding

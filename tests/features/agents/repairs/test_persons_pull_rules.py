@@ -15,7 +15,7 @@ from bot.features.agents.repairs.tracking import track_repairs
 from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled, decide_merge_test
 from bot.features.agents.runs.service.jobs.pins import _find_due_pins
-from bot.features.pulls.merging.repair_advice import may_offer_repair
+from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
 from bot.record.policy import Agent

@@ -9,7 +9,7 @@ from bot.features.agents.repairs.persons_pulls import PushObstacle, fetch_push_o
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.oversight.review.issue_review import describe_issue
-from bot.features.pulls.merging.testers import describe_test_job
+from bot.features.pulls.merging.testing.testers import describe_test_job
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding

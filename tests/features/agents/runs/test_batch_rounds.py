@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.record.clients import AgentAttemptEnding

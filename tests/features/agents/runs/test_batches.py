@@ -17,7 +17,7 @@ from bot.features.agents.split.editing import write_fields
 from bot.features.agents.split.facts import SplitPart, list_awaited_parts
 from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.record.clients import AgentAttemptEnding

@@ -5,7 +5,7 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, RepoName
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.record.clients import AgentAttemptEnding

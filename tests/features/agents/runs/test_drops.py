@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.agents.runs.released.arguments import ListChores
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.runner_api.drops import DropIssue, ReportRevert
 from bot.runner_api.runs import Enroll

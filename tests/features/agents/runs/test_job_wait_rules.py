@@ -8,7 +8,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.jobs.moving_merges import MAX_SHORT_CI, list_moving_pulls
 from bot.features.agents.runs.jobs.waits import GRACE_CHECKS, RETURN_CHECKS, _find_untold_request, settle_wait
-from bot.features.pulls.merging.texts import TEXTS
+from bot.features.pulls.merging.testing.job_wait_texts import TEXTS
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.jobs.board import MAX_UNLEASED_CHECKS, JobBoard
 from bot.orchestrator.jobs.job import Job

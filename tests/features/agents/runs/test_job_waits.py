@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.features.agents.runs.jobs.waits import MAX_AGE_FOR_COMMENT, JobWaitSeen, decide_job_wait
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.drops import DropIssue, FollowDrop

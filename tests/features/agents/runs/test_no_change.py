@@ -8,7 +8,7 @@ from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.agents.tools import holds
 from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Answer, Ask

@@ -6,9 +6,9 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.features.agents.runs.turns.texts import render_turn
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.pulls.merging.candidate import MergeCandidate
-from bot.features.pulls.merging.stored_facts import collect_pull_facts
+from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.commits import found, tip

@@ -10,7 +10,7 @@ from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.agents.runs.comment.feature import render_run_comment
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.replies import render_reply
 from bot.record.clients import AgentAttemptEnding

@@ -13,7 +13,7 @@ from bot.features.agents.split.wishes import watcher
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
-from bot.features.pulls.merging.later_words import is_overruled
+from bot.features.pulls.merging.observed.later_words import is_overruled
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.runner_api.agent_tools import Context

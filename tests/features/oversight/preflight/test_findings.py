@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Language, RepoName, Visibility
-from bot.features.pulls.merging.branch_rules import BranchProtection
+from bot.features.pulls.merging.remote.branch_rules import BranchProtection
 from bot.github.objects import parse_shape
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested

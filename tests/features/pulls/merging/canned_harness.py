@@ -4,10 +4,10 @@ import asyncio
 from datetime import UTC, datetime
 
 from bot.basics.vocabulary import ItemKind, ItemState, Permission, Relation, RepoName, Visibility
-from bot.features.pulls.merging.candidate import MergeCandidate
-from bot.features.pulls.merging.fact_reader import FactReader
-from bot.features.pulls.merging.remote_repository import find_remote_repository
-from bot.features.pulls.merging.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.predicting.fact_reader import FactReader
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
+from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.port import GitHubAnswer
 from bot.github.read_round import ReadRound, run_in_turn
 from bot.orchestrator.say.audience import Audience

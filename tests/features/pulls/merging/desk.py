@@ -6,7 +6,7 @@ The issue of each pull request depends on the issue of the previous one.
 from dataclasses import replace
 
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR_GRANT

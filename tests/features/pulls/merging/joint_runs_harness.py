@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 
 
 def request_merge(harness, item, *, settles=True):

@@ -1,10 +1,10 @@
 """Builds the facts of a merge by hand. By default all is read, and nothing holds a pull request."""
 
 from bot.basics.vocabulary import HOUR, IssueId
-from bot.features.pulls.merging.candidate import Halt
-from bot.features.pulls.merging.check_reports import PullChecks
-from bot.features.pulls.merging.ci_results import CiResults
-from bot.features.pulls.merging.pull_facts import FactGroup, MergeFacts, PullFacts, PullState
+from bot.features.pulls.merging.checks.check_reports import PullChecks
+from bot.features.pulls.merging.checks.ci_results import CiResults
+from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts, PullState
+from bot.features.pulls.merging.request.candidate import Halt
 from bot.record.snapshots import Actor
 from bot.state.check_judge import CheckOutcome, CheckResult, judge_checks
 from bot.state.feature_tables.merges import ALREADY_READY, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull

@@ -1,6 +1,6 @@
 """Starts and follows a request to merge, and changes the base branch of a pull request."""
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import found

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner_api.agent_tools import Context
 from bot.state.feature_tables.claims import CLAIMS

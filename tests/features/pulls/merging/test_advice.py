@@ -13,8 +13,8 @@ from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.plan_command import PlanShown
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge
-from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.texts import describe_stage
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested

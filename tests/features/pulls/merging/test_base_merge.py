@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Permission
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
-from bot.features.pulls.merging.base_merge import merges_only_base
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.base_merge import merges_only_base
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.runs.lab import shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By
@@ -201,5 +201,5 @@ async def test_merge_commit_with_anything_more_is_refused(forgery):
 )
 async def test_merge_commit_that_is_too_large_to_read_is_refused(limit, needed, monkeypatch):
     for allowed in (needed, needed - 1):
-        monkeypatch.setattr(f"bot.features.pulls.merging.base_merge.{limit}", allowed)
+        monkeypatch.setattr(f"bot.features.pulls.merging.remote.base_merge.{limit}", allowed)
         assert await is_accepted() is (allowed == needed)

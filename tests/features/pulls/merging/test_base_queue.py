@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import HOUR, IssueId
-from bot.features.pulls.merging.base_queue import judge_queue
-from bot.features.pulls.merging.candidate import UpdateBranch
+from bot.features.pulls.merging.guards.base_queue import judge_queue
+from bot.features.pulls.merging.request.candidate import UpdateBranch
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan
 from tests.features.pulls.merging.canned_harness import CannedDesk, pin

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.basics.vocabulary import DAY, HOUR
-from bot.features.pulls.merging.landing_inspection import inspect_landing
+from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
 from bot.state.feature_tables.landings import LANDINGS, Landing, LandingFindings
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, show_branch
 from tests.features.pulls.merging.judge_harness import LIB, NOW, list_rows

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import FOREVER
-from bot.features.pulls.merging.candidate import WAIT, WAIT_FOR_GITHUB
-from bot.features.pulls.merging.check_guard import find_check_halt, judge_merge_state
+from bot.features.pulls.merging.guards.check_guard import find_check_halt, judge_merge_state
+from bot.features.pulls.merging.request.candidate import WAIT, WAIT_FOR_GITHUB
 from tests.features.pulls.merging.judge_harness import (
     ASKED_AT,
     NOW,

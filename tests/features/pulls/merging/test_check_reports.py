@@ -6,9 +6,9 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
-from bot.features.pulls.merging.check_reports import fetch_branch_commit_report
-from bot.features.pulls.merging.ci_results import fetch_ci_results
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.checks.check_reports import fetch_branch_commit_report
+from bot.features.pulls.merging.checks.ci_results import fetch_ci_results
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.port import GitHubAnswer
 from bot.state.check_judge import judge_checks
 from tests.features.pulls.merging.canned_harness import CannedDesk

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import HOUR, Language
 from bot.cli.plans.review import show_review
-from bot.features.pulls.merging.arguments import CheckSummary, JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.arguments import CheckSummary, JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.journal import Requested

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts

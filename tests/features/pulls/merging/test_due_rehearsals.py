@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import ItemState, PinKind
-from bot.features.pulls.merging.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
 from bot.record.pins import PinRehearsal
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin

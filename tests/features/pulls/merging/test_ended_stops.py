@@ -6,8 +6,8 @@ import pytest
 
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
-from bot.features.pulls.merging.ended_stops import NO_STOP, recheck_stops
-from bot.features.pulls.merging.prediction_data import HaltedPull, MergePrediction
+from bot.features.pulls.merging.request.ended_stops import NO_STOP, recheck_stops
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, MergePrediction
 from bot.features.pulls.merging.texts import describe_stage
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience

@@ -8,10 +8,17 @@ import pytest
 from bot.basics.vocabulary import FOREVER, IssueId, ItemState, Language, Permission, PinKind, PinStage, Relation
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.features.pulls.checks.facts import DependenciesWaived
-from bot.features.pulls.merging.candidate import WAIT, AnnouncedCommit, MarkReady, Merged, ReadyToMerge, UpdateBranch
-from bot.features.pulls.merging.listing import fetch_merge_listing
-from bot.features.pulls.merging.prediction import fetch_prediction, predict_from_state
-from bot.features.pulls.merging.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.predicting.prediction import fetch_prediction, predict_from_state
+from bot.features.pulls.merging.request.candidate import (
+    WAIT,
+    AnnouncedCommit,
+    MarkReady,
+    Merged,
+    ReadyToMerge,
+    UpdateBranch,
+)
 from bot.features.pulls.merging.texts import explain_halt
 from bot.features.pulls.merging.tools.service import fetch_judged_listing
 from bot.github.read_round import ReadRound, run_in_turn
@@ -243,7 +250,7 @@ def test_dependency_that_is_waived_or_done_holds_nothing_when_its_merge_stops(is
 def test_merge_waits_while_it_would_close_an_issue_whose_work_was_taken_out(
     issue_state, has_keyword, next_step, monkeypatch
 ):
-    monkeypatch.setattr("bot.features.pulls.merging.stored_facts.is_closed_by_github", lambda *_: has_keyword)
+    monkeypatch.setattr("bot.features.pulls.merging.guards.stored_facts.is_closed_by_github", lambda *_: has_keyword)
     desk = CannedDesk()
     desk.observe(ISSUE, issue_state, ASKED_AT)
     desk.put(REMOVED_WORK, ISSUE, RemovedWork(LIB))
@@ -386,7 +393,7 @@ def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_p
         assert commits_and_packages == (HEAD, NEW, [("uv", "lib")], "main")
         return set() if is_only_pins else None
 
-    monkeypatch.setattr("bot.features.pulls.merging.pin_commit.fetch_package_changes", read_diff)
+    monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.fetch_package_changes", read_diff)
     desk = CannedDesk(pin(**pinned), answers={PULL: show_pull(head=NEW)})
     if parent:
         desk.put(PULL_TESTS, LIB, PullTests((CommitResult(NEW, TIP, "kilo", moved_from=parent),)))
@@ -399,7 +406,7 @@ def test_new_head_is_covered_only_if_it_is_the_announced_merge_of_the_base(may_u
         assert commits_and_base == (HEAD, NEW, "main")
         return is_only_base
 
-    monkeypatch.setattr("bot.features.pulls.merging.fact_reader.merges_only_base", read_trees)
+    monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.merges_only_base", read_trees)
     next_step = CannedDesk(pin(may_update=may_update), answers={PULL: show_pull(head=NEW)}).judge()
     assert next_step == (AnnouncedCommit(NEW, merges_base=True) if may_update and is_only_base else stop("new-commit"))
 

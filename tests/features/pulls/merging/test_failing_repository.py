@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.pulls.merging.arguments import RequestMerge
-from bot.features.pulls.merging.facts import REQUEST_LIFETIME
-from bot.features.pulls.merging.write import list_pending_merges
+from bot.features.pulls.merging.request.arguments import RequestMerge
+from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME
+from bot.features.pulls.merging.workers.write import list_pending_merges
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names

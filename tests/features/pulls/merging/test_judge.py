@@ -3,7 +3,9 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, FOREVER, PinStage
-from bot.features.pulls.merging.candidate import (
+from bot.features.pulls.merging.guards.judge import Unread, find_next_step, judge_merge, list_related_pulls
+from bot.features.pulls.merging.guards.pull_facts import FactGroup
+from bot.features.pulls.merging.request.candidate import (
     WAIT,
     WAIT_FOR_GITHUB,
     AnnouncedCommit,
@@ -12,8 +14,6 @@ from bot.features.pulls.merging.candidate import (
     ReadyToMerge,
     UpdateBranch,
 )
-from bot.features.pulls.merging.judge import Unread, find_next_step, judge_merge, list_related_pulls
-from bot.features.pulls.merging.pull_facts import FactGroup
 from bot.state.feature_tables.landings import BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import MergeStage
 from tests.features.pulls.merging.judge_harness import (

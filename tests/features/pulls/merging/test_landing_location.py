@@ -6,8 +6,8 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.landing_location import locate_landing
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.landings.landing_location import locate_landing
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.lab.git_hosting.git_server import serve_git
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts

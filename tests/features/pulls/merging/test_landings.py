@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import DAY, Language, RepoName
 from bot.features.oversight.awareness.needs import NeedKind, describe_entry
 from bot.features.oversight.awareness.news.events import list_events
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.state.feature_tables.landings import LANDINGS

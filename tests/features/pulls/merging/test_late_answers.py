@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bot.features.oversight.awareness.needs import describe_entry
-from bot.features.pulls.merging.arguments import ListMerge
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.endpoints import pulls
 from bot.lab.sandbox.world import World

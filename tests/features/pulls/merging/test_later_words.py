@@ -4,8 +4,8 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Permission
-from bot.features.pulls.merging.arguments import ListMerge
-from bot.features.pulls.merging.write import is_merge_under_way
+from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule

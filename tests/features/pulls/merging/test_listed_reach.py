@@ -6,9 +6,9 @@ import pytest
 
 from bot.basics.vocabulary import ChangeReach, PinKind
 from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
-from bot.features.pulls.merging.listing import fetch_merge_listing
-from bot.features.pulls.merging.prediction import fetch_prediction
-from bot.features.pulls.merging.reading_ahead import read_ahead_for_listing
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.predicting.prediction import fetch_prediction
+from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_listing
 from bot.features.pulls.merging.tools.service import describe_merge, fetch_judged_listing
 from bot.github.files.comparison import MAX_COMPARISON_FILES
 from bot.github.read_round import ReadRound, run_in_turn

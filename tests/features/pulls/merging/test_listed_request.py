@@ -7,12 +7,12 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Relation
-from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
-from bot.features.pulls.merging.check_waivers import format_command_without_ci
-from bot.features.pulls.merging.dropped_work import fetch_dropped_issues, list_dropped_issues
-from bot.features.pulls.merging.listing import fetch_merge_listing
-from bot.features.pulls.merging.observed_findings import add_removal_findings
-from bot.features.pulls.merging.selection import select_pulls
+from bot.features.pulls.merging.observed.dropped_work import fetch_dropped_issues, list_dropped_issues
+from bot.features.pulls.merging.observed.observed_findings import add_removal_findings
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
+from bot.features.pulls.merging.request.check_waivers import format_command_without_ci
+from bot.features.pulls.merging.request.selection import select_pulls
 from bot.features.pulls.merging.tools.service import request_merge
 from bot.record.policy import Agent, Policy
 from bot.record.snapshots import Actor

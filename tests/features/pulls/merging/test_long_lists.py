@@ -6,8 +6,8 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId
 from bot.cli.plans.merge import describe_merge_list
 from bot.cli.plans.merge_summary import describe_shared_lines
-from bot.features.pulls.merging.arguments import MergeList, MergeListRow
 from bot.features.pulls.merging.replies import MergeAccepted
+from bot.features.pulls.merging.request.arguments import MergeList, MergeListRow
 from bot.record.codec import to_bytes
 from bot.record.entry import MAX_ENTRY_BYTES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeTestPlan, PinnedPull
@@ -33,7 +33,7 @@ def test_decision_on_a_comment_has_room_for_three_lists_of_200_pull_requests():
 
 @pytest.mark.slow
 def test_list_that_is_too_long_for_the_log_is_refused_in_a_comment_and_on_the_terminal(monkeypatch):
-    monkeypatch.setattr("bot.features.pulls.merging.list_size.MAX_LIST_BYTES", 500)
+    monkeypatch.setattr("bot.features.pulls.merging.request.list_size.MAX_LIST_BYTES", 500)
     desk = MergeHarness()
     desk.comment_and_settle("anna", desk.plan, "/ecos merge")
     assert "too long" in desk.read_last_comment()

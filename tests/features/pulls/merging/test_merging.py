@@ -8,8 +8,8 @@ from bot.api.operation import CallerRight, Tool
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, Permission
 from bot.config.policy import compute_policy_hash
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github import ci
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore

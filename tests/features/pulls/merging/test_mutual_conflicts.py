@@ -6,11 +6,11 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.arguments import ListMerge
-from bot.features.pulls.merging.candidate import WAIT, ReadyToMerge
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
-from bot.features.pulls.merging.judge import Unread, find_next_step, judge_merge
-from bot.features.pulls.merging.pull_facts import FactGroup, MutualConflict
+from bot.features.pulls.merging.guards.judge import Unread, find_next_step, judge_merge
+from bot.features.pulls.merging.guards.pull_facts import FactGroup, MutualConflict
+from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.features.pulls.merging.request.candidate import WAIT, ReadyToMerge
 from bot.github.files.comparison import ChangedFile
 from bot.github.files.patch_conflicts import list_conflicting_paths
 from bot.lab.sandbox import acts

@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip
 from bot.messaging.tokens import OPERATOR_GRANT

@@ -11,10 +11,10 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language, PinStage, Visibility
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
-from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
-from bot.features.pulls.merging.check_waivers import format_command_without_ci
-from bot.features.pulls.merging.listing import fetch_merge_listing
-from bot.features.pulls.merging.pin_choice import plan_pins
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
+from bot.features.pulls.merging.request.check_waivers import format_command_without_ci
+from bot.features.pulls.merging.request.pin_choice import plan_pins
 from bot.features.pulls.merging.tools.service import ListOutdated, describe_merge, request_merge
 from bot.lab.sandbox import acts
 from bot.record.fact import RepositoryObserved

@@ -10,8 +10,8 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId
-from bot.features.pulls.merging.pin_commit import MAX_CHANGED_PATHS, MAX_MANIFEST_BYTES, fetch_package_changes
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.pins.pin_commit import MAX_CHANGED_PATHS, MAX_MANIFEST_BYTES, fetch_package_changes
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
 from bot.lab.git_hosting.repositories import Repositories
 from bot.lab.runs.lab import TOKEN, run_lab, shop
@@ -207,7 +207,7 @@ async def test_a_large_lock_file_is_read_up_to_the_limit(hub: Hub, padding: int,
 
 
 async def test_manifests_above_the_limit_are_refused(hub: Hub, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.features.pulls.merging.pin_commit.MAX_MANIFEST_BYTES", 10)
+    monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.MAX_MANIFEST_BYTES", 10)
     assert not await hub.is_accepted(PACKAGE_MOVE, PROJECT)
 
 

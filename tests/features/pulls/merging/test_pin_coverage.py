@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import PinKind
-from bot.features.pulls.merging.candidate import AnnouncedCommit
-from bot.features.pulls.merging.pin_coverage import are_changes_covered, judge_new_rehearsal, list_unshown_changes
+from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered, judge_new_rehearsal, list_unshown_changes
+from bot.features.pulls.merging.request.candidate import AnnouncedCommit
 from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
@@ -105,7 +105,7 @@ def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_s
     async def read_diff(*_):
         return {LIBRARY, UNITS}
 
-    monkeypatch.setattr("bot.features.pulls.merging.pin_commit.fetch_package_changes", read_diff)
+    monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.fetch_package_changes", read_diff)
     assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_step
 
 

@@ -10,11 +10,11 @@ from bot.cli.plans.merge_summary import describe_summary
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
-from bot.features.pulls.merging.listing import MergeListing
-from bot.features.pulls.merging.pin_choice import plan_pins
-from bot.features.pulls.merging.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
+from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
+from bot.features.pulls.merging.request.pin_choice import plan_pins
 from bot.features.pulls.merging.tools.service import describe_merge
 from bot.record.fact import RepositoryObserved
 from bot.record.pins import KeptPin, PackageChange, PinRehearsal

@@ -10,8 +10,8 @@ from bot.basics.vocabulary import Language, RepoName
 from bot.cli.client.ledger import LedgerView
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.review.builder import describe_review
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge, RequestMerge
-from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge, RequestMerge
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.record.plain import from_plain

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import ItemState, Permission
 from bot.cli.main import main
 from bot.cli.plans import merge as cli
 from bot.cli.plans import merge_summary
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.pulls.merging.desk import FIRST, THIRD, MergeHarness

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from bot.basics.errors import Outage, UserMistake
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore

@@ -12,7 +12,7 @@ import pytest
 
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.oversight.awareness.needs import describe_entry
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import WHY_UNSTARTED
 from bot.lab.sandbox.model.commits import tip

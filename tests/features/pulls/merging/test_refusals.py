@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 

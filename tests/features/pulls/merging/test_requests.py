@@ -8,9 +8,15 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, PinKind, Relation
-from bot.features.pulls.merging.arguments import RequestMerge, ShownPull
 from bot.features.pulls.merging.commands import COMMAND_HANDLER, NEEDS, Merge, MergeListed, UnprovenHead
-from bot.features.pulls.merging.facts import MergeCleared, MergeEnded, MergeHeadMoved, MergeRequested, MergeStepDue
+from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
+from bot.features.pulls.merging.request.facts import (
+    MergeCleared,
+    MergeEnded,
+    MergeHeadMoved,
+    MergeRequested,
+    MergeStepDue,
+)
 from bot.features.pulls.merging.rules import decide_merging, list_cancellations
 from bot.features.pulls.merging.tools import service
 from bot.github.own.agent_mark import render_agent_mark

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.replica.harness import parse_issue_name

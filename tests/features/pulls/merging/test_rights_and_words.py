@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import IssueId, Relation
-from bot.features.pulls.merging.later_words import is_overruled, judge_unread_words
-from bot.features.pulls.merging.listing import fetch_merge_listing, may_merge
+from bot.features.pulls.merging.observed.later_words import is_overruled, judge_unread_words
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing, may_merge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.snapshots import Actor

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness

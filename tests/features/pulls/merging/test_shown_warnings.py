@@ -13,7 +13,7 @@ from bot.features.pulls.merging.findings.shown import (
     render_warning_mark,
     was_readable_before,
 )
-from bot.features.pulls.merging.observed_findings import CitedComment, ObservedFinding
+from bot.features.pulls.merging.observed.observed_findings import CitedComment, ObservedFinding
 from bot.features.pulls.merging.replies import MergeAccepted, render_merge_list
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind

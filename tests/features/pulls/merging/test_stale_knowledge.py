@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import HOUR, RepoName
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge
-from bot.features.pulls.merging.check_guard import CHECKS_GRACE_PERIOD
+from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested

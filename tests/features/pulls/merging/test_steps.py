@@ -7,13 +7,13 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import DAY, ItemState, RepoName
-from bot.features.pulls.merging.candidate import WAIT_FOR_GITHUB, AnnouncedCommit
-from bot.features.pulls.merging.facts import MergeStepDue, MergeWaitChanged
-from bot.features.pulls.merging.landing_worker import _is_obsolete
-from bot.features.pulls.merging.outages import FailureTracker
-from bot.features.pulls.merging.sending import MergeOutcome, send_merge
-from bot.features.pulls.merging.worker import _add_next_step, _advance_request
-from bot.features.pulls.merging.write import MergePull, _record_outcome, _record_refusal
+from bot.features.pulls.merging.guards.outages import FailureTracker
+from bot.features.pulls.merging.remote.sending import MergeOutcome, send_merge
+from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, AnnouncedCommit
+from bot.features.pulls.merging.request.facts import MergeStepDue, MergeWaitChanged
+from bot.features.pulls.merging.workers.landing_worker import _is_obsolete
+from bot.features.pulls.merging.workers.worker import _add_next_step, _advance_request
+from bot.features.pulls.merging.workers.write import MergePull, _record_outcome, _record_refusal
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.github.read_round import run_in_turn
 from bot.github.writes.task import EarlierAttempts, TimedOutcome, WriteTask

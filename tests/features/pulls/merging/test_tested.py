@@ -11,11 +11,11 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans import merge as cli
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.pulls.merging.base_queue import MAX_TURN
-from bot.features.pulls.merging.tested_texts import describe_failures
-from bot.features.pulls.merging.testers import describe_test_job
-from bot.features.pulls.merging.write import is_merge_under_way
+from bot.features.pulls.merging.guards.base_queue import MAX_TURN
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.testing.tested_texts import describe_failures
+from bot.features.pulls.merging.testing.testers import describe_test_job
+from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip

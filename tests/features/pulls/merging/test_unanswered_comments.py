@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.plans.review import show_review
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.github.feedback import LIST_UNAVAILABLE, FeedbackReader
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts

@@ -7,8 +7,8 @@ import pytest
 
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import add_result
-from bot.features.pulls.merging.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
-from bot.features.pulls.merging.testers import must_test_later, plan_merge_test
+from bot.features.pulls.merging.testing.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
+from bot.features.pulls.merging.testing.testers import must_test_later, plan_merge_test
 from bot.record.pins import KeptPin, PinRehearsal
 from bot.state.feature_tables.merge_tests import (
     MERGE_TESTS,

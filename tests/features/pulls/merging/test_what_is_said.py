@@ -8,7 +8,7 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.main import main
 from bot.cli.plans import merge as cli
-from bot.features.pulls.merging.arguments import ListMerge, MergeList, RequestMerge
+from bot.features.pulls.merging.request.arguments import ListMerge, MergeList, RequestMerge
 from bot.lab.sandbox import acts
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.choice import mark_long_except

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import Language
 from bot.cli.plans.merge import describe_merge_list
 from bot.cli.plans.review import describe_checks
 from bot.features.oversight.awareness.needs import describe_entry
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.lab.sandbox.model.check_records import ACCOUNT_LOCKED, NEVER_STARTED, NO_RUNNER, WHY_UNSTARTED

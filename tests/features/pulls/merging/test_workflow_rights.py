@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.pulls.merging.arguments import ListMerge
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, MergeHarness, build_store
 

@@ -5,8 +5,8 @@ import asyncio
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.sending import MergeOutcome
-from bot.features.pulls.merging.write import WRITE, MergePull
+from bot.features.pulls.merging.remote.sending import MergeOutcome
+from bot.features.pulls.merging.workers.write import WRITE, MergePull
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.state.feature_tables.merges import MergeStage
 from tests.features.pulls.merging.canned_harness import (

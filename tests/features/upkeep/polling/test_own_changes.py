@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, HOUR, Instant, RepoName
-from bot.features.pulls.merging.arguments import RequestMerge
+from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.features.upkeep.polling.own_changes import find_repository_of_item_change
 from bot.features.upkeep.polling.schedule import PollSchedule
 from bot.github.port import Call

@@ -11,8 +11,8 @@ from pprint import pformat
 from unittest.mock import patch
 
 from bot.features.agents.runs.operations import TOGETHER
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.runs.lab import shop
 from bot.lab.runs.scripts import Step
 from bot.runner.agents.profile_keys import RepositorySteps

@@ -7,10 +7,10 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import fetch_plan_effects, is_whole_plan
 from bot.features.agents.runs.joint_rules import find_open_pull
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.dropped_work import fetch_issues_with_work, list_stated_issues
-from bot.features.pulls.merging.issue_states import fetch_issue
-from bot.features.pulls.merging.remote_repository import fetch_pull
+from bot.features.pulls.merging.observed.dropped_work import fetch_issues_with_work, list_stated_issues
+from bot.features.pulls.merging.remote.issue_states import fetch_issue
+from bot.features.pulls.merging.remote.remote_repository import fetch_pull
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items

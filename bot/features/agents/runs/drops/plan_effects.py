@@ -7,9 +7,9 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DroppedPart, DropRefusal, PlanEffects
 from bot.features.agents.split.facts import SPLITS
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.dropped_work import list_stated_issues
-from bot.features.pulls.merging.remote_repository import fetch_pull
+from bot.features.pulls.merging.observed.dropped_work import list_stated_issues
+from bot.features.pulls.merging.remote.remote_repository import fetch_pull
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items

@@ -22,8 +22,8 @@ from bot.features.agents.runs.removals.rules import decide_work_removal
 from bot.features.agents.split.facts import SPLITS, SplitUndone, hide_local_login
 from bot.features.plans.drafts.facts import DraftEnded, DraftEndReason
 from bot.features.plans.drafts.table import list_open_drafts
-from bot.features.pulls.merging.dropped_work import build_drop_note
-from bot.features.pulls.merging.facts import MergeEnded
+from bot.features.pulls.merging.observed.dropped_work import build_drop_note
+from bot.features.pulls.merging.request.facts import MergeEnded
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation

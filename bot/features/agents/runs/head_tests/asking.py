@@ -2,9 +2,9 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.orders import TrustedHeadSeen
-from bot.features.pulls.merging.listing import may_merge
-from bot.features.pulls.merging.remote_repository import find_remote_repository
-from bot.features.pulls.merging.testers import plan_merge_test
+from bot.features.pulls.merging.predicting.listing import may_merge
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
+from bot.features.pulls.merging.testing.testers import plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.findings.kinds import Weight
 from bot.findings.stored import KINDS_WITHOUT_TEST, list_pull_findings

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.commands import make_read_round
-from bot.features.pulls.merging.listing import may_merge
+from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources

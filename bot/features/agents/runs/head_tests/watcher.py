@@ -8,7 +8,7 @@ from bot.basics.vocabulary import HOUR, Instant, IssueId
 from bot.features.agents.runs.head_tests.check import is_check_pending
 from bot.features.agents.runs.head_tests.scheduling import describe_head_job, list_due_pulls
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
-from bot.features.pulls.merging.testers import describe_test_job, map_due_tests
+from bot.features.pulls.merging.testing.testers import describe_test_job, map_due_tests
 from bot.orchestrator.jobs.board import CHECK_INTERVAL, JobBoard
 from bot.orchestrator.jobs.job import Job
 from bot.orchestrator.sync.feature_worker import FeatureWorker

@@ -5,7 +5,7 @@ from operator import itemgetter
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
-from bot.features.pulls.merging.job_wait_texts import announce_job_wait
+from bot.features.pulls.merging.testing.job_wait_texts import announce_job_wait
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds

@@ -12,7 +12,7 @@ from bot.features.agents.runs.service.agent_callers import build_agent_caller, v
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.runs.service.jobs.takers import build_registration, name_registration, store_registration
 from bot.features.agents.runs.service.units import convert_limits_to_settings
-from bot.features.pulls.merging.testers import MERGE_TEST_KIND
+from bot.features.pulls.merging.testing.testers import MERGE_TEST_KIND
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, Readiness, Taker, TakerReviewer

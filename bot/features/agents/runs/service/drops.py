@@ -10,7 +10,7 @@ from bot.features.agents.runs.drops.effects import fetch_drop_effects
 from bot.features.agents.runs.drops.facts import DropCalled, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import can_be_closed
 from bot.features.agents.runs.drops.texts import describe_effects
-from bot.features.pulls.merging.job_wait_texts import explain_job_wait
+from bot.features.pulls.merging.testing.job_wait_texts import explain_job_wait
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.runner_api import drops as types

@@ -5,8 +5,8 @@ from bot.commands.arguments import ArgumentSlot
 from bot.features.agents.claims.holds.confirmation import CloseUnchanged
 from bot.features.agents.runs.steering.commands import CloseCommand, list_targets_of_person
 from bot.features.agents.runs.steering.refusals import RefusalReason, SteeringRefused
-from bot.features.pulls.merging.plan_closing import CloseMergedPlan
 from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.request.plan_closing import CloseMergedPlan
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,

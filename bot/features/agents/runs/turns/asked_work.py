@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turns.live_facts import Runner
-from bot.features.pulls.merging.dropped_work import list_pulls_with_dropped_work
+from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dropped_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import MARKS
 from bot.state.feature_tables.joint_runs import JOINT_RUNS

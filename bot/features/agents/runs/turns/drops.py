@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import Duration, IssueId, ItemState
 from bot.features.agents.runs.turn import Turn, TurnCause
-from bot.features.pulls.merging.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.state.feature_tables.drops import DROPS, DropStage, list_pending_drops
 from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.joint_runs import has_state

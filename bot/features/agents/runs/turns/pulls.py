@@ -3,7 +3,7 @@
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.result import is_result_pending
 from bot.features.agents.runs.turn import TurnCause
-from bot.features.pulls.merging.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.state.feature_tables.ci_runs import (
     CheckFailureCause,
     blame_failure,

@@ -6,8 +6,8 @@ from typing import TypedDict
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
-from bot.features.pulls.merging.dropped_work import list_dropped_issues
-from bot.features.pulls.merging.job_wait_texts import explain_untaken_job
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import COPY_PROFILE
 from bot.state.feature_tables.pull_tests import is_run_with_token

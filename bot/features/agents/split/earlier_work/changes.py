@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from bot.basics.frozen import dataclass
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.files.comparison import ChangedFile
 from bot.github.objects import GitHubShape
 from bot.github.port import Call

@@ -6,7 +6,7 @@ from functools import partial
 from bot.basics.vocabulary import FOREVER, IssueId, RepoId
 from bot.features.agents.split.names import get_mention_grammar, resolve_mention, resolve_repository_name
 from bot.features.agents.split.repositories import find_named_repositories
-from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.request.selection import find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import count_possible_mentions, find_line_mentions

@@ -12,7 +12,7 @@ from bot.crews.brief import Brief
 from bot.features.agents.split.code.tools import CodeTools
 from bot.features.agents.split.earlier_work.changes import fetch_changes, render_diff
 from bot.features.agents.split.earlier_work.mentions import find_named_items, list_item_with_parts
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code

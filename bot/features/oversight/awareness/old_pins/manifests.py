@@ -1,6 +1,6 @@
 """Reads the manifests and lock files of a default branch from GitHub, and the pins in them."""
 
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.record.pins import KeptPin
 from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.toolchain import Library, ProjectFiles

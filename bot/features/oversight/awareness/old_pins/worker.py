@@ -11,8 +11,8 @@ from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.features.oversight.awareness.old_pins.facts import OldPinsRead
 from bot.features.oversight.awareness.old_pins.manifests import ManifestReader, list_new_versions
 from bot.features.oversight.awareness.old_pins.rule import find_old_pins
-from bot.features.pulls.merging.pin_coverage import fetch_needed_merges
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.pins.pin_coverage import fetch_needed_merges
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext, run_in_thread
 from bot.orchestrator.runtime.freshness import can_repo_change

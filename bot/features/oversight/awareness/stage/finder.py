@@ -10,7 +10,7 @@ from bot.features.agents.runs.turns.progress import can_merge_go_on
 from bot.features.oversight.awareness.needs import find_proposals
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
-from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.request.selection import find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Turn
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
-from bot.features.pulls.merging.observed_findings import ObservedFinding
+from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
 from bot.record.action import RefreshItemAspect
 from bot.state.model import State
 from bot.state.tables import FeatureTable

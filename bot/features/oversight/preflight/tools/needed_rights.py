@@ -7,7 +7,7 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.features.oversight.preflight.tools.repositories import list_proposals
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.files.contents import build_contents_call
 from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.github.reader import require_answer

@@ -26,7 +26,7 @@ from bot.features.oversight.preflight.tools.repositories import (
 )
 from bot.features.oversight.preflight.tools.searches import CommandSearches
 from bot.features.oversight.preflight.write_limit import check_write_limit
-from bot.features.pulls.merging.remote_repository import RemoteRepository, find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted

@@ -21,7 +21,7 @@ from bot.features.oversight.review.issue_review import (
 )
 from bot.features.pulls.checks.rendering import find_head_commit
 from bot.features.pulls.merging.harms import is_visible
-from bot.features.pulls.merging.selection import find_open_pulls, sort_for_merging
+from bot.features.pulls.merging.request.selection import find_open_pulls, sort_for_merging
 from bot.findings.kinds import Verdict
 from bot.findings.markdown import render_reasons, render_remarks
 from bot.findings.wording import word_objections

@@ -21,7 +21,7 @@ from bot.features.oversight.review.plan_comment.evidence import (
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings
 from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
-from bot.features.pulls.merging.prediction import predict_from_state
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, render_merge_list, say_how_to_close
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage

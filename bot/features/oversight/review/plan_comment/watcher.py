@@ -16,9 +16,9 @@ from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
 from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
-from bot.features.pulls.merging.observed_findings import ObservedFinding, list_comment_findings
-from bot.features.pulls.merging.outdated_copies import fetch_copy_findings
-from bot.features.pulls.merging.selection import find_open_pulls
+from bot.features.pulls.merging.observed.observed_findings import ObservedFinding, list_comment_findings
+from bot.features.pulls.merging.observed.outdated_copies import fetch_copy_findings
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.findings.kinds import FindingKind
 from bot.github.limits import MINUTE
 from bot.github.read_round import ReadRound, run_in_turn

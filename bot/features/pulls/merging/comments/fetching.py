@@ -10,7 +10,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, IssueRef, RepoId
 from bot.features.pulls.merging.comments.rule import ThreadComment, ThreadKind
 from bot.features.pulls.merging.comments.threads import Thread
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.changes import ListEndpoint, Review
 from bot.github.feedback import LIST_UNAVAILABLE, MAX_PAGES, FeedbackReader, LineComment
 from bot.github.objects import Comment, to_actor, to_instant

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.comments.rule import (
     list_standing_comments,
 )
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
-from bot.features.pulls.merging.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.read_round import ReadRound
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS

@@ -3,8 +3,8 @@
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FOREVER, IssueId
 from bot.features.pulls.merging.comments.rule import Recipient, ThreadKind
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.selection import find_open_pulls, find_parts
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
+from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason

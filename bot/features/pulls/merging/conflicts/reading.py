@@ -7,9 +7,9 @@ import dataclasses
 from collections.abc import Collection
 
 from bot.basics.errors import Outage
-from bot.features.pulls.merging.candidate import MergeCandidate
-from bot.features.pulls.merging.pull_facts import MutualConflict
-from bot.features.pulls.merging.remote_repository import RemoteRepository
+from bot.features.pulls.merging.guards.pull_facts import MutualConflict
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
+from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.files.comparison import CommitComparison, build_comparison_call, read_comparison
 from bot.github.files.patch_conflicts import list_conflicting_paths, list_paths
 from bot.github.read_round import forget_failure

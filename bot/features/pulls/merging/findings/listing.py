@@ -6,13 +6,13 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
-from bot.features.pulls.merging.dropped_work import list_drop_findings
 from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
-from bot.features.pulls.merging.listing import judge_completion
-from bot.features.pulls.merging.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
+from bot.features.pulls.merging.observed.dropped_work import list_drop_findings
+from bot.features.pulls.merging.observed.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
 from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
-from bot.features.pulls.merging.prediction import pin_stored_pulls
-from bot.features.pulls.merging.prediction_data import MergePrediction
+from bot.features.pulls.merging.predicting.listing import judge_completion
+from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_issue_findings, read_plan_objections

@@ -10,9 +10,9 @@ from hashlib import sha256
 
 from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.pulls.merging.outside.announcing import list_finding_keys
-from bot.features.pulls.merging.pin_choice import digest_findings
-from bot.features.pulls.merging.remote_repository import find_remote_repository
-from bot.features.pulls.merging.tested_texts import list_test_doubts
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
+from bot.features.pulls.merging.request.pin_choice import digest_findings
+from bot.features.pulls.merging.testing.tested_texts import list_test_doubts
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.github.changes import ChangedComment, ListEndpoint

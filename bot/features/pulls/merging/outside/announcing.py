@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
-from bot.features.pulls.merging.testers import describe_test_job, is_registered_for_job
+from bot.features.pulls.merging.testing.testers import describe_test_job, is_registered_for_job
 from bot.orchestrator.jobs.job import Job, TestedCommands
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.state.feature_tables.merge_tests import (

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import PinStage
-from bot.features.pulls.merging.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.outside.announcing import list_pulls_reaching
-from bot.features.pulls.merging.tested import FilesAfterMerges
+from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
+from bot.features.pulls.merging.testing.tested import FilesAfterMerges
 from bot.github.pulls import Send
 from bot.state.feature_tables.merge_tests import (
     MergeTest,

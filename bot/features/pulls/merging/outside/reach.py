@@ -6,7 +6,7 @@ from contextlib import suppress
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import ChangeReach, IssueId
 from bot.features.pulls.merging.outside.texts import map_unread_repos
-from bot.features.pulls.merging.remote_repository import MergeablePull, find_remote_repository
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
 from bot.github.files.comparison import build_comparison_call, read_comparison
 from bot.github.pulls import Send
 from bot.github.read_round import forget_failure

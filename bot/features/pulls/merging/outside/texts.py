@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, RepoId
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.tested_texts import describe_failures
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
+from bot.features.pulls.merging.testing.tested_texts import describe_failures
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import OutsideUser, PinnedPull

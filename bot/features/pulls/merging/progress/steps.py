@@ -1,8 +1,8 @@
 """Says how far each step of a pull request's merge has got. A step counts as passed only on evidence."""
 
 from bot.basics.vocabulary import IssueId, Language, PinStage
-from bot.features.pulls.merging.arguments import MergeStepName, MergeStepRow, MergeStepState
-from bot.features.pulls.merging.check_guard import CHECK_CAUSES
+from bot.features.pulls.merging.guards.check_guard import CHECK_CAUSES
+from bot.features.pulls.merging.request.arguments import MergeStepName, MergeStepRow, MergeStepState
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch

@@ -3,13 +3,13 @@
 from collections.abc import Collection, Iterator
 
 from bot.basics.vocabulary import FOREVER, Duration, IssueId, ItemState
-from bot.features.pulls.merging.arguments import MergedPull, MergeSummary, OpenEntry
-from bot.features.pulls.merging.dependencies import list_items_finished_by
-from bot.features.pulls.merging.rehearsal_texts import (
+from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
     describe_old_pins,
 )
-from bot.features.pulls.merging.selection import find_parts
+from bot.features.pulls.merging.request.arguments import MergedPull, MergeSummary, OpenEntry
+from bot.features.pulls.merging.request.dependencies import list_items_finished_by
+from bot.features.pulls.merging.request.selection import find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_ordering import is_pull
 from bot.state.feature_tables.landings import LANDINGS

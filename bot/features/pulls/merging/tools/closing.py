@@ -6,9 +6,9 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import IssueId, ItemState, Language
-from bot.features.pulls.merging.arguments import ClosePlan
-from bot.features.pulls.merging.plan_closing import PlanClosingCalled
 from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.request.arguments import ClosePlan
+from bot.features.pulls.merging.request.plan_closing import PlanClosingCalled
 from bot.features.pulls.merging.texts import TEXTS
 from bot.features.pulls.merging.tools.service import make_audience
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR

@@ -4,7 +4,7 @@ import asyncio
 from functools import partial
 
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS, find_open_pulls
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS, find_open_pulls
 from bot.github.limits import MINUTE, SECOND
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.github.pulls import Send

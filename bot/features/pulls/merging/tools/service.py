@@ -13,7 +13,35 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, RepoId
-from bot.features.pulls.merging.arguments import (
+from bot.features.pulls.merging.comments.report import fetch_comment_report
+from bot.features.pulls.merging.findings.listing import (
+    MergeScope,
+    find_pending_change,
+    find_rerun_by_hand,
+    list_warnings,
+)
+from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
+from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
+from bot.features.pulls.merging.guards.outages import read_without_failing_repos
+from bot.features.pulls.merging.observed.outdated_copies import fetch_copy_findings
+from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
+from bot.features.pulls.merging.pins.pin_texts import announce_pins
+from bot.features.pulls.merging.pins.rehearsal_texts import (
+    PinReader,
+    list_pin_findings,
+    name_unshown_findings,
+)
+from bot.features.pulls.merging.predicting.listing import (
+    MergeListing,
+    add_observed_findings,
+    fetch_merge_listing,
+    may_merge,
+)
+from bot.features.pulls.merging.predicting.prediction import fetch_prediction, fetch_thorough_prediction
+from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_listing
+from bot.features.pulls.merging.progress.steps import list_merge_steps
+from bot.features.pulls.merging.progress.summary import summarize_merge
+from bot.features.pulls.merging.request.arguments import (
     MERGING_OFF_MESSAGE,
     UNREADABLE_STAGE,
     CheckSummary,
@@ -26,38 +54,15 @@ from bot.features.pulls.merging.arguments import (
     RequestMerge,
     ShownPull,
 )
-from bot.features.pulls.merging.check_summary import fetch_check_summary
-from bot.features.pulls.merging.check_waivers import Waivers, list_stray_waivers, waive_checks
-from bot.features.pulls.merging.comments.report import fetch_comment_report
-from bot.features.pulls.merging.facts import MergeCalled
-from bot.features.pulls.merging.findings.listing import (
-    MergeScope,
-    find_pending_change,
-    find_rerun_by_hand,
-    list_warnings,
-)
-from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
-from bot.features.pulls.merging.list_size import fits_into_one_entry
-from bot.features.pulls.merging.listing import MergeListing, add_observed_findings, fetch_merge_listing, may_merge
-from bot.features.pulls.merging.outages import read_without_failing_repos
-from bot.features.pulls.merging.outdated_copies import fetch_copy_findings
-from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
-from bot.features.pulls.merging.pin_choice import digest_findings, may_keep_pins
-from bot.features.pulls.merging.pin_texts import announce_pins
-from bot.features.pulls.merging.prediction import fetch_prediction, fetch_thorough_prediction
-from bot.features.pulls.merging.prediction_data import MergePrediction
-from bot.features.pulls.merging.progress.steps import list_merge_steps
-from bot.features.pulls.merging.progress.summary import summarize_merge
-from bot.features.pulls.merging.reading_ahead import read_ahead_for_listing
-from bot.features.pulls.merging.rehearsal_texts import (
-    PinReader,
-    list_pin_findings,
-    name_unshown_findings,
-)
-from bot.features.pulls.merging.repair_advice import needs_fix
+from bot.features.pulls.merging.request.check_waivers import Waivers, list_stray_waivers, waive_checks
+from bot.features.pulls.merging.request.facts import MergeCalled
+from bot.features.pulls.merging.request.list_size import fits_into_one_entry
+from bot.features.pulls.merging.request.pin_choice import digest_findings, may_keep_pins
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.repair_advice import needs_fix
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.rules import list_cancellations
-from bot.features.pulls.merging.selection import find_open_pulls
-from bot.features.pulls.merging.tested_texts import announce_test, announce_update
+from bot.features.pulls.merging.testing.tested_texts import announce_test, announce_update
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
@@ -68,7 +73,7 @@ from bot.features.pulls.merging.texts import (
 )
 from bot.features.pulls.merging.tools.pacing import choose_sender
 from bot.features.pulls.merging.tools.stored_listing import list_merge_from_state
-from bot.features.pulls.merging.write import is_merge_under_way
+from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.github.read_round import ReadRound

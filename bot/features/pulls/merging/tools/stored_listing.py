@@ -6,14 +6,14 @@ No request follows from this list alone. The terminal compares it with a new rea
 from datetime import UTC, datetime
 
 from bot.basics.vocabulary import IssueId
-from bot.features.pulls.merging.check_waivers import Waivers
-from bot.features.pulls.merging.dependencies import map_dependents
 from bot.features.pulls.merging.findings.listing import foresee_scope
-from bot.features.pulls.merging.listing import MergeListing
-from bot.features.pulls.merging.prediction import predict_from_state
-from bot.features.pulls.merging.prediction_data import MergePrediction
-from bot.features.pulls.merging.remote_repository import MergeablePull
-from bot.features.pulls.merging.selection import MAX_UNPACED_PULLS
+from bot.features.pulls.merging.predicting.listing import MergeListing
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull
+from bot.features.pulls.merging.request.check_waivers import Waivers
+from bot.features.pulls.merging.request.dependencies import map_dependents
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.github.objects import BranchRepository, PullBranch
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.branch_inspections import get_change_reach

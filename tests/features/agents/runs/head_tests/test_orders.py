@@ -9,7 +9,7 @@ from bot.basics.vocabulary import Permission, RepoName
 from bot.config.policy import compute_policy_hash
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
-from bot.features.pulls.merging.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import PolicyAdopted

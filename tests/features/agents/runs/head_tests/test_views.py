@@ -9,7 +9,7 @@ from bot.cli.main import main
 from bot.cli.plans import merge as cli
 from bot.cli.plans.review import describe_checks
 from bot.features.oversight.awareness.needs import describe_entry
-from bot.features.pulls.merging.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import NEVER_STARTED
 from bot.record.proof import CommitProof, FileCheck, NewFailures

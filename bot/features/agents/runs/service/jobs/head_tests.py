@@ -15,7 +15,7 @@ from bot.features.agents.runs.head_tests.scheduling import (
     list_due_pulls,
 )
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
-from bot.features.pulls.merging.testers import plan_merge_test
+from bot.features.pulls.merging.testing.testers import plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView

@@ -12,8 +12,8 @@ from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.service.commit_results import build_unchecked_commands
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.rehearsal_results import add_rehearsal, read_tried_locks
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
-from bot.features.pulls.merging.testers import MERGE_TEST_KIND, describe_test_job, map_due_tests
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
+from bot.features.pulls.merging.testing.testers import MERGE_TEST_KIND, describe_test_job, map_due_tests
 from bot.findings.foreign_commits import build_foreign_commit, digest_doubts, has_foreign_commits, list_runner_commits
 from bot.findings.of_commits import list_commit_findings
 from bot.findings.stored import list_pull_findings

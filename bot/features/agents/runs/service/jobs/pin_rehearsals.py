@@ -8,7 +8,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.limits import has_running_attempt
 from bot.features.agents.runs.plan_review.completion import is_about_to_change
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
-from bot.features.pulls.merging.testers import describe_test_job, preview_merge_test
+from bot.features.pulls.merging.testing.testers import describe_test_job, preview_merge_test
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.runner_api.merge_tests import MergeTestJob

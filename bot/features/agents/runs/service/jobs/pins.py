@@ -12,7 +12,7 @@ from bot.features.agents.runs.service.commit_results import build_commit_result
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
 from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
-from bot.features.pulls.merging.dependencies import list_issues_of_pull
+from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job

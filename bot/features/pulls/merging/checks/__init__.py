@@ -1,0 +1,1 @@
+"""Asks GitHub which checks a commit has, and which it should have."""

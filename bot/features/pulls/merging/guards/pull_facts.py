@@ -1,0 +1,134 @@
+"""Defines the facts from which ``judge`` decides a merge. A fact that nobody has read holds nothing."""
+
+import dataclasses
+from enum import Enum, auto
+from functools import cached_property
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
+from bot.features.pulls.merging.checks.check_reports import PullChecks
+from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt
+from bot.state.feature_tables.landings import Landing
+from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
+
+
+class FactGroup(Enum):
+    """A group of facts that is costly to get, mostly since GitHub must be asked."""
+
+    PULL = auto()
+    NEW_COMMIT = auto()
+    OBSTACLES = auto()
+    DROPPED_WORK = auto()
+    RIGHTS = auto()
+    LANDINGS = auto()
+    MUTUAL_CONFLICTS = auto()
+    TEST = auto()
+    QUEUE = auto()
+    DEPENDENCIES = auto()
+    CHECKS = auto()
+    LATER_WORDS = auto()
+    LAST_LOOK = auto()
+    """The pull request, its siblings and its base once more, since GitHub's call to merge pins only the head."""
+
+
+@dataclass(frozen=True, slots=True)
+class PullState:
+    """How GitHub shows a pull request."""
+
+    head: str
+    base: str
+    is_open: bool = True
+    merge_commit: str | None = None
+    """It is ``None`` unless the pull request is merged."""
+    is_draft: bool = False
+    mergeable: bool | None = None
+    """Whether it is free of conflicts, if that is known."""
+    mergeable_state: str = "unknown"
+    updated_at: Instant = Instant(0)
+
+
+@dataclass(frozen=True, slots=True)
+class MutualConflict:
+    """A conflict that a pull request will have once the earlier ``pull`` of its request is merged."""
+
+    pull: IssueId
+    paths: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PullFacts:
+    """What is known of one pull request."""
+
+    pinned: PinnedPull
+    shown: PullState
+    checks: PullChecks
+    read: frozenset[FactGroup] = frozenset()
+
+    # The state has all of these.
+    awaited: tuple[IssueId, ...] = ()
+    """The earlier pull requests of the request that still wait, and whose work it uses directly."""
+    needs: tuple[IssueId, ...] = ()
+    """The unmerged pull requests of the request without which it cannot merge."""
+    dependents: frozenset[IssueId] = frozenset()
+    """The pull requests that need it, directly or not, now or when they were listed."""
+    is_overruled: bool = False
+    """Whether somebody has asked for changes after the request."""
+    is_head_unread: bool = False
+    emptied_issues: tuple[IssueId, ...] = ()
+    """The open issues that its merge would close, although their work was taken out."""
+    pin_stage: PinStage | None = None
+    awaits_pin_repair: bool = False
+    """Whether the rehearsal of its pins has failed, and is yet to be repaired."""
+    dependency_merged_at: Instant = Instant(0)
+    """When the last pull request that a runner built it on was merged. A check that began earlier is run again."""
+
+    # A read renews each of these.
+    announced: AnnouncedCommit | None = None
+    """Its new head, if that has only what the requester was told of."""
+    has_unmet_obstacle: bool = False
+    """Whether it needs something that the request does not finish."""
+    dropped: tuple[IssueId, ...] = ()
+    """The dropped issues whose work it still has."""
+    refusal: MergeStage | None = None
+    """Why the requester could not merge it by hand, or ecos may not."""
+    landings: tuple[tuple[IssueId, Landing], ...] = ()
+    """Its merged dependencies, with what they did to their default branches."""
+    mutual_conflicts: tuple[MutualConflict, ...] = ()
+    base_commit: str = ""
+    test: Halt | None = None
+    """The wait for the test of its merge, or the stop after it."""
+    queue: Halt | None = None
+    """The wait for another merge, which would outdate its test or the update of its branch."""
+    has_open_dependency: bool = False
+    """Whether a dependency is open, or its description may state one that ecos has yet to read."""
+    later_word: Halt | None = None
+    """The halt for a review or a command that polling has not brought yet."""
+    has_base_moved: bool = False
+
+    @property
+    def is_built_on_unseen_code(self) -> bool:
+        """Whether a runner has built it on code that CI cannot see yet, so that its checks prove nothing."""
+        return self.dependency_merged_at == FOREVER
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class MergeFacts:
+    """What is known of a request to merge."""
+
+    request: MergeRequest
+    pulls: dict[IssueId, PullFacts]
+    """The waiting pull requests in order, and those of their dependents that the request leaves out."""
+    now: Instant
+    is_on: bool = True
+    was_just_judged: bool = False
+    """Whether a recent judgement is repeated before its write. Related pull requests, maybe many, get one read."""
+
+    @cached_property
+    def stages(self) -> dict[IssueId, MergeStage]:
+        """The stage of each pull request of the request."""
+        return {pinned.pull: pinned.stage for pinned in self.request.pulls}
+
+    @cached_property
+    def stopped_stages(self) -> dict[IssueId, MergeStage]:
+        """The stage of each pull request of the request that has stopped."""
+        return {pinned.pull: pinned.stage for pinned in self.request.pulls if pinned.has_stopped}

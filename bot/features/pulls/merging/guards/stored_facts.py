@@ -1,0 +1,147 @@
+"""Fills the facts of a merge from the state, without asking GitHub. Pure."""
+
+from collections.abc import Collection
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant, IssueId, PinStage
+from bot.features.pulls.merging.checks.check_reports import PullChecks
+from bot.features.pulls.merging.guards.pull_facts import MergeFacts, PullFacts, PullState
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.observed.later_words import is_overruled
+from bot.features.pulls.merging.request.candidate import MergeCandidate
+from bot.features.pulls.merging.request.dependencies import (
+    list_issues_of_pull,
+    list_items_finished_by,
+    list_needed_items,
+    map_dependents,
+    select_prerequisites,
+)
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.dependency_findings import list_dependencies
+from bot.state.feature_tables.branch_inspections import is_head_unread
+from bot.state.feature_tables.ci_runs import judge_stored_checks
+from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth
+from bot.state.feature_tables.merges import MergeRequest, PinnedPull
+from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
+from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
+from bot.state.feature_tables.removed_work import list_removed_issues
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.work.closing import is_closed_by_github
+
+
+def collect_stored_facts(request: MergeRequest, audience: Audience, now: Instant) -> MergeFacts:
+    """Collect what the state has of the waiting pull requests of ``request``, and of their left-out dependents."""
+    # Dropping an issue also takes its dependencies out of its pull request, so the listed dependents count too.
+    dependents = map_dependents([pinned.pull for pinned in request.pulls], audience)
+    pulls = {
+        pinned.pull: collect_pull_facts(MergeCandidate(request, pinned, audience, now), dependents[pinned.pull])
+        for pinned in request.waiting_pulls
+    }
+    for left_out in sorted({pull for pinned in request.pulls for pull in pinned.dependents} - dependents.keys()):
+        pulls[left_out] = _collect_own_facts(PinnedPull(left_out, "", ""), audience)
+    return MergeFacts(request=request, pulls=pulls, now=now, is_on=audience.state.policy.merge)
+
+
+def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId] = ()) -> PullFacts:
+    """Collect what the state has of one pull request of a request."""
+    pinned = candidate.pinned
+    pull = pinned.pull
+    audience = candidate.audience
+    state = audience.state
+    facts = _collect_own_facts(pinned, audience)
+    if pull not in state.items:
+        return facts
+    if list_needed_items(pull, audience) or _list_stand_in_pulls(candidate):
+        facts = _add_prerequisites(facts, candidate)
+    return replace(
+        facts,
+        dependents=frozenset((*pinned.dependents, *dependents)),
+        is_overruled=is_overruled(pull, candidate.request, state),
+        is_head_unread=is_head_unread(pull, pinned.head, state),
+        emptied_issues=tuple(
+            issue
+            for issue in list_removed_issues(pull, state)
+            if audience.is_open(issue) and is_closed_by_github(pull, issue, state)
+        ),
+        pin_stage=_find_pin_stage_for_request(candidate),
+    )
+
+
+def _add_prerequisites(facts: PullFacts, candidate: MergeCandidate) -> PullFacts:
+    """Add what the candidate needs of other pull requests, which takes a look at each of them."""
+    pull = candidate.pinned.pull
+    audience = candidate.audience
+    landings = LANDINGS.of(audience.state)
+    unsettled = sorted(
+        merged
+        for merged, landing in landings.items()
+        if landing.was_overtaken or landing.findings.health is not BranchHealth.FINE
+        if audience.can_see_item(merged)
+    )
+    return replace(
+        facts,
+        awaited=select_prerequisites(pull, candidate.list_waiting_ahead(), audience),
+        needs=_list_needs(candidate),
+        has_unmet_obstacle=bool(list_pin_obstacles(candidate)),
+        landings=tuple((merged, landings[merged]) for merged in select_prerequisites(pull, unsettled, audience)),
+    )
+
+
+def list_pin_obstacles(candidate: MergeCandidate) -> list[IssueId]:
+    """List the open pull requests that stood in for the candidate's pins, and that its request does not merge first.
+
+    A waived dependency holds no gate, but no pin can move to its unmerged work.
+    """
+    audience = candidate.audience
+    unexpected = _list_stand_in_pulls(candidate) - {*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()}
+    return sorted(pull for pull in unexpected if audience.is_open(pull) and audience.can_see_item(pull))
+
+
+def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
+    """Collect the facts that do not depend on a request."""
+    pull = pinned.pull
+    state = audience.state
+    has_conflict = any(request.flaw is RepairReason.CONFLICTS for request in list_open_repair_requests(pull, state))
+    return PullFacts(
+        pinned=pinned,
+        shown=PullState(pinned.head, pinned.base, mergeable=False if has_conflict else None),
+        checks=PullChecks(judge_stored_checks(pull, state, read_text=audience.words)),
+        dependency_merged_at=find_last_dependency_merge_time(pull, state),
+        awaits_pin_repair=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),
+        dropped=tuple(list_dropped_issues(pull, state)),
+    )
+
+
+def _find_pin_stage_for_request(candidate: MergeCandidate) -> PinStage | None:
+    """Return the stage of the candidate's pins, also for a request that is yet to be made, and would try them again."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    stage = find_pin_stage(pinned.pull, pinned.head, state)
+    obstacle = find_pin_obstacle(pinned.pull, pinned.head, state)
+    is_tried_again = stage is PinStage.FAILS and obstacle and obstacle.entry < candidate.request.entry
+    return PinStage.DUE if is_tried_again else stage
+
+
+def _list_stand_in_pulls(candidate: MergeCandidate) -> set[IssueId]:
+    stand_ins = list_stand_ins(candidate.pinned.pull, candidate.pinned.head, candidate.audience.state)
+    return {pull for stand_in in stand_ins for pull in stand_in.pulls}
+
+
+def _list_needs(candidate: MergeCandidate) -> tuple[IssueId, ...]:
+    """List the unmerged pull requests of the request without which the candidate cannot merge.
+
+    The candidate's gate cannot tell that, since it does not see pull requests in hidden repositories.
+    """
+    audience = candidate.audience
+    pull = candidate.pinned.pull
+    ahead = candidate.list_waiting_ahead()
+    expected = {pull, *candidate.list_merged_pulls(), *ahead}
+    unexpected = [other.pull for other in candidate.request.pulls if other.pull not in expected]
+    open_items = {need.item for need in list_dependencies(pull, audience) if not (need.done or need.waived)}
+    needs = _list_stand_in_pulls(candidate).intersection(ahead)
+    # An issue with a pull request in each group is not finished by either.
+    for group in (ahead, unexpected) if open_items else ():
+        finished = open_items & list_items_finished_by(group, audience)
+        needs.update(other for other in group if finished & {other, *list_issues_of_pull(other, audience.state)})
+    return tuple(other.pull for other in candidate.request.pulls if other.pull in needs)

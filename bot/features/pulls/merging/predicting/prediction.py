@@ -1,0 +1,248 @@
+"""Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+
+from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
+from bot.features.pulls.merging.checks.retired_checks import fetch_changed_workflows
+from bot.features.pulls.merging.guards.check_guard import CHECK_CAUSES, find_unawaited_checks
+from bot.features.pulls.merging.guards.judge import judge_merge
+from bot.features.pulls.merging.guards.outages import read_without_failing_repos
+from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts
+from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, collect_stored_facts
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.outside.announcing import add_outside_users
+from bot.features.pulls.merging.predicting.fact_reader import FactReader
+from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_merge_listing
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
+from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, MergeCandidate
+from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
+from bot.features.pulls.merging.request.dependencies import map_dependents
+from bot.features.pulls.merging.request.pin_choice import plan_pins
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
+from bot.features.pulls.merging.request.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
+from bot.features.pulls.merging.testing.tested import judge_outcome
+from bot.features.pulls.merging.testing.testers import mark_late_tests, preview_merge_test
+from bot.github.read_round import ReadRound
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.branch_inspections import get_change_reach
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_tests_of_head
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, is_awaiting_merge
+from bot.state.feature_tables.pull_tests import list_unmoved_pins
+from bot.state.feature_tables.repairs import is_open_same_repo_pull
+from bot.state.model import State
+
+
+def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | None = None) -> MergePrediction:
+    """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
+    state = audience.state
+    pulls = sort_for_merging(find_open_pulls(item, audience), audience)
+    outsiders = [pull for pull in pulls if pull != item and is_by_outsider(pull, state)]
+    refused = {pull: LeftOut(pull, OmissionReason.OUTSIDER) for pull in outsiders}
+    for pull in pulls:
+        if dropped := list_dropped_issues(pull, state):
+            refused.setdefault(pull, LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped)))
+    branches = BRANCHES.of(state)
+    side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
+    selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
+    dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
+    pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
+    merge = _imagine_request(item, pinned_pulls, audience, waivers)
+    _add_failed_tests(merge, state)
+    return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge))
+
+
+async def fetch_prediction(
+    item: IssueId,
+    listing: MergeListing,
+    audience: Audience,
+    reads: ReadRound,
+    *,
+    requester: Actor | None = None,
+    waivers: Waivers | None = None,
+    is_thorough: bool = False,
+    is_shown: bool = True,
+) -> MergePrediction:
+    """Predict the merge of ``listing`` from what GitHub shows now. Raises Outage.
+
+    The ``waivers`` are by default those of the request that is under way. If it ``is_thorough``, which takes many
+    more requests, it also names a usual check that has not come, and asks about those around a pull request.
+    Only if its list ``is_shown`` does it read which checks the merge would not wait for.
+    """
+    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
+    merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
+    reader = FactReader(merge, audience, reads)
+    conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
+
+    async def read_facts(pull: IssueId) -> None:
+        for group in (FactGroup.PULL, FactGroup.DROPPED_WORK, FactGroup.LANDINGS):
+            await reader.read(pull, group)
+        facts = merge.pulls[pull]
+        # One that is not listed would get a request of its own, for the head and base that it has now.
+        merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
+        if is_thorough or pull in listing.pulls:
+            await reader.read(pull, FactGroup.RIGHTS)
+            await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
+        with_history = is_thorough or (
+            is_shown and (merge.request.without_ci or await _changes_workflows(pull, listing, audience, reads))
+        )
+        if with_history or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
+            await reader.read(pull, FactGroup.CHECKS, with_history=with_history)
+
+    own_pulls = {*listing.pulls, *(row.pull for row in listing.left_out)}
+    readable = (pull for pull in merge.pulls if pull.repo not in listing.unreadable)
+    pulls = [pull for pull in readable if is_thorough or pull in own_pulls]
+    if pulls and pulls[0] in listing.pulls:  # Readers side by side would each ask for the App's rights.
+        await reader.read(pulls[0], FactGroup.RIGHTS)
+    await reads.read_ahead([partial(read_facts, pull) for pull in pulls])
+    for pull in pulls:  # A read ahead hides an outage.
+        await read_facts(pull)
+        await reader.ask_again_if_unsure(pull)
+        facts = merge.pulls[pull]
+        if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
+            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
+    if is_thorough:  # A request tests again, since the base or the machine may have been mended.
+        _add_failed_tests(merge, audience.state)
+    unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    halts = _list_halted_pulls(merge, unsure)
+    if is_shown and not is_thorough:
+        halts = tuple(_put_failed_test_first(halted, merge, audience.state) for halted in halts)
+    unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
+    return MergePrediction(
+        tuple(listing.pulls),
+        listing.left_out,
+        halts,
+        asked_github=True,
+        reaches=tuple(listing.reaches.items()),
+        unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
+    )
+
+
+def _add_failed_tests(merge: MergeFacts, state: State) -> None:
+    """Let each pull request stop whose head has failed its last test, be it that of a push or of a merge."""
+    for pull, facts in merge.pulls.items():
+        if test := _find_failed_test(pull, merge, state):
+            merge.pulls[pull] = replace(facts, test=judge_outcome(test))
+
+
+def _put_failed_test_first(halted: HaltedPull, merge: MergeFacts, state: State) -> HaltedPull:
+    """Name a failed test in place of the checks that hold a pull request, since doing without CI would not help.
+
+    The stage stays, because the request tests again.
+    """
+    test = _find_failed_test(halted.pull, merge, state) if halted.note and halted.note.cause in CHECK_CAUSES else None
+    stop = judge_outcome(test) if test else None
+    return replace(halted, note=stop.note) if stop else halted
+
+
+def _find_failed_test(pull: IssueId, merge: MergeFacts, state: State) -> MergeTest | None:
+    """Return the last test of the head of ``pull``, if it has failed, and no request repeats or skips it."""
+    pinned = merge.pulls[pull].pinned
+    if is_awaiting_merge(pull, state) or merge.request.skips_tests(pinned):
+        return None
+    test = next(iter(list_tests_of_head(pull, pinned.head, state)), None)
+    return test if test and test.outcome is MergeTestOutcome.FAILED else None
+
+
+async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:
+    remote = find_remote_repository(pull.repo, audience.state, reads)
+    return bool(remote and pull in listing.pulls and await fetch_changed_workflows(listing.pulls[pull], remote))
+
+
+async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
+    """List and predict a merge of ``item`` for ``ecos plan``. Raises Outage."""
+
+    async def read(unreadable: Collection[RepoId]) -> MergePrediction:
+        listing = await fetch_merge_listing(item, audience, reads, unreadable=unreadable)
+        return await fetch_prediction(item, listing, audience, reads, is_thorough=True)
+
+    return await read_without_failing_repos(item, audience, reads, read)
+
+
+def _imagine_request(
+    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, waivers: Waivers | None
+) -> MergeFacts:
+    """Return the stored facts of a new request. For a pull request, it also has those around it."""
+    state = audience.state
+    waivers = waivers or _find_waivers_in_force(item, state)
+    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) else ()
+    pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
+    pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
+    request = MergeRequest(
+        by=DASHBOARD_OPERATOR,
+        at=max(audience.now or state.recorded_at, state.recorded_at),
+        pulls=waive_checks(plan_pins(pulls.values(), state), waivers.named),
+        despite_checks=waivers.of_all,
+        without_ci=waivers.without_ci,
+        entry=Index(state.applied_index + 1),
+    )
+    if around:
+        return _collect_facts_one_by_one(request, {step.item: step for step in around}, audience)
+    return replace(collect_stored_facts(request, audience, request.at), is_on=True)
+
+
+def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
+    request = MERGE_REQUESTS.of(state).get(item)
+    if request is None or not request.waiting_pulls:
+        return Waivers()
+    named = [pinned.pull for pinned in request.pulls if pinned.despite_checks]
+    return Waivers(request.despite_checks, named, request.without_ci)
+
+
+def _collect_facts_one_by_one(
+    request: MergeRequest, steps: Mapping[IssueId, MergeStep], audience: Audience
+) -> MergeFacts:
+    """Collect the facts of pull requests that each get a request of their own, and so hold back no dependency."""
+    pulls: dict[IssueId, PullFacts] = {}
+    for pinned in request.pulls:
+        facts = collect_pull_facts(MergeCandidate(replace(request, pulls=(pinned,)), pinned, audience, request.at))
+        needed = steps[pinned.pull].first if pinned.pull in steps else ()
+        closers = (closer for item in needed for closer in audience.work.get_neighbours(item).closed_by)
+        ahead = tuple(pull for pull in sorted({*needed, *closers}) if pull in pulls)
+        pulls[pinned.pull] = replace(facts, awaited=ahead, needs=ahead, has_unmet_obstacle=False) if ahead else facts
+    return MergeFacts(request=request, pulls=pulls, now=request.at)
+
+
+def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+    """Return ``pull`` as a request would have it, from what ecos has read."""
+    head = audience.state.head_commits.get(pull, "")
+    may_update = is_open_same_repo_pull(pull, audience.state)
+    pins = list_unmoved_pins(pull, head, audience.state)
+    return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
+
+
+def pin_stored_pulls(
+    listed: Sequence[IssueId], audience: Audience, reaches: Iterable[tuple[IssueId, ChangeReach]] = ()
+) -> tuple[PinnedPull, ...]:
+    """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read.
+
+    The ``reaches`` of a prediction are newer than the stored ones.
+    """
+    state = audience.state
+    predicted = dict(reaches)
+    dependents = map_dependents(listed, audience)
+    stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
+    branches = BRANCHES.of(state)
+    # Only GitHub knows whether a branch must be up to date.
+    pulls = tuple(
+        replace(
+            pinned,
+            may_update=False,
+            reach=predicted.get(pinned.pull) or get_change_reach(pinned.pull, pinned.head, state),
+            is_for_side_branch=pinned.pull in branches and bool(branches[pinned.pull].base),
+            test_plan=preview_merge_test(pinned.pull, pinned.head, state),
+        )
+        for pinned in stored
+    )
+    return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
+
+
+def _list_halted_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
+    """List the judge's halts, and a wait for those in which GitHub has yet to look for conflicts."""
+    halts = {pull: halt or (WAIT_FOR_GITHUB if pull in unsure else None) for pull, halt in judge_merge(merge).items()}
+    return tuple(HaltedPull(pull, halt.stage, halt.note) for pull, halt in halts.items() if halt)

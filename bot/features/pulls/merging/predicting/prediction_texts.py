@@ -1,0 +1,54 @@
+"""Arranges the prediction of a merge for ``/ecos plan`` and the review, and words it. Pure."""
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.pulls.merging.request.prediction_data import MergePrediction, OmissionReason
+from bot.features.pulls.merging.request.selection import find_open_pulls, list_pulls_in_cycle
+from bot.features.pulls.merging.texts import TEXTS, explain_cycle, explain_halt, explain_omission
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import MergeOrder, MergeStep, compute_merge_order_around, is_pull
+from bot.state.feature_tables.merges import MergeStage, find_merge_request
+from bot.text.templates import Markdown
+
+
+@dataclass(frozen=True, slots=True)
+class ExplainedOrder:
+    """The merge order around an item, in which only what will merge is free."""
+
+    order: MergeOrder
+    remarks: dict[IssueId, Markdown]
+    """What holds a pull request, unless the list of its dependencies says it all."""
+    merged: tuple[MergeStep, ...]
+    """The pull requests that ecos has merged, but not read since. They are not in ``order``."""
+
+
+def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience, language: Language) -> ExplainedOrder:
+    """Arrange the pull requests of a plan, or those around a pull request, as ``prediction`` says."""
+    order = compute_merge_order_around(item, audience)
+    steps = {step.item: step for step in (*order.free, *order.stopped)}
+    merged = tuple(steps.pop(pull) for pull in [*steps] if _is_merged_by_request(pull, audience))
+    refused = [row for row in prediction.left_out if row.why is not OmissionReason.WAITS or row.unreadable]
+    remarks = {row.pull: explain_omission(row, audience, language, "") for row in refused}
+    if is_pull(item, audience):
+        listed = [step.item for step in order.free if step.item in steps and step.item not in remarks]
+    else:
+        listed = [pull for pull in prediction.listed if pull in steps]
+        elsewhere = TEXTS[language].omission(why="elsewhere", names="", command="")
+        remarks |= dict.fromkeys(steps.keys() - find_open_pulls(item, audience), elsewhere)
+    remarks |= {
+        halted.pull: explain_halt(halted, item, audience, language) for halted in prediction.halted if halted.is_notable
+    }
+    free = [pull for pull in listed if not prediction.will_stop(pull)]
+    stopped = tuple(step for pull, step in steps.items() if pull not in free)
+    return ExplainedOrder(replace(order, free=tuple(steps[pull] for pull in free), stopped=stopped), remarks, merged)
+
+
+def _is_merged_by_request(pull: IssueId, audience: Audience) -> bool:
+    found = find_merge_request(pull, audience.state)
+    return found is not None and found[1].stage is MergeStage.MERGED
+
+
+def explain_stop(pull: IssueId, explained: ExplainedOrder, audience: Audience, language: Language) -> Markdown | None:
+    """Say why ``pull`` will not merge, unless the list of its dependencies says it all."""
+    cycle = list_pulls_in_cycle(pull, explained.order, audience)
+    return explained.remarks.get(pull) or (explain_cycle(cycle, audience, language) if cycle else None)

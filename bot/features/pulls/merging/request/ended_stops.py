@@ -1,0 +1,123 @@
+"""Decides which stops of an ended request to merge still hold. No other code decides that. Pure.
+
+The judge says what a new request would do. A stop whose cause a prediction cannot show, such as a failed test of
+the merge, holds until a push.
+"""
+
+from bot.basics.vocabulary import IssueId
+from bot.features.pulls.merging.request.prediction_data import MergePrediction, OmissionReason
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeRequest,
+    MergeStage,
+    PinnedPull,
+    StopRecheck,
+    drop_outdated_stop,
+    find_merge_request,
+)
+from bot.state.feature_tables.pull_tests import find_pin_obstacle
+from bot.state.model import State
+from bot.work.graph import find_reachable
+
+NO_STOP = StopRecheck(MergeStage.WAITING)
+
+_UNPREDICTABLE_STAGES = (
+    MergeStage.NEW_COMMIT,
+    MergeStage.RETARGETED,
+    MergeStage.DRAFT,
+    MergeStage.CHANGES_REQUESTED,
+    MergeStage.REFUSED,
+    MergeStage.CANCELLED,
+    MergeStage.MOVED,
+)
+"""The stages that a person's word has caused, or that only an attempt to merge shows."""
+_UNPREDICTABLE_CAUSES = (
+    MergeCause.TEST_DUE,
+    MergeCause.TEST_FAULT,
+    MergeCause.TEST_FAILED,
+    MergeCause.TEST_CONFLICT,
+    MergeCause.PINS_CHANGED,
+    MergeCause.BRANCH_UNTESTED,
+    MergeCause.NO_WRITE_RIGHT,
+    MergeCause.NO_WORKFLOW_RIGHT,
+    MergeCause.GITHUB_REFUSED,
+)
+_WAITS_FOR_OTHERS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING)
+_STAGES_ABOUT_CHECKS = (MergeStage.CHECKS_FAILED, MergeStage.PROTECTED, MergeStage.EXPIRED)
+
+
+def can_recheck(pinned: PinnedPull) -> bool:
+    """Return whether a prediction can show that the cause for which ``pinned`` has stopped is gone."""
+    cause = pinned.note.cause if pinned.note else None
+    has_own_pins_failed = cause is MergeCause.PINS_FAILED and pinned.stage is MergeStage.CHECKS_FAILED
+    return not (pinned.stage in _UNPREDICTABLE_STAGES or cause in _UNPREDICTABLE_CAUSES or has_own_pins_failed)
+
+
+def list_stops(request: MergeRequest, state: State) -> list[PinnedPull]:
+    """List the open pull requests that ``request`` has stopped, and that have had no push or other request since."""
+    stops = []
+    for pinned in request.pulls:
+        last = find_merge_request(pinned.pull, state)
+        is_last = last is not None and last[0].entry == request.entry
+        is_open = pinned.pull in state.items and state.items[pinned.pull].is_open_pull
+        has_push = drop_outdated_stop(pinned, request, state).stage is MergeStage.NEW_COMMIT
+        if pinned.has_stopped and is_last and is_open and not has_push:
+            stops.append(pinned)
+    return stops
+
+
+def recheck_stops(request: MergeRequest, prediction: MergePrediction, state: State) -> dict[IssueId, StopRecheck]:
+    """Say for each stop of ``request`` what would stop a new request there. One that is not known is left out."""
+    stops = list_stops(request, state)
+    found = {pinned.pull: _recheck_own_stop(pinned, prediction, state) for pinned in stops}
+    standing = [pinned.pull for pinned in stops if not found[pinned.pull] and pinned.recheck != NO_STOP]
+    rechecks = {}
+    for pinned in stops:
+        recheck = found[pinned.pull]
+        if recheck == NO_STOP:
+            recheck = _find_stop_for_others(pinned, standing, request) or NO_STOP
+        if recheck:
+            rechecks[pinned.pull] = recheck
+    return rechecks
+
+
+def _recheck_own_stop(pinned: PinnedPull, prediction: MergePrediction, state: State) -> StopRecheck | None:
+    """Return where ``prediction`` stops ``pinned``, or None if it does not show whether the old cause is gone."""
+    pull = pinned.pull
+    if not can_recheck(pinned) or not state.policy.merge:
+        return None
+    if pull not in prediction.listed:
+        lacks_dependency = any(row.pull == pull and row.why is OmissionReason.WAITS for row in prediction.left_out)
+        return StopRecheck(MergeStage.DEPENDENCY) if lacks_dependency else None
+    # A new request tries the pins again, so the prediction shows no obstacle of theirs.
+    may_be_for_pins = pinned.note is None and pinned.stage in (MergeStage.DEPENDENCY, MergeStage.EXPIRED)
+    if may_be_for_pins and find_pin_obstacle(pull, pinned.head, state):
+        return None
+    halted = next((halted for halted in prediction.halted if halted.pull == pull), None)
+    if halted and halted.stage is not MergeStage.WAITING:
+        return StopRecheck(halted.stage, halted.note)
+    has_own_wait = halted and halted.note and halted.note.cause not in _WAITS_FOR_OTHERS
+    # A check that runs again may fail again, and one that is awaited may never come.
+    return None if has_own_wait and pinned.stage in _STAGES_ABOUT_CHECKS else NO_STOP
+
+
+def _find_stop_for_others(pinned: PinnedPull, standing: list[IssueId], request: MergeRequest) -> StopRecheck | None:
+    """Return the stop of ``pinned`` for those of the ``standing`` stops that it cannot merge without."""
+    dependents = {other.pull: other.dependents for other in request.pulls if other.stage is not MergeStage.MERGED}
+
+    def list_neighbours(pull: IssueId) -> list[IssueId]:
+        return [other for other in dependents if other in dependents[pull] or pull in dependents[other]]
+
+    family = {*find_reachable(pinned.pull, list_neighbours)}
+    related = [pull for pull in standing if pull in family]
+    if not related:
+        return None
+    if held_dependents := [pull for pull in related if pull in pinned.dependents]:
+        return StopRecheck(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_STOPPED, items=(held_dependents[0],)))
+    needed = [pull for pull in dependents if pinned.pull in dependents[pull]]
+    if not needed:  # It is held through a dependent that also needs one of the related.
+        waiting = next(pull for pull in pinned.dependents if pull in dependents)
+        return StopRecheck(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_STOPPED, items=(waiting,)))
+    named = [pull for pull in needed if pull in related] or needed
+    return StopRecheck(MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENCY_STOPPED, items=tuple(named)))

@@ -1,0 +1,1 @@
+"""Has a runner test what a merge would give, and judges the result."""

@@ -1,0 +1,227 @@
+"""Lets a merge go on only if its result has no new failure, in a test that checks all that was announced.
+
+Its coroutines raise Outage.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR, IssueId, RepoId
+from bot.features.pulls.merging.landings.before_plan import fetch_commits_before_plan
+from bot.features.pulls.merging.pins.pin_coverage import judge_new_rehearsal
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
+from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
+from bot.features.pulls.merging.request.dependencies import select_prerequisites
+from bot.features.pulls.merging.testing.testers import must_test_later
+from bot.findings.foreign_commits import has_foreign_commits
+from bot.github.pulls import Send
+from bot.state.feature_tables.merge_tests import (
+    MergedFiles,
+    MergeTest,
+    MergeTestGap,
+    MergeTestOutcome,
+    find_fault_since,
+    find_last_test_entry,
+    has_fault_since,
+    list_finished_tests,
+)
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, MergeTestPlan, PinnedPull
+from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
+from bot.work.graph import find_reachable
+
+MAX_AGE_OF_EXCUSE = HOUR
+"""For how long a test that has run the base too, and found the same failures there, counts for a later request."""
+
+
+async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: str = "") -> Halt | None:
+    """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
+
+    The candidate may be any waiting pull request: it is judged with what the merges of its dependencies will give.
+    ``base_commit`` is the newest commit of its base, if the caller has read that. A runner gets the order once
+    the wait is stored as the candidate's own note.
+    """
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    plan = pinned.test_plan
+    if candidate.request.skips_tests(pinned) or not plan.job_owner:
+        return None
+    unmerged = _list_unmerged_dependencies(candidate)
+    if must_test_later(pinned, unmerged, state):
+        return None  # That code may run only once it is merged, so the test comes then.
+    if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
+        return None  # Its pins hold the merge, and may bring another head.
+    outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
+    for test in _list_valid_tests(candidate):
+        if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
+            if await _may_excuse_harm_of_plan(test, candidate, send):
+                continue
+            return (
+                judge_outcome(test)
+                or _judge_gap(test.gap, plan.gap)
+                or _judge_doubts(test, plan)
+                or judge_new_rehearsal(test.rehearsal, pinned, unmerged)
+            )
+    if not plan.profile and await _may_skip_file_check(candidate, outlook):
+        return None
+    order = MergeTestOrder(
+        heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
+        after=find_last_test_entry(pinned.pull, state),
+        commits_before_plan=await fetch_commits_before_plan(candidate, send),
+    )
+    has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
+    cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
+    return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=order))
+
+
+async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, send: Send) -> bool:
+    """Return whether the plan's libraries may have caused the old failures of ``test``. Only a merge's test tells."""
+    if not test.has_old_failures or test.unrequested_at is None:
+        return False
+    return any(repo != candidate.pinned.pull.repo for repo, _ in await fetch_commits_before_plan(candidate, send))
+
+
+async def _may_skip_file_check(candidate: MergeCandidate, outlook: "FilesAfterMerges") -> bool:
+    """Return whether no runner is there to check the files, or one has checked these very files at its push."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    if find_fault_since(pinned.pull, candidate.request.entry, state):
+        return True
+    if has_foreign_commits(pinned.pull, pinned.head, state):
+        return False
+    own_files = MergedFiles(pinned.pull.repo, (pinned.head,))
+    return await outlook.matches(MergeTest(MergeTestOutcome.NO_COMMAND, (own_files,)))
+
+
+def _judge_doubts(test: MergeTest, plan: MergeTestPlan) -> Halt | None:
+    """Return the stop after a test with a doubt that the list did not show."""
+    if {*test.doubts} <= {*plan.doubts}:
+        return None
+    return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, commit=test.head, has_doubts=True))
+
+
+def judge_outcome(test: MergeTest) -> Halt | None:
+    """Return the stop after a test that has failed, or has met a conflict."""
+    if test.outcome is MergeTestOutcome.FAILED:
+        cause = MergeCause.PINS_FAILED if test.rehearsal else MergeCause.TEST_FAILED
+        return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
+    if test.outcome is MergeTestOutcome.CONFLICT:
+        return Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
+    return None
+
+
+def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Halt | None:
+    """Return the stop after a test with ``gap``, unless the list has ``announced`` all of that."""
+    if gap is None or gap.is_covered_by(announced):
+        return None
+    named = announced.keys if announced else frozenset()
+    unnamed = tuple(command for command in gap.commands if command.digest not in named)
+    return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, gap=replace(gap, commands=unnamed)))
+
+
+def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
+    """List the waiting pull requests whose merges will change the candidate's base or siblings first, in order."""
+    pinned = candidate.pinned
+    waiting = {other.pull: other for other in candidate.request.waiting_pulls}
+
+    def list_direct_dependencies(pull: IssueId) -> tuple[IssueId, ...]:
+        dependent = replace(candidate, pinned=waiting[pull])
+        return select_prerequisites(pull, dependent.list_waiting_ahead(), candidate.audience)
+
+    needed = set(find_reachable(pinned.pull, list_direct_dependencies))
+    return [
+        other
+        for other in waiting.values()
+        if other.pull in needed
+        if other.pull.repo != pinned.pull.repo or other.base == pinned.base
+    ]
+
+
+def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
+    """Yield the tests that count if nothing has moved since, newest first."""
+    pinned = candidate.pinned
+    state = candidate.audience.state
+    for test in reversed(list_finished_tests(pinned.pull, state)):
+        if test.is_only_of_files and pinned.test_plan.profile:
+            continue
+        if test.entry > candidate.request.entry or _is_lasting_pass(test, candidate):
+            yield test
+    result = find_commit_result(pinned.pull, pinned.head, state)
+    if result and not result.only_in_workspace:
+        own_files = MergedFiles(pinned.pull.repo, (result.base, result.commit))
+        siblings = (MergedFiles(repo, (commit,)) for repo, commit in result.siblings)
+        test = MergeTest(
+            outcome=MergeTestOutcome.PASSED,
+            files=(own_files, *siblings),
+            has_stand_ins=bool(result.stand_ins),
+            has_old_failures=result.has_old_failures,
+            unchecked_commands=result.unchecked_commands,
+            commands_digest=result.commands_digest,
+        )
+        if _is_lasting_pass(test, candidate):
+            yield test
+
+
+def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
+    """Return whether ``test`` counts for a request that it did not run for."""
+    plan = candidate.pinned.test_plan
+    if not (test.outcome is MergeTestOutcome.PASSED or test.is_only_of_files):
+        return False
+    # A list shows only the doubts of the newest test.
+    if test.unchecked_commands or _judge_doubts(test, plan):
+        return False
+    # The result of the base that excused a failure may be old. A second request may follow a mended machine.
+    is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE
+    if test.has_old_failures and not is_excuse_new:
+        return False
+    if test.has_stand_ins and test.rehearsal is None:
+        return False
+    are_commands_known = bool(test.commands_digest and plan.commands_digest)
+    return not are_commands_known or test.commands_digest == plan.commands_digest
+
+
+class FilesAfterMerges:
+    """The files that the repositories will have after the merges of ``pulls``, which include the candidate."""
+
+    def __init__(self, candidate: MergeCandidate, pulls: Sequence[PinnedPull], send: Send, base_commit: str) -> None:
+        self._pinned = candidate.pinned
+        self._pulls = pulls
+        self._state = candidate.audience.state
+        self._send = send
+        self._tips = {candidate.pinned.pull.repo: base_commit} if base_commit else {}
+
+    async def matches(self, test: MergeTest) -> bool:
+        """Return whether ``test`` had exactly these files."""
+        for files in test.files:
+            remote = find_remote_repository(files.repo, self._state, self._send)
+            if remote is None or not await self._has_files(files, remote):
+                return False
+        return True
+
+    async def _has_files(self, tested: MergedFiles, remote: RemoteRepository) -> bool:
+        heads = (pinned.head for pinned in self._pulls if pinned.pull.repo == tested.repo)
+        commits = (await self._fetch_tip(tested.repo, remote), *heads)
+        if commits == tested.commits:
+            return True
+        # A merge gives the same files another commit.
+        tree = await _fetch_merged_tree(commits, remote)
+        return bool(tree) and tree == (tested.tree or await _fetch_merged_tree(tested.commits, remote))
+
+    async def _fetch_tip(self, repo: RepoId, remote: RemoteRepository) -> str:
+        if repo not in self._tips:
+            branch = self._pinned.base
+            if repo != self._pinned.pull.repo:
+                branch = (await remote.fetch_merge_settings()).default_branch
+            self._tips[repo] = await remote.fetch_branch_tip(branch)
+        if not self._tips[repo]:
+            raise Outage(f"GitHub does not show the newest commit of {remote.name}")
+        return self._tips[repo]
+
+
+async def _fetch_merged_tree(commits: Sequence[str], remote: RemoteRepository) -> str:
+    """Fetch the id of the files that merging ``commits`` gives, or return "" if only a real merge could tell."""
+    *earlier, last = commits
+    for commit in earlier:
+        if await remote.fetch_merge_base(last, commit) != commit:
+            return ""
+    return await remote.fetch_tree_id(last)

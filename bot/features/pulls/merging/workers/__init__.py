@@ -1,0 +1,1 @@
+"""Carries out requests to merge, and watches what follows from them."""

@@ -1,0 +1,261 @@
+"""Performs the writes of a request to merge: marking a draft as ready, and merging.
+
+Each attempt first judges the pull request anew. So an attempt after a lost answer sees the merge, and sends
+nothing.
+"""
+
+import dataclasses
+from collections.abc import Awaitable, Callable
+from functools import partial
+from itertools import pairwise
+
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Duration, Index, Instant, IssueId
+from bot.features.pulls.merging.guards.outages import find_culprit, judge_lasting_failure, select_called_repos
+from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, collect_stored_facts
+from bot.features.pulls.merging.predicting.fact_reader import FactReader
+from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_judging
+from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.sending import (
+    NOTHING_SENT,
+    MergeOutcome,
+    finish_with,
+    send_branch_update,
+    send_mark_ready,
+    send_merge,
+)
+from bot.features.pulls.merging.request.candidate import (
+    AnnouncedCommit,
+    Halt,
+    MarkReady,
+    MergeCandidate,
+    Merged,
+    NextStep,
+    ReadyToMerge,
+    UpdateBranch,
+)
+from bot.features.pulls.merging.request.facts import find_pinned_pull, store_pinned_pull
+from bot.features.pulls.merging.request.landing_facts import store_landing
+from bot.github.port import Call, Outcome
+from bot.github.read_round import ReadRound
+from bot.github.reader import build_repository_path
+from bot.github.writes.classify import MIN_RETRY_DELAY, RetryLater, compute_retry_delay, postpone_or_give_up
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.log_text import LogFormatter
+from bot.record.action import Action
+from bot.record.kind import kind
+from bot.record.payload import Done
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
+from bot.state.fold.receipts import ReceiptHandler
+from bot.state.model import State
+from bot.state.pending import PendingAction
+from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
+
+MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
+"""The longest pause between a judgement and the reads of its write, or between two of those. After a sleep or a
+restore, the watcher decides anew.
+"""
+MAX_PAUSE_AFTER_LAST_LOOK = Duration(10_000)
+"""The longest pause after the last read of the pull request itself. GitHub's call does not pin its base branch."""
+
+
+@kind("merge-pull")
+class MergePull(Action):
+    """The action that merges the pull request ``item``, or only marks it as ready if it ``is_draft``."""
+
+    item: IssueId
+    asked: IssueId
+    """The plan or pull request that the request to merge was made for."""
+    at: Instant
+    """The time of that request."""
+    is_draft: bool = False
+    judged_at: Instant = Instant(0)
+    is_behind: bool = False
+    """Whether only its base is to be merged into its branch."""
+
+
+def list_pending_merges(state: State) -> list[MergePull]:
+    """List the writes of all requests to merge that are still in the outbox."""
+    actions = (pending.action for pending in state.outbox.values())
+    return [action for action in actions if isinstance(action, MergePull)]
+
+
+def is_merge_under_way(requested_item: IssueId, state: State) -> bool:
+    """Return whether a write of the request to merge ``requested_item`` is still in the outbox."""
+    return any(action.asked == requested_item for action in list_pending_merges(state))
+
+
+def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) -> WriteTask:
+    """Return ``task`` with the pull request to judge, or unchanged if a newer request has replaced this one."""
+    state = audience.state
+    pinned = find_pinned_pull(action.asked, action.at, action.item, state)
+    if pinned is None:
+        return task
+    request = MERGE_REQUESTS.of(state)[action.asked]
+    now = audience.now or state.recorded_at
+    unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
+    return dataclasses.replace(task, plan=MergeCandidate(request, pinned, unrestricted_audience, now))
+
+
+async def _perform_merge_step(task: WriteTask) -> WriteResult:
+    """Judge the pull request again, and if the step is still right, merge it or mark it as ready."""
+    action = task.action
+    candidate = task.plan
+    assert isinstance(action, MergePull), "no other action is written here"
+    if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
+        return NOTHING_SENT
+    response_times = [candidate.now]
+    times_since_last_look: list[Instant] = []
+
+    async def send_and_record_time(call: Call) -> Outcome:
+        response = await task.send(call)
+        response_times.append(response.at)
+        if call.path == f"{build_repository_path(task.repo)}/pulls/{action.item.number}":
+            times_since_last_look.clear()
+        times_since_last_look.append(response.at)
+        return response.outcome
+
+    reads = ReadRound(send_and_record_time, task.run_concurrently)
+    remote = RemoteRepository(reads, task.installation, task.repo)
+    if not (action.is_draft or action.is_behind):
+        await read_ahead_for_judging([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
+    try:
+        send_step = await _prepare_step(action, candidate, remote)
+        next_step = await _judge_again(candidate, reads)
+    except Outage as outage:
+        if reads.list_failed_calls() and (stop := await _stop_if_failing_alone(task, candidate, reads)):
+            return stop
+        retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
+        return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
+    if isinstance(next_step, Merged):
+        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=next_step.commit))
+    if isinstance(next_step, Halt) and not next_step.is_wait:
+        return finish_with(MergeOutcome(next_step.stage, next_step.note))
+    if isinstance(next_step, AnnouncedCommit):  # The watcher takes that step first.
+        return NOTHING_SENT
+    if action.is_draft and next_step != MarkReady():
+        # It is no draft any more, perhaps through an earlier try whose answer was lost.
+        return WritePerformed(status=200, already=True)
+    expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
+    if send_step is None or not (action.is_draft or next_step == expected):
+        return NOTHING_SENT
+    if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
+        stop = await _stop_if_failing_alone(task, candidate, reads) if task.tries.uncertain else None
+        return stop or NOTHING_SENT
+    if _has_pause(times_since_last_look, MAX_PAUSE_AFTER_LAST_LOOK):
+        return NOTHING_SENT
+    return await send_step(task)
+
+
+async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, reads: ReadRound) -> WriteResult | None:
+    """End a step that keeps failing while GitHub answers for others, since they all wait behind it."""
+    assert isinstance(task.action, MergePull), "no other action is written here"
+    has_lasted = task.tries.postponed > 1 and candidate.now - task.action.judged_at > MAX_PAUSE_BEFORE_WRITE
+    if not has_lasted or candidate.pinned.stage is not MergeStage.WAITING:
+        return None
+    state = candidate.audience.state
+    failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
+    merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
+    culprit = find_culprit(candidate.pinned.pull, merge, failing) or candidate.pinned.pull
+    stop = await judge_lasting_failure(candidate, culprit, reads)
+    return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
+
+
+async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> NextStep:
+    """Repeat the watcher's judgement with new facts. Raises Outage."""
+    pull = candidate.pinned.pull
+    merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
+    merge = dataclasses.replace(merge, was_just_judged=True)
+    if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
+        merge.pulls[pull] = collect_pull_facts(candidate)
+    return await FactReader(merge, candidate.audience, reads).fetch_next_step(pull)
+
+
+def _has_pause(times: list[Instant], longer_than: Duration) -> bool:
+    return any(end - start > longer_than for start, end in pairwise(times))
+
+
+async def _prepare_step(
+    action: MergePull, candidate: MergeCandidate, remote: RemoteRepository
+) -> Callable[[WriteTask], Awaitable[WriteResult]] | None:
+    """Return the function that merges the pull request, marks it as ready or updates its branch.
+
+    Return ``None`` if the pull request is gone. Raises Outage.
+    """
+    pinned = candidate.pinned
+    number = action.item.number
+    remote_pull = await remote.fetch_pull(number)
+    if remote_pull is None:
+        return None
+    if action.is_draft:
+        return partial(send_mark_ready, node_id=remote_pull.node_id)
+    if action.is_behind:
+        path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
+        update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
+        return partial(send_branch_update, call=update)
+    body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
+    if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
+        body["commit_title"] = f"{remote_pull.title} (#{number})"
+        body["commit_message"] = _build_squash_message(action.item, candidate.audience)
+    path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
+    return partial(send_merge, call=Call(remote.installation, "PUT", path, body=body))
+
+
+def _build_squash_message(pull: IssueId, audience: Audience) -> str:
+    """Return the message of a squash commit, which only names the issues that ``pull`` closes.
+
+    The description is not used, since it would put an agent's words into the history.
+    """
+    members = list_pull_members(pull, audience.state)
+    issues = sorted(
+        issue
+        for issue, closer in determine_how_pull_closes_issues(pull, audience.work).items()
+        if closer is IssueClosingOutcome.GITHUB or (closer.closes_issue and issue in members)
+    )
+    return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
+
+
+def _record_outcome(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+    """Store the stage in which a write left its pull request, or the time when it was marked as ready."""
+    action = pending.action
+    outcome = done.details.get(MergeOutcome)
+    assert isinstance(action, MergePull), "the receipt is for no other action"
+    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
+    if pinned is None:
+        return
+    if outcome is not None:  # Also after a cancellation, which may have come too late.
+        ended = replace(pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
+        store_pinned_pull(branch, action.asked, ended, index)
+        store_landing(branch, action.asked, ended, index, now)
+    elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
+        store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
+
+
+def _record_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
+    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
+    if pinned is not None and pinned.stage is MergeStage.WAITING:
+        note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
+        store_pinned_pull(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED, note=note), index)
+
+
+def _describe_action(action: MergePull, log: LogFormatter) -> str:
+    pull = log.format_item(action.item)
+    if action.is_behind:
+        return f"update the branch of {pull}"
+    return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
+
+
+RECEIPT = ReceiptHandler(MergePull, _record_outcome, _record_refusal)
+WRITE = WriteKind(
+    action=MergePull,
+    target=make_item_target("merge"),
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.NONE,
+    perform=_perform_merge_step,
+    render=_attach_candidate,
+    describe=_describe_action,
+)
