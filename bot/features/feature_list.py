@@ -5,6 +5,7 @@ from functools import cache
 from bot.features.agents.approvals.feature import APPROVING
 from bot.features.agents.claims.comment_receipts import RECEIPTS
 from bot.features.agents.claims.feature import CLAIMING
+from bot.features.agents.orders.feature import ORDERING
 from bot.features.agents.plan_files.feature import PLAN_FILES
 from bot.features.agents.repairs.feature import REPAIRING
 from bot.features.agents.runs.comment.feature import RUN_COMMENT_FEATURE
@@ -16,7 +17,6 @@ from bot.features.agents.runs.steering.feature import STEERING
 from bot.features.agents.runs.workflows.feature import WORKFLOW_APPROVAL
 from bot.features.agents.sessions.feature import SHARING
 from bot.features.agents.split.feature import SPLITTING
-from bot.features.agents.split.orders.feature import ORDERING
 from bot.features.oversight.awareness.feature import AWARENESS
 from bot.features.oversight.preflight.feature import PREFLIGHT
 from bot.features.oversight.review.feature import REVIEW

@@ -8,8 +8,8 @@ import httpx
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import LeftOut, LeftOutKind, Proposal
 from bot.dashboard.web import Dashboard
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.sessions.yjs.store import EditStore
-from bot.features.agents.split.facts import SPLITS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftAuthorKind
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts

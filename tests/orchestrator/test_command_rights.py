@@ -6,8 +6,8 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.features.agents.claims.holds.answers import track_answers
+from bot.features.agents.proposals.facts import SPLITS, Split
 from bot.features.agents.runs.drops.facts import DropEffects
-from bot.features.agents.split.facts import SPLITS, Split
 from bot.features.plans.drafts.inbounds import DraftJudged
 from bot.features.plans.drafts.rule import _decide_reaction
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft

@@ -10,13 +10,13 @@ from bot.features.agents.claims.discoveries.filing import FileIssue
 from bot.features.agents.claims.holds.confirmation import CloseNeedlessPull, CloseUnchanged
 from bot.features.agents.claims.holds.ending import EndQuestion
 from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
+from bot.features.agents.orders.opening import OpenRound
 from bot.features.agents.plan_files.rules import FilePlan
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.runs.drops.closing import CloseDropped
 from bot.features.agents.runs.removals.reopening import ReopenUnfinished
 from bot.features.agents.split.empty_plan import CloseEmptyPlan
-from bot.features.agents.split.orders.opening import OpenRound
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.plans.drafts.proposal_closing import CloseProposal

@@ -18,10 +18,10 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text, want
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
 from bot.commands.parser import parse_terminal_command
+from bot.features.agents.proposals.comment import WrittenIssue, parse_proposal
+from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.service.requesting import preselect_together
-from bot.features.agents.split.comment import WrittenIssue, parse_proposal
-from bot.features.agents.split.earlier_work.proposed import describe_proposed_waits
 from bot.features.plans.drafts.commands import Approve
 from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS

@@ -28,8 +28,8 @@ from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
 from bot.config.variables import NO_AGENT
-from bot.features.agents.split.texts import TEXTS as SPLIT_TEXTS
-from bot.features.agents.split.texts import EmptyPlanClosed
+from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
+from bot.features.agents.proposals.texts import EmptyPlanClosed
 from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
 from bot.features.plans.drafts.messages import DraftingConfirmed
 from bot.features.plans.drafts.research.bibliography import TEXTS

@@ -14,7 +14,7 @@ from bot.cli.output.formatting import show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.plans.drafting import send_to_running_bot, show_reply
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.agents.split.orders.texts import (
+from bot.features.agents.orders.texts import (
     describe_last_round,
     list_visible_omissions,
     list_visible_orders,

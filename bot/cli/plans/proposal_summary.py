@@ -7,10 +7,10 @@ from bot.basics.vocabulary import DraftId, IssueId, Language
 from bot.cli.output.formatting import format_count, quote_lines, strip_github_markup
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.proposal_table import list_issues_by_key, show_issue_table
-from bot.features.agents.split import comment
-from bot.features.agents.split.batches.order_block import parse_order_block
-from bot.features.agents.split.names import split_repository_field
-from bot.features.agents.split.texts import TEXTS
+from bot.features.agents.batches.order_block import parse_order_block
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import split_repository_field
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose

@@ -5,9 +5,9 @@ import re
 from bot.basics.vocabulary import Language
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_table
-from bot.features.agents.split import comment
-from bot.features.agents.split.names import abridge_repositories
-from bot.features.agents.split.texts import TEXTS
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import abridge_repositories
+from bot.features.agents.proposals.texts import TEXTS
 from bot.text.escape import format_code_block
 from bot.text.templates import Markdown
 

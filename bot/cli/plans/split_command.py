@@ -14,7 +14,7 @@ from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
 from bot.config.variables import NO_AGENT
-from bot.features.agents.split.batches.copy_names import WrittenSource, parse_source
+from bot.features.agents.batches.copy_names import WrittenSource, parse_source
 from bot.features.agents.split.choice.words import split_repository_names
 from bot.record.draft import RepeatPeriod
 from bot.record.message import MistakeKind

@@ -10,7 +10,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace
 from bot.config.variables import NO_AGENT
 from bot.features.agents.claims.barriers import list_agent_issues
-from bot.features.agents.split.names import can_file_issues
+from bot.features.agents.proposals.names import can_file_issues
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles

@@ -7,11 +7,11 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.proposal import Passage
 from bot.dashboard.markdown import render_markdown
 from bot.dashboard.proposals.typed_input import TypedInput, separate_questions
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_name
+from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
+from bot.features.agents.proposals.texts import SplitMistake, render_mistake
 from bot.features.agents.split.editing import YES, list_editable_issues, read_fields
-from bot.features.agents.split.names import list_destination_repos, resolve_repository_name
-from bot.features.agents.split.passages.whole_plan import read_whole_plan
-from bot.features.agents.split.texts import SplitMistake, render_mistake
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown

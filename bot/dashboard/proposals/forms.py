@@ -28,11 +28,11 @@ from bot.dashboard.submitting import (
 )
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.features.agents.split import comment
-from bot.features.agents.split.comment import parse_proposal
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.comment import parse_proposal
+from bot.features.agents.proposals.texts import SplitRefused
 from bot.features.agents.split.editing import ProposalFields, write_fields
 from bot.features.agents.split.planner_choice import has_planner
-from bot.features.agents.split.texts import SplitRefused
 from bot.features.agents.split.wish import MAX_WISH_LENGTH
 from bot.features.agents.split.writer import COMMENT_PADDING
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION, make_draft_id

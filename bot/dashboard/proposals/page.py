@@ -20,13 +20,13 @@ from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
+from bot.features.agents.proposals.earlier_work.waits import remove_waits
+from bot.features.agents.proposals.inheritance import inherit_needs
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.approval import is_split_stale, list_issue_mistakes
-from bot.features.agents.split.earlier_work.proposed import describe_proposed_waits
-from bot.features.agents.split.earlier_work.waits import remove_waits
-from bot.features.agents.split.inheritance import inherit_needs
 from bot.features.agents.split.planner_choice import choose_planning_profile, has_planner
-from bot.features.agents.split.texts import TEXTS
 from bot.features.oversight.review.data import NamedItem
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.plans.drafts.session_quotes import are_quotes_outdated

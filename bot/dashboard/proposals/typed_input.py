@@ -5,9 +5,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Language
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.editing import ProposalFields, find_changed_fields, read_fields
-from bot.features.agents.split.texts import TEXTS
 
 
 @dataclass(frozen=True, slots=True)

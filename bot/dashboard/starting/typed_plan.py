@@ -23,8 +23,8 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.agents.plan_files.service.starting import start_without_plan
 from bot.features.agents.plan_files.service.typed import prepare_typed_plan
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
+from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.words import join_repository_names, split_repository_names
-from bot.features.agents.split.names import can_file_issues
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.github.writes.marker import hash_text
 from bot.record.draft import DraftPurpose

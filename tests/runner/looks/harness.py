@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager, nullcontext
 from dataclasses import replace
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.split.looks.asking import look_at
+from bot.features.agents.looks.asking import look_at
 from bot.lab.runs.lab import OWNER
 from bot.lab.sandbox.changes.code import receive
 from bot.lab.sandbox.model.commits import Draft, commit, tip

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from bot.features.agents.split.looks.asking import LookFailed, look_at
+from bot.features.agents.looks.asking import LookFailed, look_at
 from bot.lab.runs.lab import PROFILE, TOKEN, shop
 from bot.lab.sandbox.journal import Requested
 from bot.record.looks import CopySource, CopyState, LookQuestion, Sighting

@@ -2,10 +2,10 @@
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.plan_files.master_issue import PlanFile, render_description
-from bot.features.agents.split.names import get_mention_grammar
-from bot.features.agents.split.passages.file_text import encode_file_text
-from bot.features.agents.split.passages.tables import PlanVersion, StoredFile
-from bot.features.agents.split.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.names import get_mention_grammar
+from bot.features.agents.proposals.passages.file_text import encode_file_text
+from bot.features.agents.proposals.passages.tables import PlanVersion, StoredFile
+from bot.features.agents.proposals.passages.whole_plan import read_plan_version
 from bot.features.agents.split.without_model.unit_splitter import count_issues
 from bot.orchestrator.inputs.entries import OutlineResolver
 from bot.orchestrator.say.audience import Audience

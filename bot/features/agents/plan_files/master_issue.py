@@ -9,8 +9,8 @@ from bot.basics.vocabulary import IssueId, ItemState, RepoId, TextId
 from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_markdown
 from bot.features.agents.plan_files.merging import fingerprint_lines, merge_file_into_issue
-from bot.features.agents.split.passages.tables import STORED_FILES, PlanVersion
-from bot.features.agents.split.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.passages.tables import STORED_FILES, PlanVersion
+from bot.features.agents.proposals.passages.whole_plan import read_plan_version
 from bot.github.writes.marker import hash_text
 from bot.record.observed import STAND_IN_USER_ID
 from bot.state.feature_tables.claims import get_stored_marks

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.features.agents.claims.messages import WorkRefusalReason, WorkRefused
-from bot.features.agents.split.facts import SPLITS
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.split.rules import SplitAdvanced
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds

@@ -6,34 +6,34 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import DraftId, IssueId, RepoId, TextId, UserId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
-from bot.features.agents.split import comment
-from bot.features.agents.split.batches.approval import (
+from bot.features.agents.batches.approval import (
     ProposedOrder,
     find_copy_mistakes,
     is_script_name,
     read_copy_task,
     read_order,
 )
-from bot.features.agents.split.batches.changes import LOOK_STEP, parse_changes
-from bot.features.agents.split.batches.remarks import read_warned_repositories
-from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
-from bot.features.agents.split.entry_order import MAX_FILED_ISSUES
-from bot.features.agents.split.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.split.inheritance import inherit_needs
-from bot.features.agents.split.names import (
+from bot.features.agents.batches.changes import LOOK_STEP, parse_changes
+from bot.features.agents.batches.remarks import read_warned_repositories
+from bot.features.agents.orders.facts import OrderGiven
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.entry_order import MAX_FILED_ISSUES
+from bot.features.agents.proposals.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.inheritance import inherit_needs
+from bot.features.agents.proposals.names import (
     list_destination_repos,
     resolve_item_name,
     resolve_repository_name,
     split_repository_field,
 )
+from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.agents.proposals.repositories import list_chosen_repositories
+from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
+from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
 from bot.features.agents.split.open_lines import find_filed_lines
-from bot.features.agents.split.orders.facts import OrderGiven
-from bot.features.agents.split.passages.whole_plan import get_plan_version, read_whole_plan
-from bot.features.agents.split.repositories import list_chosen_repositories
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
-from bot.features.agents.split.texts import SplitMistake, SplitRefused
 from bot.features.agents.split.verify import verify_proposal
 from bot.features.plans.drafts.facts import DraftApproved
 from bot.features.plans.drafts.needs import list_drafts_being_approved

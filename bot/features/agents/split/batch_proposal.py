@@ -5,13 +5,13 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief
-from bot.features.agents.split.batches.copy_names import WrittenSource
-from bot.features.agents.split.batches.entry import BatchForm
-from bot.features.agents.split.batches.order_block import WrittenOrder, render_order_block
-from bot.features.agents.split.batches.remarks import warn_of_other_readers
-from bot.features.agents.split.batches.survey import TEXTS, Survey, describe_survey
-from bot.features.agents.split.repositories import list_chosen_repositories
-from bot.features.agents.split.texts import TEXTS as SPLIT_TEXTS
+from bot.features.agents.batches.copy_names import WrittenSource
+from bot.features.agents.batches.entry import BatchForm
+from bot.features.agents.batches.order_block import WrittenOrder, render_order_block
+from bot.features.agents.batches.remarks import warn_of_other_readers
+from bot.features.agents.batches.survey import TEXTS, Survey, describe_survey
+from bot.features.agents.proposals.repositories import list_chosen_repositories
+from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.split.writer import RenderedProposal, render_without_planning
 from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.say.audience import Audience

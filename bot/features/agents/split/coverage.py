@@ -6,11 +6,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from bot.basics.vocabulary import IssueId
 from bot.crews.brief import Brief
 from bot.crews.proposal import LeftOut, Passage, ProposedIssue
+from bot.features.agents.proposals.passages.filed import find_filed_passages
+from bot.features.agents.proposals.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
+from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
+from bot.features.agents.proposals.wording import normalize_to_words
 from bot.features.agents.split.open_lines import find_filed_lines, list_lines_without_work, map_open_lines_to_starts
-from bot.features.agents.split.passages.filed import find_filed_passages
-from bot.features.agents.split.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
-from bot.features.agents.split.passages.whole_plan import read_whole_plan
-from bot.features.agents.split.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.work.listing import build_plan_entry_listing
 

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
-from bot.features.agents.split.names import resolve_item_name
+from bot.features.agents.proposals.names import resolve_item_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span

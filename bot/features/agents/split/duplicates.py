@@ -4,9 +4,9 @@ import heapq
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.split.verified import CheckedIssue
-from bot.features.agents.split.wording import do_titles_differ_in_meaning
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.verified import CheckedIssue
+from bot.features.agents.proposals.wording import do_titles_differ_in_meaning
 from bot.orchestrator.say.audience import Audience
 from bot.text.tfidf import TfidfIndex, count_terms
 from bot.work.endings import is_dropped

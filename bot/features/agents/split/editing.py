@@ -7,8 +7,8 @@ from collections import defaultdict
 from collections.abc import Mapping
 
 from bot.basics.vocabulary import Language
-from bot.features.agents.split import comment
-from bot.features.agents.split.names import abridge_repositories
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import abridge_repositories
 from bot.orchestrator.say import mermaid
 from bot.text.markdown.blocks import normalize_newlines
 from bot.work.graph import find_reachable

@@ -7,9 +7,9 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.crews.proposal import LeftOutKind
-from bot.features.agents.split.facts import SPLITS
-from bot.features.agents.split.texts import EmptyPlanClosed
-from bot.features.agents.split.verified import VerifiedProposal
+from bot.features.agents.proposals.facts import SPLITS
+from bot.features.agents.proposals.texts import EmptyPlanClosed
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.plans.drafts.inbounds import CrewReported
 from bot.github.port import Call
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED

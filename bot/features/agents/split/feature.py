@@ -1,22 +1,12 @@
 """Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
 
 from bot.features.agents.claims.full_texts import FULL_TEXT_READERS
-from bot.features.agents.split import (
-    approval,
-    empty_plan,
-    facts,
-    handler,
-    line_tracking,
-    recognition,
-    rules,
-    runner,
-    texts,
-    writes,
-)
+from bot.features.agents.proposals import facts, texts
+from bot.features.agents.proposals.kept_repositories import list_repositories_of_open_plans
+from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, STORED_FILES
+from bot.features.agents.split import approval, empty_plan, handler, line_tracking, recognition, rules, runner, writes
 from bot.features.agents.split.copying import complete_outline, complete_passages
-from bot.features.agents.split.kept_repositories import list_repositories_of_open_plans
 from bot.features.agents.split.lost_proposals import rules as lost_proposals
-from bot.features.agents.split.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.features.agents.split.wishes import rules as wish_rules
 from bot.features.agents.split.wishes import texts as wish_texts
 from bot.features.agents.split.wishes.watcher import WishWatcher

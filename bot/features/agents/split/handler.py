@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import ItemKind, ItemState
 from bot.commands.arguments import ArgumentSlot
-from bot.features.agents.split.texts import AgentNeedsTerminal, SplitNotBegun
+from bot.features.agents.proposals.texts import AgentNeedsTerminal, SplitNotBegun
 from bot.features.plans.drafts.commands import Docs, Split
 from bot.features.plans.drafts.handlers import handle_docs, locate_remark
 from bot.features.plans.drafts.needs import list_other_target_repos

@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, LeftOutKind, Passage
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.split.texts import TEXTS, render_split_problem
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.texts import TEXTS, render_split_problem
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import take_rows_that_fit

@@ -29,19 +29,19 @@ from bot.crews.proposal import (
 )
 from bot.crews.split.step_order import Remark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.features.agents.proposals.code.lookup_records import FileLookupRecords
+from bot.features.agents.proposals.code.tools import CodeTools
+from bot.features.agents.proposals.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.agents.proposals.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_whole_plan
+from bot.features.agents.proposals.repositories import list_given_repositories
+from bot.features.agents.proposals.texts import TEXTS
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split import paths, verify
-from bot.features.agents.split.code.lookup_records import FileLookupRecords
-from bot.features.agents.split.code.tools import CodeTools
 from bot.features.agents.split.dependency_check import advise_on_dependencies
 from bot.features.agents.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, PlanComments, fetch_discussion
-from bot.features.agents.split.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
 from bot.features.agents.split.open_lines import list_lines_without_work
-from bot.features.agents.split.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_whole_plan
-from bot.features.agents.split.repositories import list_given_repositories
-from bot.features.agents.split.texts import TEXTS
-from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.plans.drafts.stamps import list_linked_work
 from bot.features.plans.drafts.writers import briefing
 from bot.github import reader

@@ -11,14 +11,14 @@ from itertools import count
 from bot.basics.vocabulary import FactId
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, Proposal, ProposedIssue
+from bot.features.agents.proposals.texts import TEXTS
+from bot.features.agents.proposals.wording import normalize_to_words
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
-from bot.features.agents.split.texts import TEXTS
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.agents.split.without_model.line_order import LineGroup
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.features.agents.split.without_model.titles import render_title
-from bot.features.agents.split.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.plan.details import SourceExcerpt

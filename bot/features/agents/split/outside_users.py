@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.proposal import ProposedIssue
-from bot.features.agents.split.texts import TEXTS
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.uses import find_users

@@ -6,8 +6,8 @@ A receipt leads to no decision, so a worker asks for one whenever a split has ad
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import DraftId, IssueId, Permission, Relation
-from bot.features.agents.split.dependencies.links import sync_dependency_links
-from bot.features.agents.split.facts import (
+from bot.features.agents.orders.facts import end_order_of_split
+from bot.features.agents.proposals.facts import (
     SPLIT_ISSUES,
     SPLITS,
     PartLinked,
@@ -18,8 +18,8 @@ from bot.features.agents.split.facts import (
     hide_local_login,
     list_awaited_parts,
 )
-from bot.features.agents.split.orders.facts import end_order_of_split
-from bot.features.agents.split.texts import SplitReported, SplitUndoing
+from bot.features.agents.proposals.texts import SplitReported, SplitUndoing
+from bot.features.agents.split.dependencies.links import sync_dependency_links
 from bot.features.agents.split.writes import ClosePart, FilePart
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker

@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.split.texts import SplitMistake
+from bot.features.agents.proposals.texts import SplitMistake
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.joint_runs import TogetherChosen, get_stored_together_choice
 from bot.state.model import State

@@ -13,15 +13,15 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.step_order import SplitRole
-from bot.features.agents.split.batches.changes import LOOK_STEP, serialize_changes
-from bot.features.agents.split.batches.drafting import is_for_existing_copies, survey_for_draft
+from bot.features.agents.batches.changes import LOOK_STEP, serialize_changes
+from bot.features.agents.batches.drafting import is_for_existing_copies, survey_for_draft
+from bot.features.agents.proposals.facts import SPLITS
+from bot.features.agents.proposals.repositories import list_chosen_repositories
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split.choice.rule import RepositoryChoice
 from bot.features.agents.split.choice.thread import add_choice_remarks, choose_for_draft
 from bot.features.agents.split.empty_plan import should_close_plan
-from bot.features.agents.split.facts import SPLITS
 from bot.features.agents.split.planner_choice import choose_planning_profile
-from bot.features.agents.split.repositories import list_chosen_repositories
-from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.agents.split.wish import read_wish
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported, make_step_cause
 from bot.features.plans.drafts.stamps import stamp_items

@@ -6,10 +6,10 @@ from dataclasses import replace
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import ProposedIssue
-from bot.features.agents.split.comment import WrittenIssue
-from bot.features.agents.split.names import resolve_repository_name
-from bot.features.agents.split.text_check import TextChecker
-from bot.features.agents.split.wording import read_rendered_markdown
+from bot.features.agents.proposals.comment import WrittenIssue
+from bot.features.agents.proposals.names import resolve_repository_name
+from bot.features.agents.proposals.text_check import TextChecker
+from bot.features.agents.proposals.wording import read_rendered_markdown
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
 

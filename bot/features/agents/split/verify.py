@@ -23,23 +23,23 @@ from bot.crews.proposal import (
     Proposal,
     ProposedIssue,
 )
-from bot.features.agents.split.duplicates import find_duplicates
-from bot.features.agents.split.entry_order import select_awaited_repos
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.split.inheritance import inherit_needs, list_absent_needs
-from bot.features.agents.split.names import (
+from bot.features.agents.proposals.entry_order import select_awaited_repos
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.inheritance import inherit_needs, list_absent_needs
+from bot.features.agents.proposals.names import (
     list_destination_repos,
     resolve_item_name,
     resolve_repository_field,
     resolve_repository_name,
     split_repository_field,
 )
-from bot.features.agents.split.passages.ranges import is_in_plan, join_ranges
-from bot.features.agents.split.passages.whole_plan import read_whole_plan
-from bot.features.agents.split.repositories import list_chosen_repositories
-from bot.features.agents.split.text_check import TextChecker, join_quotable_texts
-from bot.features.agents.split.verified import CheckedIssue, VerifiedProposal
-from bot.features.agents.split.wording import normalize_to_words
+from bot.features.agents.proposals.passages.ranges import is_in_plan, join_ranges
+from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
+from bot.features.agents.proposals.repositories import list_chosen_repositories
+from bot.features.agents.proposals.text_check import TextChecker, join_quotable_texts
+from bot.features.agents.proposals.verified import CheckedIssue, VerifiedProposal
+from bot.features.agents.proposals.wording import normalize_to_words
+from bot.features.agents.split.duplicates import find_duplicates
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.state.feature_tables.agents import get_configured_profiles

@@ -12,7 +12,7 @@ from bot.crews.brief import Brief
 from bot.crews.port import Step
 from bot.crews.proposal import LeftOutKind, Proposal, ProposedDependency, ProposedIssue, SplitInstructions
 from bot.crews.split.step_order import find_last_proposal
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft

@@ -10,27 +10,27 @@ from bot.crews.findings import counts_as_work
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
-from bot.features.agents.split import comment
-from bot.features.agents.split.batches.entry import BatchForm, build_entry, set_overwrites_apart
-from bot.features.agents.split.batches.remarks import describe_reach
-from bot.features.agents.split.batches.survey import TEXTS as BATCH_TEXTS
+from bot.features.agents.batches.entry import BatchForm, build_entry, set_overwrites_apart
+from bot.features.agents.batches.remarks import describe_reach
+from bot.features.agents.batches.survey import TEXTS as BATCH_TEXTS
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.earlier_work.waits import describe_waits
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem, list_flaws
+from bot.features.agents.proposals.names import abridge_repositories, resolve_repository_name
+from bot.features.agents.proposals.repositories import list_chosen_repositories, list_plan_repositories
+from bot.features.agents.proposals.texts import TEXTS, render_split_problem
+from bot.features.agents.proposals.verified import CheckedIssue, VerifiedProposal, drop_issue
+from bot.features.agents.proposals.wording import find_external_urls, find_urls
 from bot.features.agents.split.copying import do_passages_add_to
 from bot.features.agents.split.coverage import PlanCoverage
-from bot.features.agents.split.earlier_work.waits import describe_waits
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem, list_flaws
 from bot.features.agents.split.left_out import render_as_code, render_left_out_sections
-from bot.features.agents.split.names import abridge_repositories, resolve_repository_name
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.plan_header import find_awaited_plans, has_plan_ended
-from bot.features.agents.split.repositories import list_chosen_repositories, list_plan_repositories
 from bot.features.agents.split.summaries import list_shorter_forms, remove_flawed_lines
-from bot.features.agents.split.texts import TEXTS, render_split_problem
-from bot.features.agents.split.verified import CheckedIssue, VerifiedProposal, drop_issue
 from bot.features.agents.split.verify import verify_proposal
 from bot.features.agents.split.wish import get_unticked_titles
 from bot.features.agents.split.without_model.shares import FilesByRepo
 from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
-from bot.features.agents.split.wording import find_external_urls, find_urls
 from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.features.plans.drafts.writers.draft_writer import NoDraft

@@ -11,10 +11,12 @@ from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Language, RepoId
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, Split, list_awaited_parts, update_split_part
+from bot.features.agents.proposals.names import may_file_for_plan
+from bot.features.agents.proposals.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.copying import append_passages
-from bot.features.agents.split.facts import SPLIT_ISSUES, SPLITS, Split, list_awaited_parts, update_split_part
-from bot.features.agents.split.names import may_file_for_plan
 from bot.features.agents.split.origin import (
     digest_plan_entries,
     find_origin_plan,
@@ -22,8 +24,6 @@ from bot.features.agents.split.origin import (
     render_hidden_details,
     strip_hidden_details,
 )
-from bot.features.agents.split.passages.whole_plan import read_plan_version
-from bot.features.agents.split.texts import TEXTS
 from bot.github import listing
 from bot.github.objects import Comment, IssueWithLabels, extract_label_names, parse_shape, to_actor
 from bot.github.own.seal import find_seal

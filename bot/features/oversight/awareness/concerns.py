@@ -9,7 +9,7 @@ from functools import cache
 from itertools import pairwise
 
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
-from bot.features.agents.split.facts import SPLITS
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.orchestrator.say.audience import get_other_end

@@ -8,13 +8,13 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Instant, IssueId, Language
+from bot.features.agents.batches.left_out import describe_left_out_repositories
+from bot.features.agents.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
-from bot.features.agents.split.batches.left_out import describe_left_out_repositories
-from bot.features.agents.split.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.own_pulls import describe_flaw

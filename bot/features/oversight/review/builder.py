@@ -6,12 +6,12 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 from collections.abc import Collection, Sequence
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
+from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.agents.runs.plan_review.report import describe_plan_review
 from bot.features.agents.runs.texts import describe_awaited_push
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import describe_turn
-from bot.features.agents.split.batches.left_out import describe_left_out_repositories
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.review.conversation import describe_conversation
 from bot.features.oversight.review.data import (

@@ -13,7 +13,7 @@ from bot.features.agents.plan_files.defusing import defuse_markdown
 from bot.features.agents.plan_files.master_issue import PlanFile
 from bot.features.agents.plan_files.open_work import require_work
 from bot.features.agents.plan_files.plan_text import build_plan_text
-from bot.features.agents.split.passages.tables import STORED_FILES
+from bot.features.agents.proposals.passages.tables import STORED_FILES
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind

@@ -10,11 +10,11 @@ import pytest
 from bot.basics.vocabulary import Language, RepoName
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
+from bot.features.agents.proposals.comment import parse_proposal
+from bot.features.agents.proposals.facts import SplitPart, list_awaited_parts
 from bot.features.agents.runs.comment.feature import render_run_comment
 from bot.features.agents.runs.turn import TurnCause
-from bot.features.agents.split.comment import parse_proposal
 from bot.features.agents.split.editing import write_fields
-from bot.features.agents.split.facts import SplitPart, list_awaited_parts
 from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge

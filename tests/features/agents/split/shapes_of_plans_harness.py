@@ -1,6 +1,6 @@
 """Reads the proposed issues and their dependencies from the proposal of a split."""
 
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from tests.features.agents.split.split_harness import HERE
 
 

@@ -2,10 +2,10 @@
 
 import pytest
 
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.agents.split import comment
-from bot.features.agents.split.facts import SPLITS
 from bot.lab.sandbox import acts
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Permission
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from tests.features.agents.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN

@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import Permission
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal, ProposedDependency, Revision, apply_revision
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.features.agents.split.dependency_check import advise_on_dependencies
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience

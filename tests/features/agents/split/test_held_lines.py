@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from tests.features.agents.split.changed_plans_harness import PLAN
 from tests.features.agents.split.shapes_of_plans_harness import read_needs
 from tests.features.agents.split.split_harness import HERE, start_with_split_proposal

@@ -1,7 +1,7 @@
 """Which issues get the text with which a section of a plan begins."""
 
-from bot.features.agents.split import comment
-from bot.features.agents.split.passages.ranges import collect_line_numbers
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.passages.ranges import collect_line_numbers
 from tests.features.agents.split.split_harness import start_with_split_proposal
 
 PLAN = """A library.

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.state.repo_settings import list_masters_in_order
 from tests.features.agents.split.split_harness import HERE, start_with_split_proposal
 from tests.features.plans.plan_lines.lines_harness import Plan

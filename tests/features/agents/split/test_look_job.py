@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import RepoName, Visibility
-from bot.features.agents.split.looks.asking import LookFailed, build_look_job, look_at
+from bot.features.agents.looks.asking import LookFailed, build_look_job, look_at
 from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Taker
 from bot.orchestrator.jobs.rights import find_job_obstacle

@@ -15,7 +15,7 @@ from bot.crews.proposal import (
     Revision,
     apply_revision,
 )
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.record.policy import AgentRules

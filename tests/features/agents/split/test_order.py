@@ -8,8 +8,8 @@ from bot.basics.vocabulary import FactId
 from bot.cli.plans.proposal_table import show_draft
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
-from bot.features.agents.split import comment
-from bot.features.agents.split.inheritance import inherit_needs
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.inheritance import inherit_needs
 from bot.record.draft import DraftAuthorKind
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received

@@ -7,11 +7,11 @@ import pytest
 from bot.basics.vocabulary import Visibility
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
-from bot.features.agents.split.comment import parse_proposal
-from bot.features.agents.split.passages.filed import follow_lines
-from bot.features.agents.split.passages.tables import PlanVersion
-from bot.features.agents.split.passages.whole_plan import read_plan_version
-from bot.features.agents.split.wording import read_rendered_markdown
+from bot.features.agents.proposals.comment import parse_proposal
+from bot.features.agents.proposals.passages.filed import follow_lines
+from bot.features.agents.proposals.passages.tables import PlanVersion
+from bot.features.agents.proposals.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.wording import read_rendered_markdown
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts

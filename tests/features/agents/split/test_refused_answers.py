@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import Language
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
-from bot.features.agents.split.flaws import ProposalFlaw
+from bot.features.agents.proposals.flaws import ProposalFlaw
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.features.agents.split.split_harness import FIRST, HERE, start_with_crew_answer

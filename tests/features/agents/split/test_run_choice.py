@@ -4,8 +4,8 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR
+from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.split.run_choice import RunOptions, choose_run
-from bot.features.agents.split.texts import SplitMistake
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, JointRun, TogetherChosen, has_active_joint_run
 from tests.features.agents.split.split_harness import HERE, POLICY, start_with_split_proposal
 from tests.state.harness import ANNA, API, ISSUE, OTHER_ISSUE, WEB, build_state

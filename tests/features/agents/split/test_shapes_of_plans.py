@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import Instant
 from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH
 from bot.features.agents.plan_files.defusing import defuse_markdown
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
 from bot.features.agents.split.plan_header import find_awaited_plans
 from bot.github.own.seal import append_seal
 from tests.features.agents.split.shapes_of_plans_harness import read_issues, read_needs

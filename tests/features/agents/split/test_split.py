@@ -9,8 +9,8 @@ from bot.basics.vocabulary import Duration, FactId, Language, Permission, RepoNa
 from bot.crews.port import Finished
 from bot.crews.proposal import LeftOut, Proposal
 from bot.features.agents.claims.barriers import find_policy_barrier, list_agent_issues
-from bot.features.agents.split import comment
-from bot.features.agents.split.facts import SPLITS
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.split.line_tracking import match_moved_lines
 from bot.lab.sandbox import acts, faults
 from bot.orchestrator.runtime.limits import ReplicaLimits

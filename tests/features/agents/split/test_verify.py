@@ -8,9 +8,9 @@ import pytest
 from bot.basics.vocabulary import FactId, Language
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
-from bot.features.agents.split.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split.open_lines import list_lines_without_work
-from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.agents.split.verify import verify_proposal
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.oversight.preflight.tools.thread_checks import ThreadChecks
 from bot.record.looks import CopyState
-from tests.features.agents.split.batches.harness import COPY, LookHarness, sight_copy
+from tests.features.agents.batches.harness import COPY, LookHarness, sight_copy
 
 
 class CheckedBatch(LookHarness):

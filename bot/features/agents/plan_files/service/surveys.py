@@ -2,14 +2,14 @@
 
 from bot.api.calls import Calls
 from bot.basics.vocabulary import RepoId
+from bot.features.agents.batches.copy_names import parse_source
+from bot.features.agents.batches.survey import Survey, describe_survey
+from bot.features.agents.batches.surveying import make_survey
+from bot.features.agents.looks.asking import LookFailed
 from bot.features.agents.plan_files.arguments import LookReport, TypedPlan
 from bot.features.agents.plan_files.placement import Placement, move_home_to_change, narrow_to_copies
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.agents.split.batches.copy_names import parse_source
-from bot.features.agents.split.batches.survey import Survey, describe_survey
-from bot.features.agents.split.batches.surveying import make_survey
 from bot.features.agents.split.choice.rule import ChoiceScope
-from bot.features.agents.split.looks.asking import LookFailed
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import CopySource, LookQuestion
 from bot.state.model import State

@@ -8,6 +8,7 @@ from itertools import count
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
+from bot.features.agents.looks.asking import LookFailed
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.agents.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.agents.plan_files.open_work import require_work
@@ -23,11 +24,10 @@ from bot.features.agents.plan_files.service.surveys import resolve_typed_source,
 from bot.features.agents.plan_files.service.writing import write_master_issue
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.agents.plan_files.unplanned import find_requested_issue, require_one_issue
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import ChoiceRefused, read_selectors
 from bot.features.agents.split.choice.selectors import asks_for_users
-from bot.features.agents.split.facts import SPLITS
-from bot.features.agents.split.looks.asking import LookFailed
 from bot.features.agents.split.plan_header import lists_work
 from bot.features.agents.split.planner_choice import has_planner
 from bot.features.plans.drafts.table import list_open_drafts

@@ -5,8 +5,8 @@ from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.drops.facts import DropEffects, DroppedPart, DropRefusal, PlanEffects
-from bot.features.agents.split.facts import SPLITS
 from bot.features.pulls.merging.observed.dropped_work import list_stated_issues
 from bot.features.pulls.merging.remote.remote_repository import fetch_pull
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
+from bot.features.agents.proposals.facts import SPLITS, SplitUndone, hide_local_login
 from bot.features.agents.runs.drops.facts import (
     BasisDropped,
     DropCalled,
@@ -19,7 +20,6 @@ from bot.features.agents.runs.joint_rules import build_retest_request, list_join
 from bot.features.agents.runs.pin_facts import CommitTested
 from bot.features.agents.runs.removals.facts import WorkRemoved
 from bot.features.agents.runs.removals.rules import decide_work_removal
-from bot.features.agents.split.facts import SPLITS, SplitUndone, hide_local_login
 from bot.features.plans.drafts.facts import DraftEnded, DraftEndReason
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note

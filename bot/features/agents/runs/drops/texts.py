@@ -4,8 +4,8 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from bot.basics.vocabulary import IssueId, ItemState, Language
+from bot.features.agents.orders.texts import format_end_command, list_visible_orders
 from bot.features.agents.runs.drops.facts import DropEffects, PlanEffects
-from bot.features.agents.split.orders.texts import format_end_command, list_visible_orders
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message

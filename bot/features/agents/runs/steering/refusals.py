@@ -4,7 +4,7 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.split.texts import SplitMistake, render_split_problem
+from bot.features.agents.proposals.texts import SplitMistake, render_split_problem
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message

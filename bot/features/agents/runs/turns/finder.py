@@ -5,6 +5,7 @@ from functools import cache, cached_property
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, IssueId
 from bot.features.agents.claims.of_repairs.second_run import find_second_run_deadline
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.asked_work import find_asked_work
@@ -13,7 +14,6 @@ from bot.features.agents.runs.turns.drops import find_drop_turn
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.features.agents.runs.turns.runners import StartTurnFinder, is_agent_at_work
-from bot.features.agents.split.facts import SPLITS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components

@@ -8,16 +8,16 @@ from urllib.parse import unquote
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief
-from bot.features.agents.split.by_agent.neighbours import select_neighbours
-from bot.features.agents.split.code.files import CodeFetcher
-from bot.features.agents.split.earlier_work.mentions import list_repositories_meant_by_items
-from bot.features.agents.split.names import resolve_repository_name
-from bot.features.agents.split.passages import footer
-from bot.features.agents.split.repositories import (
+from bot.features.agents.proposals.code.files import CodeFetcher
+from bot.features.agents.proposals.earlier_work.mentions import list_repositories_meant_by_items
+from bot.features.agents.proposals.names import resolve_repository_name
+from bot.features.agents.proposals.passages import footer
+from bot.features.agents.proposals.repositories import (
     find_named_repositories,
     find_repository_words,
     list_plan_repositories,
 )
+from bot.features.agents.split.by_agent.neighbours import select_neighbours
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import InputFile, ReadingCheckout

@@ -13,13 +13,13 @@ from bot.crews.split.planner_task import number_lines, parse_planner_answer
 from bot.crews.split.step_order import SplitRole, dump_prompt_json
 from bot.crews.step_order import MAX_ERROR_LENGTH
 from bot.crews.strict_json import MalformedJson
+from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field
+from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.split.by_agent import material, prompt
 from bot.features.agents.split.by_agent.planning_job import build_planning_job
 from bot.features.agents.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.agents.split.lookups import SplitLookups
-from bot.features.agents.split.names import list_destination_repos, resolve_repository_field
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
-from bot.features.agents.split.passages.whole_plan import read_whole_plan
 from bot.features.plans.drafts.table import DraftStage
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.jobs.job import Readiness

@@ -3,6 +3,8 @@
 from collections.abc import Awaitable, Callable, Sequence
 
 from bot.basics.frozen import replace
+from bot.features.agents.looks.asking import look_at
+from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.rule import (
     ChoiceFacts,
     ChoiceScope,
@@ -10,8 +12,6 @@ from bot.features.agents.split.choice.rule import (
     list_repositories_to_search,
 )
 from bot.features.agents.split.choice.selectors import Selector, has_only_names, list_searches
-from bot.features.agents.split.looks.asking import look_at
-from bot.features.agents.split.names import can_file_issues
 from bot.github import reader
 from bot.github.listing import fetch_all_pages
 from bot.github.port import Call, Outcome

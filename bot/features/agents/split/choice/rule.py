@@ -6,6 +6,7 @@ from difflib import get_close_matches
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import RepoId, Visibility
+from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.prose import read_prose_selectors
 from bot.features.agents.split.choice.selectors import (
     ALL,
@@ -19,7 +20,6 @@ from bot.features.agents.split.choice.selectors import (
     parse_selectors,
     reveals_code,
 )
-from bot.features.agents.split.names import can_file_issues
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.record.policy import is_repository_excluded_by_name, matches_pattern
 from bot.record.snapshots import RepositorySnapshot

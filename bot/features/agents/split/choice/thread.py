@@ -8,6 +8,10 @@ from typing import TYPE_CHECKING
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, RepoId, Visibility
 from bot.crews.brief import Brief
+from bot.features.agents.looks.asking import LookFailed
+from bot.features.agents.proposals.names import resolve_repository_name
+from bot.features.agents.proposals.repositories import list_given_repositories
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import (
     ChoiceRefused,
@@ -28,10 +32,6 @@ from bot.features.agents.split.choice.selectors import (
     find_word_position,
     has_only_names,
 )
-from bot.features.agents.split.looks.asking import LookFailed
-from bot.features.agents.split.names import resolve_repository_name
-from bot.features.agents.split.repositories import list_given_repositories
-from bot.features.agents.split.texts import TEXTS
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft, build_item_audience
 from bot.orchestrator.runtime.context import WorkerContext

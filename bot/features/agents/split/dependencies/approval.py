@@ -4,11 +4,11 @@ from collections.abc import Iterator, Sequence
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.facts import NewDependency, SplitPart
+from bot.features.agents.proposals.names import resolve_item_name
+from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.split.dependency_check import DependencyCheck
-from bot.features.agents.split.facts import NewDependency, SplitPart
-from bot.features.agents.split.names import resolve_item_name
-from bot.features.agents.split.texts import SplitMistake
 from bot.orchestrator.say.audience import Audience
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.agents.split.facts import Split
+from bot.features.agents.proposals.facts import Split
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.link import Link, LinkAddedByCommand, LinkDeclinedByCommand, Origin
 from bot.state.model import State

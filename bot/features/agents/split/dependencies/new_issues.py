@@ -6,10 +6,10 @@ That work is either a new issue of a proposal or another existing item.
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId, Relation
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import resolve_repository_name
 from bot.features.agents.split.dependencies.approval import list_existing_blockers
 from bot.features.agents.split.dependency_check import DependencyCheck
-from bot.features.agents.split.names import resolve_repository_name
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link

@@ -5,16 +5,16 @@ from dataclasses import dataclass, replace
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
-from bot.features.agents.split import comment
+from bot.features.agents.proposals import comment
+from bot.features.agents.proposals.names import resolve_item_name
+from bot.features.agents.proposals.texts import TEXTS
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split.dependencies.new_issues import (
     accept_dependencies_on_new_issues,
     list_missing_dependency_links,
 )
 from bot.features.agents.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.agents.split.left_out import render_as_code
-from bot.features.agents.split.names import resolve_item_name
-from bot.features.agents.split.texts import TEXTS
-from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.agents.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft

@@ -7,7 +7,7 @@ import re
 from collections.abc import Sequence
 
 from bot.basics.vocabulary import CommentId, DraftId, IssueRef, ItemState
-from bot.features.agents.split.comment import parse_proposal
+from bot.features.agents.proposals.comment import parse_proposal
 from bot.features.plans.drafts.commands import Split
 from bot.features.plans.drafts.proposal_check import extract_draft_text
 from bot.features.plans.drafts.proposal_closing import CloseProposal, is_asking_for_approval

@@ -7,14 +7,14 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
+from bot.features.agents.proposals.facts import SPLIT_ISSUES
+from bot.features.agents.proposals.passages.filed import find_changed_passages
+from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.dependencies.section import render_intro_without_issues
-from bot.features.agents.split.facts import SPLIT_ISSUES
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import find_filed_lines
 from bot.features.agents.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
-from bot.features.agents.split.passages.filed import find_changed_passages
-from bot.features.agents.split.passages.whole_plan import read_whole_plan
-from bot.features.agents.split.texts import TEXTS
 from bot.features.agents.split.writer import COMMENT_PADDING, RenderedProposal
 from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.github.writes.marker import hash_text

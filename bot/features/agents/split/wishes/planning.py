@@ -6,12 +6,12 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, TextId
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
+from bot.features.agents.proposals.flaws import ProposalFlaw, list_flaws
+from bot.features.agents.proposals.names import resolve_item_name
+from bot.features.agents.proposals.text_check import TextChecker
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.repairs.wishes import list_earlier_wishes, read_planner_reply
-from bot.features.agents.split.flaws import ProposalFlaw, list_flaws
 from bot.features.agents.split.lookups import SplitLookups
-from bot.features.agents.split.names import resolve_item_name
-from bot.features.agents.split.text_check import TextChecker
-from bot.features.agents.split.verified import VerifiedProposal
 from bot.features.agents.split.wish import prepare_wish_words
 from bot.features.agents.split.wishes.inbounds import WishAdvanced
 from bot.features.agents.split.wishes.steps import address_wish, hand_over

@@ -4,8 +4,8 @@ from collections.abc import Container, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemState, RepoId
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.repairs.script_reruns import can_rerun_script
-from bot.features.agents.split.facts import SPLITS
 from bot.features.agents.split.wishes.inbounds import Handover, WishAdvanced
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.orchestrator.inputs.command_answer import OPERATOR

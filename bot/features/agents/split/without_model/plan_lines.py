@@ -6,10 +6,10 @@ from itertools import product
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, ProposedIssue
+from bot.features.agents.proposals.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.agents.proposals.repositories import list_given_repositories
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.left_out import render_as_code
-from bot.features.agents.split.names import list_destination_repos, resolve_item_name, resolve_repository_name
-from bot.features.agents.split.repositories import list_given_repositories
-from bot.features.agents.split.texts import TEXTS
 from bot.features.agents.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.agents.split.without_model.titles import render_inert_line, render_title
 from bot.github.own.seal import find_seal

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field, replace
 from itertools import pairwise
 
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.split.facts import SPLIT_ISSUES
+from bot.features.agents.proposals.facts import SPLIT_ISSUES
+from bot.features.agents.proposals.passages.filed import find_filed_passages
+from bot.features.agents.proposals.passages.whole_plan import WholePlan
 from bot.features.agents.split.open_lines import list_lines_without_work
-from bot.features.agents.split.passages.filed import find_filed_passages
-from bot.features.agents.split.passages.whole_plan import WholePlan
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed

@@ -9,11 +9,11 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Passage, ProposedIssue
+from bot.features.agents.proposals.passages.ranges import join_ranges
+from bot.features.agents.proposals.passages.whole_plan import WholePlan, read_whole_plan
+from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
-from bot.features.agents.split.passages.ranges import join_ranges
-from bot.features.agents.split.passages.whole_plan import WholePlan, read_whole_plan
-from bot.features.agents.split.texts import TEXTS
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.agents.split.without_model.line_order import LineGroup, LineOrder
 from bot.features.agents.split.without_model.plan_lines import join_rows_that_fit, render_first_names

@@ -2,7 +2,7 @@
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.split.batches.left_out import describe_left_out_repositories
+from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.position import (
     OBSTRUCTED_CONDITIONS,

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.split.comment import parse_dependencies, parse_proposal
-from bot.features.agents.split.inheritance import inherit_needs
+from bot.features.agents.proposals.comment import parse_dependencies, parse_proposal
+from bot.features.agents.proposals.inheritance import inherit_needs
 from bot.features.oversight.preflight.tools.repositories import list_proposals
 from bot.runner_api.preflight import PreflightFinding, Problem
 from bot.work.graph import find_reachable

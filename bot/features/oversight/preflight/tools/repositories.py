@@ -7,8 +7,8 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, RepoId, RepoName
 from bot.config.values import quote_for_error
 from bot.features.agents.claims.barriers import list_agent_issues
-from bot.features.agents.split.comment import parse_proposal
-from bot.features.agents.split.names import resolve_repository_field
+from bot.features.agents.proposals.comment import parse_proposal
+from bot.features.agents.proposals.names import resolve_repository_field
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
