@@ -22,7 +22,7 @@ ACCOUNT = find_shapes("github.objects:GitHubAccount")
 REPOSITORY = find_shapes(
     "cli.checkup.gates:_GateRepository",
     "cli.scan.repositories:_ScanCandidateRepository",
-    "features.pulls.merging.branch_rules:MergeSettings",
+    "features.pulls.merging.remote.branch_rules:MergeSettings",
     "github.changes:PushedRepository",
     "runner.github.remote:RemoteRepository",
     "runner.github.pulls:_ListedRepository",
@@ -51,8 +51,8 @@ LINE_COMMENT = find_shapes(
     "github.changes:ChangedComment", "github.feedback:LineComment", "github.listing:_LineComment"
 )
 PULL = find_shapes(
-    "features.pulls.merging.remote_repository:MergeablePull",
-    "features.agents.split.earlier_work.changes:_Pull",
+    "features.pulls.merging.remote.remote_repository:MergeablePull",
+    "features.agents.proposals.earlier_work.changes:_Pull",
     "github.feedback:MergeablePull",
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",
@@ -67,9 +67,11 @@ REACTION = find_shapes("github.thumbs:GitHubReaction")
 LABEL = find_shapes("messaging.label_names:_LabelWithName")
 COLLABORATOR = find_shapes("github.reader:_Collaborator")
 PERMISSION = find_shapes("github.reader:_UserPermission")
-BRANCH = find_shapes("runner.jobs.kinds.preflight:_ShownBranch", "features.pulls.merging.remote_repository:_Branch")
-PROTECTION = find_shapes("features.pulls.merging.branch_rules:BranchProtection")
-RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.branch_rules:BranchRule")
+BRANCH = find_shapes(
+    "runner.jobs.kinds.preflight:_ShownBranch", "features.pulls.merging.remote.remote_repository:_Branch"
+)
+PROTECTION = find_shapes("features.pulls.merging.remote.branch_rules:BranchProtection")
+RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.remote.branch_rules:BranchRule")
 COMMIT = find_shapes(
     "github.files.comparison:ComparedCommit", "github.files.git_objects:_Commit", "github.files.tree:_CommitWithSha"
 )
