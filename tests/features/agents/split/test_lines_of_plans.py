@@ -88,8 +88,7 @@ def test_plan_comparison_matches_issues_from_a_split_and_skips_out_of_scope_line
 
     text = world.tell("/ecos docs --link-theory")
 
-    (row,) = (line for line in text.splitlines() if "Alerts on slow agents" in line)
-    assert row.endswith("32) is still open.")
+    assert "**1 line of the plan names its issue and agrees with it:** 0 done, 1 still open." in text
     assert "Mobile app" not in text
 
 
