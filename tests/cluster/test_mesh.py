@@ -99,6 +99,24 @@ def test_mesh_request_returns_the_response_or_raises_on_error_or_lost_connection
     play(story)
 
 
+@pytest.mark.parametrize(
+    "error", [OperationFailed("the call is parked"), Outage("a bug in ecos: only words that an outage quotes")]
+)
+def test_mesh_request_raises_the_handlers_error_whatever_its_words(play: Play, error: Outage) -> None:
+    async def story(group: Meshes) -> None:
+        a, b = group.all
+
+        async def fail(_: MemberIdentity, body: bytes) -> bytes:
+            raise error
+
+        b.register_request_handler("t", fail)
+        with pytest.raises(Outage) as raised:
+            await a.send_request(b.me.replica, "t", b"")
+        assert repr(raised.value) == repr(error)
+
+    play(story)
+
+
 @pytest.mark.parametrize("certified", [False, True])
 def test_client_without_a_group_certificate_receives_no_data(play: Play, certified: bool) -> None:
     async def story(group: Meshes) -> None:

@@ -36,11 +36,13 @@ CONNECT_TIMEOUT_SECONDS = 3.0
 MAX_CONCURRENT_REQUESTS = 1_024
 """How many requests of one connection are answered at the same time."""
 _REMOVED_REASON = "removed from the group"
+_OPERATION_FAILED_TOPIC = "operation-failed"
+"""The topic of an ``OUTAGE`` frame that stands for OperationFailed.
+
+Older members ignore the topic of an answer. They would drop a new kind of frame, and go on waiting for the answer.
+"""
 
 log = structlog.get_logger()
-
-_BUG_PREFIX = "a bug in ecos: "
-"""Marks an outage that waiting will not end. It has no kind of frame, which older members would not know."""
 
 
 class Mesh:
@@ -99,7 +101,7 @@ class Mesh:
         message = answer.body.decode()
         if answer.kind == FrameKind.MISTAKE:
             raise UserMistake(message)
-        raise (OperationFailed if message.startswith(_BUG_PREFIX) else Outage)(message)
+        raise (OperationFailed if answer.topic == _OPERATION_FAILED_TOPIC else Outage)(message)
 
     def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
         self._request_handlers[topic] = handler
@@ -231,16 +233,17 @@ class Mesh:
         try:
             if request.topic not in self._request_handlers or len(connection.handler_tasks) > MAX_CONCURRENT_REQUESTS:
                 raise Outage(f"{self.me.name} does not answer this at present; try again")
-            kind, body = (FrameKind.ANSWER, await self._request_handlers[request.topic](peer, request.body))
+            answer = Frame(FrameKind.ANSWER, await self._request_handlers[request.topic](peer, request.body))
         except OperationFailed as failure:
-            kind, body = FrameKind.OUTAGE, f"{_BUG_PREFIX}{failure}".encode(errors="replace")
+            answer = Frame(FrameKind.OUTAGE, str(failure).encode(errors="replace"), topic=_OPERATION_FAILED_TOPIC)
         except (Outage, UserMistake) as error:
             kind = FrameKind.OUTAGE if isinstance(error, Outage) else FrameKind.MISTAKE
-            body = str(error).encode(errors="replace")
+            answer = Frame(kind, str(error).encode(errors="replace"))
         except Exception:
             log.exception("a request of another member failed", topic=request.topic)
-            kind, body = FrameKind.OUTAGE, f"{_BUG_PREFIX}see the log of {self.me.name}".encode()
-        if not connection.send(Frame(kind, body, number=request.number)):
+            message = f"a bug in ecos: see the log of {self.me.name}"
+            answer = Frame(FrameKind.OUTAGE, message.encode(), topic=_OPERATION_FAILED_TOPIC)
+        if not connection.send(answer._replace(number=request.number)):
             connection.transport.abort()  # else the other side would wait for ever
 
     def _on_connection_closed(self, connection: PeerConnection) -> None:
