@@ -379,8 +379,15 @@ class AgentRunner:
 
     async def _run_housekeeping(self) -> None:
         """Reopen the slots that still have attempts from before the runner's restart, then clean up regularly."""
-        with suppress(OperationFailed):  # The claims of surplus slots then expire.
-            for run in (await self._parts.bot.call_with_retry(LIST, runs.List())).runs:
+        try:
+            listing = await self._parts.bot.call_with_retry(LIST, runs.List())
+        except OperationFailed as failure:
+            self._report_notice(
+                f"The runner cannot look for attempts from before its restart, since {str(failure).rstrip('.')}. "
+                "If one ran in a slot that is not open now, its issue waits until its claim expires."
+            )
+        else:
+            for run in listing.runs:
                 runner, _, slot = (run.slot or "").rpartition("-")
                 if runner == self._work_request.runner:
                     self._open_slot(int(slot))

@@ -116,6 +116,22 @@ async def test_failed_request_for_work_is_told_once_and_ends_a_single_run(machin
     assert len(list_reports_of_error(machine)) == 1
 
 
+async def test_failed_transcript_is_told_once_and_the_attempt_goes_on(machine):
+    async with fail_calls(machine, "runs.append_transcript"):
+        assert await run_once(machine, "echo one | tee table.txt") == ["pull-request"]
+
+    (report,) = list_reports_of_error(machine)
+    assert f"The dashboard's transcript of {ISSUE} stays incomplete" in report.detail
+
+
+async def test_failed_search_for_earlier_attempts_is_told_once_and_new_work_starts(machine):
+    async with fail_calls(machine, "runs.list"):
+        assert await run_once(machine, "echo one > table.txt") == ["pull-request"]
+
+    (report,) = [event for event in list_reports_of_error(machine) if "before its restart" in event.detail]
+    assert "until its claim expires" in report.detail
+
+
 async def test_bot_that_a_proxy_cannot_reach_is_waited_for(machine):
     async with fail_calls(machine, "runs.beat", lambda params: params.get("pushing"), status=502, times=20) as failed:
         assert await run_once(machine, "echo one > table.txt") == ["pull-request"]

@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.agents.log import LogReader, add_to_log, read_log_sources
-from bot.runner.parts import RunnerParts
+from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner_api import runs
 from bot.runner_api.operations import APPEND_TRANSCRIPT
 from bot.system.tasks import wait_for
@@ -91,9 +91,21 @@ class TranscriptSender:
             if self._is_wanted:
                 try:
                     self._is_wanted = await self._parts.bot.call(APPEND_TRANSCRIPT, self._unsent[0])
-                except (Misconfigured, OperationFailed, UserMistake):
+                except (Misconfigured, UserMistake):
                     self._is_wanted = False
+                except OperationFailed as failure:
+                    self._is_wanted = False
+                    self._report_failure(failure)
             text = self.tail + self._unsent.popleft().text
             self.tail = text[-runs.MAX_OUTPUT_CHARS :]
             if self.tail != text:
                 self.tail = self.tail.partition("\n")[2] or self.tail
+
+    def _report_failure(self, failure: OperationFailed) -> None:
+        item = self._job.item
+        detail = (
+            f"The dashboard's transcript of {item} stays incomplete, since {str(failure).rstrip('.')}. "
+            f"The attempt is not affected, and `ecos run logs '{item}'` has its output."
+        )
+        with suppress(OSError):  # A closed output must not stop the attempt here: the next report raises it.
+            self._parts.report(RunnerEvent(event="notice", detail=self._secrets.mask(detail), item=item))
