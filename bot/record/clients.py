@@ -103,6 +103,10 @@ class AgentAttemptEnding(StrEnum):
     """The tests fail in the same way without the agent's changes."""
     PUSH_FAILED = "push-failed"
     """The push failed, or the pull request could not be opened."""
+    BUG = "bug"
+    """The bot kept failing at a call of the attempt, before the work was finished."""
+    BUG_AFTER_WORK = "bug-after-work"
+    """The bot kept failing at a call once the work was finished, so the next attempt needs no agent."""
 
 
 FAILURES_OF_WORK = frozenset(
@@ -123,8 +127,12 @@ MACHINE_FAULTS = BASE_FAULTS | {
     AgentAttemptEnding.NO_PROGRAM,
     AgentAttemptEnding.CLONE_FAILED,
     AgentAttemptEnding.PUSH_FAILED,
+    AgentAttemptEnding.BUG,
+    AgentAttemptEnding.BUG_AFTER_WORK,
 }
 """The failures that make one runner wait, in one repository or in all."""
+PUBLISHING_FAULTS = frozenset({AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.BUG_AFTER_WORK})
+"""The machine faults that hold up finished work, which may already be on GitHub."""
 PROFILE_FAULTS = frozenset(
     {AgentAttemptEnding.AGENT_FAILED, AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA, AgentAttemptEnding.SIGNING}
 )

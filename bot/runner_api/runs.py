@@ -45,6 +45,11 @@ HOLD_REASON_TEXTS = {
     "stopped": "a person stopped it",
 }
 """The wording of each reason for which an agent run waits for a person."""
+SUBSTITUTES_FOR_BUG_ENDINGS = {
+    AgentAttemptEnding.BUG: AgentAttemptEnding.CLONE_FAILED,
+    AgentAttemptEnding.BUG_AFTER_WORK: AgentAttemptEnding.PUSH_FAILED,
+}
+"""For each ending by a bug, an ending with the same effects that older bots and runners can read."""
 _PAUSE_MESSAGES: dict[str, str] = {
     AgentAttemptEnding.AGENT_FAILED: (
         "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
@@ -340,6 +345,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     copy: CopyJob | None = None
     takes_script_causes: bool = False
     """Whether the bot accepts ``End.script_failure`` and ``End.foreign_head``."""
+    takes_bug_endings: bool = False
+    """Whether the bot accepts the endings ``bug`` and ``bug-after-work``."""
     runner_commits: tuple[str, ...] = ()
     """The commits that runners have pushed to ``pull_request``."""
     replaceable_heads: tuple[str, ...] = ()

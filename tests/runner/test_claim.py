@@ -239,4 +239,23 @@ async def test_failed_heartbeat_allows_no_push(harness):
     with pytest.raises(OperationFailed) as raised:
         await claim.ensure_still_valid()
 
-    assert claim.describe_failed_call(raised.value).ending is Ending.PUSH_FAILED
+    assert claim.describe_failed_call(raised.value).ending is Ending.BUG_AFTER_WORK
+
+
+@pytest.mark.parametrize(
+    ("stage", "takes_bug_endings", "sent", "shown"),
+    [
+        ("agent", True, "bug", "bug"),
+        ("judge", True, "bug-after-work", "bug-after-work"),
+        ("agent", False, "clone-failed", "bug"),
+        ("judge", False, "push-failed", "bug-after-work"),
+    ],
+)
+async def test_ending_by_a_bug_is_sent_only_to_a_bot_that_takes_it(harness, stage, takes_bug_endings, sent, shown):
+    claim = harness.claim(takes_bug_endings=takes_bug_endings)
+    claim.begin_stage(stage, "working")
+    harness.answers = [EndResult("It is given back.")]
+
+    await claim.end(claim.describe_failed_call(OperationFailed("runs.beat has met a bug")))
+
+    assert (harness.requests[-1].ending, harness.events[-1].ending) == (sent, shown)

@@ -77,7 +77,7 @@ async def resume(machine):
 
 async def test_failed_heartbeat_before_a_push_pushes_nothing_and_keeps_the_work(machine):
     async with fail_calls(machine, "runs.beat", lambda params: params.get("pushing")):
-        assert await run_once(machine, "echo one > table.txt") == ["push-failed"]
+        assert await run_once(machine, "echo one > table.txt") == ["bug-after-work"]
 
     (report,) = list_reports_of_error(machine)
     assert "The work is kept in" in report.detail
@@ -89,7 +89,7 @@ async def test_failed_heartbeat_before_a_push_pushes_nothing_and_keeps_the_work(
 async def test_failed_heartbeats_stop_a_working_agent_whose_files_stay(machine, tmp_path):
     started = tmp_path / "started"
     async with fail_calls(machine, "runs.beat", lambda _: started.exists()):
-        assert await run_once(machine, f'echo one > table.txt; : > "{started}"; sleep 60') == ["clone-failed"]
+        assert await run_once(machine, f'echo one > table.txt; : > "{started}"; sleep 60') == ["bug"]
 
     assert len(list_reports_of_error(machine)) == 1
     await resume(machine)

@@ -143,7 +143,7 @@ class AttemptClaim:
         Its ending keeps the work, uses up no attempt, and lets the repository wait for a growing time.
         """
         has_finished_work = self.stage in ("judge", "push")
-        ending = AgentAttemptEnding.PUSH_FAILED if has_finished_work else AgentAttemptEnding.CLONE_FAILED
+        ending = AgentAttemptEnding.BUG_AFTER_WORK if has_finished_work else AgentAttemptEnding.BUG
         return AttemptResult(ending, str(failure).rstrip("."), cause="outage")
 
     def stop(self, ending: AgentAttemptEnding, detail: str) -> None:
@@ -160,10 +160,13 @@ class AttemptClaim:
     async def end(self, result: AttemptResult) -> None:
         """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
         await self.transcript.send_rest(timeout_seconds=2)
+        ending = result.ending
+        if not self.job.takes_bug_endings:
+            ending = runs.SUBSTITUTES_FOR_BUG_ENDINGS.get(ending, ending)
         request = runs.End(
             profile=self._parts.profile.name,
             token=self.job.token,
-            ending=result.ending,
+            ending=ending,
             seconds=self.seconds_used,
             dollars=self.dollars_spent,
             pull_request=result.pull_request,

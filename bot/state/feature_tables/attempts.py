@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
-from bot.record.clients import FAILURES_OF_WORK, AgentAttemptEnding
+from bot.record.clients import FAILURES_OF_WORK, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repair_triggers import RepairTrigger
@@ -242,10 +242,10 @@ class Run:
     @property
     def waits_for_publishing(self) -> bool:
         """Whether finished work could not be published, and no attempt has got as far as that work since."""
-        early_endings = (AgentAttemptEnding.CLONE_FAILED, AgentAttemptEnding.STOPPED)
+        early_endings = (AgentAttemptEnding.CLONE_FAILED, AgentAttemptEnding.BUG, AgentAttemptEnding.STOPPED)
         for attempt in reversed(self.attempts):
             if attempt.time or attempt.ending not in early_endings:
-                return attempt.ending in (AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.AWAITS_APPROVAL)
+                return attempt.ending in (*PUBLISHING_FAULTS, AgentAttemptEnding.AWAITS_APPROVAL)
         return False
 
 

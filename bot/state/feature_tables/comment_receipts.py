@@ -5,14 +5,14 @@ from hashlib import sha256
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, Index, IssueId
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 _RESULTS = (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
 _HELD_UP = (
-    AgentAttemptEnding.PUSH_FAILED,
+    *PUBLISHING_FAULTS,
     AgentAttemptEnding.SIGNING,
     AgentAttemptEnding.WORKFLOW_FILES,
     AgentAttemptEnding.AWAITS_APPROVAL,

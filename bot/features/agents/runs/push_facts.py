@@ -4,7 +4,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
 from bot.features.agents.runs.facts import is_newly_opened
 from bot.orchestrator.say.log_text import LogDescription
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
@@ -87,14 +87,14 @@ def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: 
     attempt = find_attempt(run, push.profile, push.token)
     was_uncounted_today = attempt is not None and attempt.ending in NOT_STARTED_ENDINGS
     account = get_profile_account(push.profile, branch)
-    ended_fault = (push.runner, fact.item.repo, AgentAttemptEnding.PUSH_FAILED)
+    ended_faults = {(push.runner, fact.item.repo, cause) for cause in PUBLISHING_FAULTS}
     account = replace(
         account,
         day=max(account.day, now // DAY),
         today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
         opened=account.opened + is_newly_opened(fact.pull, fact.item, run, branch),
         backoffs=tuple(
-            backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) != ended_fault
+            backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) not in ended_faults
         ),
     )
     PROFILE_ACCOUNTS.put(branch, push.profile, account, index)

@@ -26,7 +26,7 @@ from bot.features.agents.runs.push_facts import (
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.clients import AgentAttemptEnding
+from bot.record.clients import PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILES_PLACEHOLDER_ITEM, AttemptBooking, Run, find_booking
@@ -39,7 +39,7 @@ from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
-_PUSH_ENDINGS = (AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.VANISHED)
+_PUSH_ENDINGS = PUBLISHING_FAULTS | {AgentAttemptEnding.VANISHED}
 """The endings after which the work of a runner that announces no pushes may be on GitHub."""
 
 

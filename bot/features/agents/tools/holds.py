@@ -53,6 +53,7 @@ _ENDINGS_WITHOUT_WORK = {
     AgentAttemptEnding.SIGN_IN,
     AgentAttemptEnding.NO_PROGRAM,
     AgentAttemptEnding.CLONE_FAILED,
+    AgentAttemptEnding.BUG,
     AgentAttemptEnding.SETUP_FAILED,
 }
 """The endings of an attempt that do not suggest unpublished work in its workspace."""

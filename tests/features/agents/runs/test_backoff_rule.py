@@ -57,6 +57,8 @@ OF_OTHERS = (backoff("base-failed", 5, 7, WEB), backoff("base-failed", 5, 7, run
         ([], "crashed", []),
         ([], "clone-failed", [backoff("clone-failed", 1, 1)]),
         ([], "push-failed", [backoff("push-failed", 1, 1)]),
+        ([], "bug", [backoff("bug", 1, 1)]),
+        ([backoff("bug", 0, 2)], "bug-after-work", [backoff("bug-after-work", 4, 3)]),
         ([], "no-program", [backoff("no-program", 1, 1, None)]),
         ([backoff("no-program", 0, 2, None)], "pull-request", []),
         ([backoff("clone-failed", 1, 1)], "pull-request", [backoff("clone-failed", 1, 1)]),

@@ -185,6 +185,8 @@ PUSH_FAILED = build_attempt(ending=Ending.PUSH_FAILED, time=5)
         (Usage(cost=95), (), True, "dollars"),
         # Finished work needs no agent to be published.
         (Usage(cost=100), (PUSH_FAILED,), False, None),
+        (Usage(cost=100), (build_attempt(ending=Ending.BUG_AFTER_WORK, time=5),), False, None),
+        (Usage(cost=100), (PUSH_FAILED, build_attempt(ending=Ending.BUG)), False, None),
         (Usage(cost=100), (PUSH_FAILED, build_attempt(ending=Ending.STOPPED)), False, None),
         (Usage(cost=100), (PUSH_FAILED, build_attempt(ending=Ending.STOPPED, time=1)), False, "dollars"),
         (Usage(cost=100), (PUSH_FAILED, build_attempt(ending=Ending.CRASHED)), False, "dollars"),

@@ -38,6 +38,21 @@ def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt
     assert harness.job().dollars_left == 3
 
 
+@pytest.mark.parametrize(("ending", "older_ending"), [("bug", "clone-failed"), ("bug-after-work", "push-failed")])
+def test_bug_uses_up_no_attempt_and_is_listed_so_that_older_runners_can_read_it(ending: str, older_ending: str) -> None:
+    harness = RunHarness()
+    harness.limit(attempts=1, daily_attempts=1)
+    job = harness.job()
+    assert not harness.end(job, AgentAttemptEnding(ending)).asked
+    assert job.takes_bug_endings
+    assert harness.next().job is None
+    row = harness.listing().runs[0]
+    assert (row.ending, row.exact_ending) == (older_ending, ending)
+
+    harness.ask(runs.Set(PROFILE, paused=False))
+    assert harness.job().attempt == 2
+
+
 def request_repair(harness: RunHarness, cause: str) -> None:
     harness.deliver(harness.job())
     if cause == "repair-requested":

@@ -8,6 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.agents.runs.joint_harness import API, JointHarness, get_short_item_name
@@ -22,16 +23,29 @@ def announce_and_fail(harness, job, commit, *, broke_off=False):
     harness.end(job, AgentAttemptEnding.PUSH_FAILED)
 
 
-def test_issue_of_a_runner_that_announces_nothing_joins_once_github_shows_its_pull_request():
+@pytest.mark.parametrize("ending", [AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.BUG_AFTER_WORK])
+def test_issue_of_a_runner_that_announces_nothing_joins_once_github_shows_its_pull_request(ending):
     harness = JointHarness()
     dependent = harness.add(API, harness.issue)
-    harness.end(job := harness.job(), AgentAttemptEnding.PUSH_FAILED)
+    harness.end(job := harness.job(), ending)
     harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", r"/pulls/\d+$", 2),))
 
     harness.join(job, reports=False)
     harness.settle()
 
     assert get_short_item_name(harness.job()) == dependent
+
+
+@pytest.mark.parametrize("ending", [AgentAttemptEnding.PUSH_FAILED, AgentAttemptEnding.BUG_AFTER_WORK])
+def test_repository_stops_waiting_once_github_shows_the_pull_request_of_a_failed_attempt(ending):
+    harness = RunHarness()
+    harness.end(job := harness.job(), ending)
+    assert get_profile_account(PROFILE, harness.state).backoffs
+
+    harness.act(harness.build_open_pull_act(job))
+    harness.settle()
+
+    assert not get_profile_account(PROFILE, harness.state).backoffs
 
 
 @pytest.mark.guard

@@ -73,6 +73,7 @@ def test_only_the_running_attempt_of_an_issue_announces_its_push(change, is_note
         (9, False, "vanished", "vanished", True),
         (None, False, "vanished", "vanished", True),
         (None, False, "push-failed", "push-failed", True),
+        (None, False, "bug-after-work", "bug-after-work", True),
         (None, True, "push-failed", "push-failed", False),
         (None, False, "crashed", "crashed", False),
     ],

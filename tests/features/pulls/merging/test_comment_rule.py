@@ -37,6 +37,7 @@ def end(ending, time=1, **fields):
         ([end(Ending.CRASHED), end(Ending.PULL_REQUEST, time=0)], False),
         ([end(Ending.PUSH_FAILED)], False),
         ([end(Ending.PUSH_FAILED), end(Ending.PULL_REQUEST, time=0)], True),
+        ([end(Ending.BUG_AFTER_WORK), end(Ending.PULL_REQUEST, time=0)], True),
         ([end(Ending.ASKED)], True),
         ([end(Ending.ASKED), end(None)], False),
         ([end(Ending.ASKED, repairs=("repair-requested",))], False),

@@ -34,6 +34,7 @@ _ENDINGS_FOR_OLDER_RUNNERS = {
     AgentAttemptEnding.SIGNING: AgentAttemptEnding.PUSH_FAILED,
     AgentAttemptEnding.AGENT_FAILED: AgentAttemptEnding.CRASHED,
     AgentAttemptEnding.BASE_FAILED: AgentAttemptEnding.TESTS_FAILED,
+    **types.SUBSTITUTES_FOR_BUG_ENDINGS,
 }
 """For each newer ending, the most similar ending that older runners know.
 
