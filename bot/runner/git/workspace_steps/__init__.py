@@ -1,0 +1,1 @@
+"""The methods of ``Workspace``, in one file for each of its jobs."""

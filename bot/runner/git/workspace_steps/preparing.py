@@ -1,0 +1,126 @@
+"""Creates a workspace, chooses its branch, and rebases its work onto what GitHub has now."""
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from bot.runner.git import rebasing, reverting
+from bot.runner.git.branches import (
+    build_branch_name,
+    choose_branch,
+    find_base_branch,
+    find_base_of_pull,
+    list_earlier_branches,
+)
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.issue_trailers import find_joined_issues
+from bot.runner.git.program import Git
+from bot.runner.git.push_errors import (
+    PullClosed,
+)
+from bot.runner.git.tree import WorkingTree
+from bot.runner.git.workspace_steps.removal import RemovalSteps
+
+Refs = Mapping[str, str]
+"""The commit id of each git ref."""
+
+
+class PreparingSteps(RemovalSteps):
+    """The steps that bring a workspace up to date before an attempt."""
+
+    async def prepare(self, *, keeps_result: bool = False) -> tuple[str, ...]:
+        """Create the workspace, or rebase its work onto what GitHub has now, and return the files with conflicts.
+
+        A script's result is never rebased. It stays only with ``keeps_result``, and if nothing has moved.
+        Raises PullClosed as well as Outage.
+        """
+        async with self._run_locked_step("clone and check out") as git:
+            branch, refs = await self._choose_branch()
+            if self._record.commit and self._record.branch != branch:
+                await self._remove_while_locked(git)
+            if not self._record.commit:
+                self._initialize_record(branch, refs)
+            tree = await self._sync_tree_and_record(git)
+            await self._rebase_if_outdated(git, tree, refs, keeps_result=keeps_result)
+            if self.issue_to_revert != self._record.reverted_issue:
+                self._save_record(busy=True)
+                reverted = await reverting.restart_with_revert(tree, self._record, self.issue_to_revert)
+                await self._store_commit_and_record(git, reverted)
+            await rebasing.mark_conflicts_in_index(tree, self._record)
+            self._save_record(busy=False)
+            return tuple(self._record.conflicts)
+
+    async def _choose_branch(self) -> tuple[str, Refs]:
+        """Choose the workspace's branch, set ``base``, and return the branch together with the fetched refs."""
+        if self._joint_branch:
+            return self._record.branch, await self._refresh_from_github()
+        if self.is_persons_pull:  # People use a name again, and in ways that git cannot keep side by side.
+            return build_branch_name(self.ref.number, ""), await self._refresh_from_github()
+        if self._is_repair:
+            return self.branch, await self._refresh_from_github()
+        remote = self._record.remote
+        refs = await self._clone.fetch(remote)
+        current_branches = [self._record.branch] if self._record.commit else []
+        earlier_branches = (*current_branches, *list_earlier_branches(refs, self.ref.number))
+        branch, self.base = await choose_branch(self._pulls, self.ref, remote, earlier_branches, self._wanted_branch)
+        if self.base != remote.default_branch or branch != self._wanted_branch:
+            refs = await self._clone.fetch(remote, branch, self.base)
+        return branch, refs
+
+    async def _refresh_from_github(self) -> Refs:
+        """Set ``base`` to the pull request's current base, fetch both branches, and return the refs.
+
+        Work that has not yet joined a plan's branch moves on to the branch of the next round once that pull
+        request has ended. Raises PullClosed.
+        """
+        pulls = self._pulls
+        remote = self._record.remote
+        base: str | None
+        if self._joint_branch and not self._is_repair:
+            self._joint_branch, base = await choose_branch(pulls, self.ref, remote, (), self._wanted_branch)
+        elif self.is_persons_pull:
+            base = await find_base_of_pull(pulls, self.ref, remote, self.branch)
+        else:
+            base = await find_base_branch(pulls, self.ref, remote, self.branch)
+        if base is None:
+            raise PullClosed("its pull request was closed meanwhile")
+        self.base = base
+        return await self._clone.fetch(self._record.remote, self.branch, base)
+
+    def _initialize_record(self, branch: str, refs: Refs) -> None:
+        """Set the first commit of a new workspace in its record.
+
+        That is the work that this machine still has, or else the tip of GitHub's branch, or else the base.
+        """
+        record = self._record
+        record.branch = branch
+        record.pushed = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
+        local_commit = refs.get(f"refs/heads/{branch}") if not record.pushed else None
+        record.commit = local_commit or record.pushed or refs[ORIGIN_REF_PREFIX + self.base]
+        if not local_commit and not self.path.exists():
+            record.start = record.commit
+            record.base = "" if record.pushed else record.commit
+
+    async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs, *, keeps_result: bool = False) -> None:
+        """Rebase the work if the branch or the base on GitHub is no longer the commit that the work builds on."""
+        self._record.joint_branch = self._joint_branch
+        record = replace(self._record)
+        tip = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
+        base = refs[ORIGIN_REF_PREFIX + self.base]
+        was_received = bool(record.sent) and await self._clone.was_push_received(record, tip)
+        is_result_given_up = self.has_started_over and not keeps_result
+        if was_received or is_result_given_up or (tip, base) != (record.pushed, record.base):
+            self._save_record(busy=True)
+            if not record.start:
+                default_tip = refs[ORIGIN_REF_PREFIX + record.remote.default_branch]
+                record.start = await rebasing.recover_start_commit(tree, record, default_tip)
+            if was_received:  # That work is published, and a person may have taken it back since.
+                record.start = record.sent
+                record.intent = replace(record.intent, restarts_checks=False)
+            record.sent = ""
+            if self.has_started_over:
+                await tree.check_out(record.commit, clean=True)
+                record = replace(record, commit=record.start, result_parents=())
+            await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
+        tree.write_remote_refs(refs, self.base, self.branch)
+        tree.write_default_branch(refs, record.remote.default_branch)
+        self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)
