@@ -21,6 +21,7 @@ from bot.dashboard.translation import Translations
 from bot.record.plain import to_plain
 from bot.system.local_time import to_local_time
 from bot.text.equal_diffs import group_equal, group_repeated
+from bot.text.templates import refuse_unknown_case
 from bot.work.count import count_filled_cells
 from bot.work.texts import TEXTS
 
@@ -101,7 +102,7 @@ def get_template_environment(language: Language) -> Environment:
     translations = Translations(language)
     environment.install_gettext_translations(translations, newstyle=True)  # type: ignore[attr-defined]
     environment.policies["ext.i18n.trimmed"] = True
-    environment.globals.update(asset=_build_asset_url, key=_build_element_id)
+    environment.globals.update(asset=_build_asset_url, key=_build_element_id, unknown_case=refuse_unknown_case)
     environment.globals.update(index_lines=index_lines, place_remarks=place_remarks)
     environment.globals.update(split_code_spans=split_code_spans, count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)

@@ -10,6 +10,7 @@ import re
 from collections.abc import Callable
 from functools import cache, partial
 from pathlib import Path
+from typing import NoReturn
 
 from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
@@ -18,7 +19,7 @@ from bot.basics.vocabulary import OPERATOR_LOGIN, Language
 from bot.text.escape import escape_for_github, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 
-__all__ = ["Markdown", "MessageTemplates"]
+__all__ = ["Markdown", "MessageTemplates", "refuse_unknown_case"]
 
 _SAFE_WITHOUT_ESCAPING = compile_lazily(
     r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*", re.IGNORECASE
@@ -70,6 +71,11 @@ def _load_macros(folder: Path, language: Language) -> TemplateMacros:
     return TemplateMacros(folder / f"texts.{language.value}.md")
 
 
+def refuse_unknown_case(value: object) -> NoReturn:
+    """Fail, since a template has no words for ``value``. A chain of cases ends with ``unknown_case(value)``."""
+    raise ValueError(f"the template has no words for {value!r}")
+
+
 def _escape_template_value(value: object) -> Markdown:
     """Escape a value that a template inserts, unless it is ``Markdown`` already. Only strings and integers
     are allowed.
@@ -101,6 +107,7 @@ def _name_account_in_french(login: str, *, starts_sentence: bool = False) -> str
 _ENVIRONMENT = Environment(
     autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
 )
+_ENVIRONMENT.globals["unknown_case"] = refuse_unknown_case
 _ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
 _ENVIRONMENT.filters["person"] = _name_person_in_french
 _ENVIRONMENT.filters["account"] = _name_account_in_french

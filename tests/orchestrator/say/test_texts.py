@@ -8,82 +8,48 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
-from bot.basics.vocabulary import OPERATOR_LOGIN, CheckLevel, Language
-from bot.features.agents.repairs.persons_pulls import PushObstacle
+from bot.basics.vocabulary import OPERATOR_LOGIN, Language
 from bot.features.oversight.awareness.stage.position import StageCounts
-from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.lab.sandbox.markup import render
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
-from bot.record.message import Message, MistakeKind
+from bot.record.message import Message
 from bot.state.check_judge import UnstartedChecks
-from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.merges import UnawaitedChecks
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
-from bot.work.reasons import WorkStatus
 from tests.english_words import list_english_lines
 from tests.orchestrator.say.harness import HOSTILE
 from tests.record.nouns import list_record_subclasses
+from tests.text.switch_values import OPEN_WALKS, WALKS
 
 ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
 UNSTARTED = UnstartedChecks((HOSTILE,), HOSTILE)
 CHOSEN: dict[str, tuple[object, ...]] = {
-    "relation": ("part-of", "depends-on"),
     "state": ("open",),
     "value": ("open",),
-    "fault": ("late",),
-    "flaw_name.flaw": ("cycle",),
-    "left_out_reason": (
-        "archived",
-        "fork",
-        "no-issues",
-        "no-pull-requests",
-        "failing",
-        "unread",
-        "not-searched",
-        "hidden-code",
-    ),
-    "ending": ("stale", "rejected"),
-    "engine": ("crew",),
-    "author": ("crew", ""),
-    "finding": ("done",),
-    "comment": ("", "comment", "review", "review comment"),
-    "kind": tuple(MistakeKind),
-    "level": tuple(CheckLevel),
     "purpose": tuple(DraftPurpose),
     "was": ("", "open"),
-    "push_refused.obstacle": tuple(PushObstacle),
-    "box": ("", "ticked"),
-    "group.outcome": ("equal", "behind", "missing", "changed", "changes", "idle", "failed", "unseen", "forbidden"),
-    "order.period": ("day", "week"),
     "attempt.ending": ("", *AgentAttemptEnding),
-    "result.ending": ("", *AgentAttemptEnding),
-    "run.need": ("", *InterventionReason),
     "details.counts": (StageCounts(),),
     "headline.counts": (StageCounts(),),
     "agreeing_lines.count": (1, 3),
     "agreeing_lines.done": (1,),
-    "explanation.kind": ("conflict", "how", "missing"),
-    "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
-    "left_out_title.kind": ("done", "postponed", "question"),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),
-    "row.status": tuple(ReferenceStatus),
     "section.limit": (3,),
-    "status_name.status": ("blocked",),
     "unstarted": (UNSTARTED,),
     "unawaited_checks.checks": (
         UnawaitedChecks(True, (HOSTILE,), UNSTARTED, (HOSTILE,), (HOSTILE,), True, (HOSTILE,)),
     ),
     "similar_item.state": ("ouvert",),
     "status.state": ("ouvert",),
-    "status.value": tuple(WorkStatus),
-    "summary_list.name": ("finished",),
+    "what_happened.outcome": ("",),
+    "what_happened.failure": ("",),
 }
-"""What code chooses, and nobody writes: the texts look these up. With a dot: in that text alone."""
+"""What code chooses, and nobody writes, beside the values of ``WALKS``. With a dot: in that text alone."""
 MERGE_NOTE = {
     **dict.fromkeys(("pull", "links", "commit", "waiver", "failures", "how_to_merge_alone"), HOSTILE),
     "how_to_merge_all": HOSTILE,
@@ -206,7 +172,7 @@ def test_templates_escape_mentions_links_and_html_in_user_input(
 ) -> None:
     said = MessageTemplates(str(file))[language]
     asked: list[object] = []
-    for values in filled(name, takes):
+    for values in filled(file, name, takes):
         text = str(getattr(said, name)(**values))
         # GitHub looks for mentions in each piece of text by itself, and a comment parts two of them
         page = str(render(text.replace("<!-- -->", "‖"), lambda *named: asked.append(named)))
@@ -223,13 +189,13 @@ def test_french_template_has_no_english_word_even_if_the_operator_has_acted(
 ) -> None:
     said = MessageTemplates(str(file))[Language.FRENCH]
     people = () if name in ONLY_ABOUT_ACCOUNTS else {"login", "by", "asked", "approved", "lost", "undone"} & {*takes}
-    for values in filled(name, takes):
+    for values in filled(file, name, takes):
         text = str(getattr(said, name)(**values | dict.fromkeys(people, OPERATOR_LOGIN)))
 
         assert [line for line in list_english_lines(text) if ARXIV_CREDIT not in line] == []
 
 
-def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
+def filled(file: Path, text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     """Something for each of ``takes``: hostile words, but for what code chooses."""
     many = {"rows", "previews", "states"}
     lists = {"commands", "common", "others"} if text.startswith("help_") else ()
@@ -240,6 +206,8 @@ def filled(text: str, takes: tuple[str, ...]) -> Iterator[dict[str, object]]:
     if "note" in takes and (text.startswith("note_") or text in MERGE_NOTE_PARTS):
         fixed["note"] = MERGE_NOTE
     chosen = {name: some for name in takes if (some := CHOSEN.get(f"{text}.{name}", CHOSEN.get(name)))}
+    place = file.parent.relative_to(ROOT / "bot").as_posix()
+    chosen |= {name: tuple(walk) for name in takes if (walk := (WALKS | OPEN_WALKS).get(f"{place}:{text}:{name}"))}
     for nth in range(max(map(len, chosen.values()), default=1)):
         yield fixed | {name: some[nth % len(some)] for name, some in chosen.items()}
 
