@@ -127,10 +127,10 @@ class Branches:
     @classmethod
     def from_names(cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0) -> "Branches":
         """Create the record from the plain names of the base and head branches."""
-        return cls(_hash_branch_name(base), _hash_branch_name(head), merged_at, number=number)
+        return cls(hash_branch_name(base), hash_branch_name(head), merged_at, number=number)
 
 
-def _hash_branch_name(branch: str | None) -> str:
+def hash_branch_name(branch: str | None) -> str:
     return sha256(branch.encode("utf-8", "replace")).hexdigest()[:16] if branch else ""
 
 

@@ -263,11 +263,13 @@ def _describe_notes(rows: Iterable[MergeListRow], label: str = "") -> Iterator[s
 
 
 def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]:
-    if row.will_stop:
+    if row.will_stop and not row.is_tested_again:
         yield f"It will not be merged: it {row.note}"
         yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
         return
-    if row.note:
+    if row.is_tested_again:
+        yield f"It will not be merged unless the failed test passes when ecos runs it again: it {row.note}"
+    elif row.note:
         yield f"It {row.note}"
     if row.unawaited_checks:
         yield row.unawaited_checks
@@ -287,7 +289,9 @@ def _describe_pins(row: MergeListRow) -> Iterator[str]:
 
 
 def _choose_to_wait(merge_list: MergeList) -> bool:
-    keeping = ", ".join(row.item for row in merge_list.pulls if row.may_keep_pins and not row.will_stop)
+    keeping = ", ".join(
+        row.item for row in merge_list.pulls if row.may_keep_pins and (row.is_tested_again or not row.will_stop)
+    )
     if not (keeping and has_terminal()):
         return False
     return click.confirm(f"Wait for your release or update, so that no old version stays in {keeping}?", err=True)

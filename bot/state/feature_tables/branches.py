@@ -19,6 +19,17 @@ class BranchesObserved(Fact):
     """The branches, or None once the pull request's change is on the default branch or it was closed unmerged."""
 
 
+def find_base(pull: IssueId, state: State) -> str | None:
+    """Return the base branch of ``pull`` as ``Branches`` has it, or ``None`` if that is not known."""
+    branches = BRANCHES.of(state).get(pull)
+    return branches.base if branches else None
+
+
+def is_same_base(first: str | None, second: str | None) -> bool:
+    """Return whether two base branches are the same. One that is not known may be any."""
+    return first is None or second is None or first == second
+
+
 def is_on_side_branch(item: IssueId, state: State) -> bool:
     """Return whether the pull request ``item`` is merged, but its change has not reached the default branch."""
     branches = BRANCHES.of(state).get(item)

@@ -10,6 +10,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.pins import PinRehearsal
+from bot.state.feature_tables.branches import find_base, is_same_base
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -121,6 +122,8 @@ class MergeTest:
     """Whether its conflict is that the pull request's script gives another result on the newest base."""
     needs_no_tests: bool = False
     """Whether commands have checked nothing, which is no gap, since only documents change."""
+    base: str | None = None
+    """The branch that it has merged into, as ``Branches`` has it. Earlier releases did not record it."""
 
     @property
     def head(self) -> str:
@@ -187,9 +190,24 @@ def find_fault_since(pull: IssueId, entry: Index, state: State) -> MergeTest | N
     return next((test for test in last if test.outcome is MergeTestOutcome.FAULT and test.entry > entry), None)
 
 
-def list_tests_of_head(pull: IssueId, head: str, state: State) -> list[MergeTest]:
-    """List the finished tests of ``pull`` at the commit ``head``, newest first."""
-    return [test for test in reversed(list_finished_tests(pull, state)) if test.head == head]
+def list_tests_of_head(pull: IssueId, head: str, state: State, base: str | None = None) -> list[MergeTest]:
+    """List the finished tests of ``pull`` at the commit ``head`` on the branch ``base``, newest first.
+
+    By default that is the base which ecos has last read.
+    """
+    base = find_base(pull, state) if base is None else base
+    tests = reversed(list_finished_tests(pull, state))
+    return [test for test in tests if test.head == head and is_same_base(test.base, base)]
+
+
+def find_known_failure(pull: IssueId, head: str, state: State, base: str | None = None) -> MergeTest | None:
+    """Return the last failed test of ``pull`` at ``head`` on the branch ``base``, unless one has passed since.
+
+    New commits on that branch do not end it, since only a test shows whether they help.
+    """
+    answers = (MergeTestOutcome.PASSED, MergeTestOutcome.FAILED)
+    last = next((test for test in list_tests_of_head(pull, head, state, base) if test.outcome in answers), None)
+    return last if last and last.outcome is MergeTestOutcome.FAILED else None
 
 
 def find_test_with_proof(pull: IssueId, head: str, state: State) -> MergeTest | None:

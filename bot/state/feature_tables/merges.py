@@ -7,7 +7,7 @@ from types import MappingProxyType
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinRehearsal
-from bot.record.snapshots import Actor
+from bot.record.snapshots import Actor, hash_branch_name
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
 from bot.state.model import State
@@ -191,6 +191,8 @@ class MergeNote:
     """Whether the test of the head ``commit`` has found something worth a look that the list did not show."""
     awaits_github: bool = False
     """With ``BRANCH_UNREAD``: whether GitHub has yet to say if the pull request can be merged."""
+    is_tested_again: bool = False
+    """Whether a foreseen stop rests on a failed test that a request runs again, of this pull request or another."""
 
     @property
     def started_names(self) -> tuple[str, ...]:
@@ -282,6 +284,23 @@ class PinnedPull:
     """Whom its merge can reach. It is all users unless ecos has read which files ``head`` changes."""
     unawaited: UnawaitedChecks | None = None
     """What a list shows of the checks that it does without. No guard reads this."""
+
+    @property
+    def base_digest(self) -> str | None:
+        """``base`` as ``Branches`` has it, or ``None`` if GitHub was not asked for it."""
+        if not self.base:
+            return None
+        return hash_branch_name(self.base) if self.is_for_side_branch else ""
+
+    @property
+    def is_tested_again(self) -> bool:
+        """Whether a list foresees a stop that a new test may end."""
+        return self.note is not None and self.note.is_tested_again
+
+    @property
+    def is_ruled_out(self) -> bool:
+        """Whether a list foresees a stop that not even a new test ends."""
+        return self.has_stopped and not self.is_tested_again
 
     @property
     def is_mended(self) -> bool:

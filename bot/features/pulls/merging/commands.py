@@ -77,7 +77,7 @@ from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Text, TextLookup, make_salted_text
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -451,9 +451,8 @@ def _accept_request(
     shown = foresee_halts(shown, listed.held)
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     earlier = MERGE_REQUESTS.of(situation.known).get(item)
-    tests_again = any(pinned.note and pinned.note.cause is MergeCause.TEST_FAILED for pinned in shown)
     # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.
-    if tests_again or not all(pinned.has_stopped for pinned in shown) or (earlier and earlier.waiting_pulls):
+    if not all(pinned.is_ruled_out for pinned in shown) or (earlier and earlier.waiting_pulls):
         if listed.has_unseen_warning:
             unconfirmed = MergeUnconfirmed(shown, listed.left_out, listed.caveats, command != Merge())
             return CommandAnswer(unconfirmed, in_silence=True)  # Without this reply, no second comment would count.

@@ -179,8 +179,12 @@ def _render_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
 
 
 def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
-    """Say why a pull request will stop. The cause may pass, so also show what the request covers of its pins."""
-    return f"{_render_stop(pinned, audience)} {render_pins(pinned, audience)}".rstrip()
+    """Say why a pull request will stop. The cause may pass, so also show what the request covers."""
+    stop = _render_stop(pinned, audience)
+    if pinned.is_tested_again:
+        steps = _announce_steps(replace(pinned, note=None), audience, with_test=True)
+        return f"{stop} {TEXTS[audience.language].tested_again()} {steps}".rstrip()
+    return f"{stop} {render_pins(pinned, audience)}".rstrip()
 
 
 def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
@@ -284,7 +288,7 @@ def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> st
 
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    ending = say.how_to_go_on() if all(pinned.has_stopped for pinned in message.pulls) else say.how_to_cancel()
+    ending = say.how_to_go_on() if all(pinned.is_ruled_out for pinned in message.pulls) else say.how_to_cancel()
     title = say.accepted(without_ci=_is_without_ci(message.pulls))
     return f"{render_merge_list(title, message, audience)}{ending}"
 

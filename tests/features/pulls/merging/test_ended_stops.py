@@ -50,7 +50,8 @@ def read_brief(desk):
         ("forbidden", None, (), MENDED),
         ("expired", "checks-missing", (), MENDED),
         ("forbidden", "no-workflow-right", (), HELD_LIBRARY),
-        ("checks-failed", "test-failed", (), HELD_LIBRARY),
+        ("checks-failed", "test-failed", (), MENDED),
+        ("checks-failed", "test-fault", (), HELD_LIBRARY),
         ("changes-requested", None, (), HELD_LIBRARY),
     ],
 )
@@ -59,7 +60,7 @@ def test_stop_ends_only_if_a_prediction_can_show_that_its_cause_is_gone(stage, c
     assert recheck_stops(desk.request, MergePrediction((LIB, APP), (), held), desk.state) == expected
 
 
-@pytest.mark.parametrize(("cause", "is_offered"), [("checks-failed", True), ("test-failed", False)])
+@pytest.mark.parametrize(("cause", "is_offered"), [("checks-failed", True), ("test-fault", False)])
 def test_library_is_offered_alone_only_while_ecos_watches_what_holds_it(cause, is_offered):
     desk = stop_at_app("checks-failed", cause)
     audience = Audience(desk.state, lambda _: None, "", None, desk.now)

@@ -7,9 +7,15 @@ import pytest
 
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import add_result
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.predicting.prediction import fetch_prediction, predict_from_state
+from bot.features.pulls.merging.request.candidate import Halt
 from bot.features.pulls.merging.testing.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
 from bot.features.pulls.merging.testing.testers import must_test_later, plan_merge_test
+from bot.github.read_round import ReadRound, run_in_turn
 from bot.record.pins import KeptPin, PinRehearsal
+from bot.record.snapshots import Branches
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import (
     MERGE_TESTS,
     MergedFiles,
@@ -65,6 +71,8 @@ TESTS = {
     "with old failures": ([make_test(has_old_failures=True)], None),
     "earlier pass": ([make_test(entry=EARLIER)], None),
     "earlier failure": ([make_test("failed", entry=EARLIER)], "test-due"),
+    "earlier failure after a pass": ([make_test(entry=EARLIER - 1), make_test("failed", entry=EARLIER)], "test-due"),
+    "pass after an earlier failure": ([make_test("failed", entry=EARLIER), make_test()], None),
     "earlier, with old failures": ([make_test(entry=EARLIER, has_old_failures=True)], "test-due"),
     "of a push, with old failures": ([make_test(entry=EARLIER, has_old_failures=True, unrequested_at=ASKED_AT)], None),
     "of an old push, with old failures": (
@@ -84,6 +92,72 @@ TESTS = {
 @pytest.mark.parametrize(("tests", "cause"), **list_rows(TESTS))
 def test_merge_goes_on_only_after_a_pass_with_the_same_files(tests, cause):
     assert find_cause(tests) == cause
+
+
+FAILURE = make_test("failed", entry=EARLIER, base="")
+KNOWN_FAILURES = {
+    "on this base": ([FAILURE], True),
+    "of an earlier release": ([replace(FAILURE, base=None)], True),
+    "before the base moved": ([replace(FAILURE, files=(MergedFiles(LIB.repo, (NEW, HEAD)),))], True),
+    "before a check of the files": ([FAILURE, make_test("no-command", is_only_of_files=True)], True),
+    "before a pass on another base": ([FAILURE, make_test(base="side")], True),
+    "before a pass": ([FAILURE, make_test()], False),
+    "on another base": ([replace(FAILURE, base="side")], False),
+    "of another head": ([replace(FAILURE, files=(MergedFiles(LIB.repo, (TIP, NEW)),))], False),
+}
+
+
+@pytest.mark.parametrize("untested", UntestedReason)
+@pytest.mark.parametrize(("tests", "stops"), **list_rows(KNOWN_FAILURES))
+def test_known_failure_stops_a_merge_that_gets_no_test(tests, stops, untested):
+    assert find_cause(tests, plan=MergeTestPlan(untested=untested)) == ("test-failed" if stops else None)
+
+
+def test_known_failure_outweighs_the_result_of_the_commit():
+    assert find_cause([FAILURE], results=[RESULT]) == "test-due"
+
+
+def test_new_test_without_a_command_does_not_end_a_known_failure():
+    plan = replace(PLAN, gap=MergeTestGap(outcome=MergeTestOutcome.NO_COMMAND))
+    assert find_cause([FAILURE, make_test("no-command")], plan=plan) == "test-failed"
+
+
+@pytest.mark.parametrize(("tests", "stops"), **list_rows(KNOWN_FAILURES))
+@pytest.mark.parametrize("despite_checks", [False, True])
+def test_judge_and_predictions_agree_on_a_known_failure(tests, stops, despite_checks):
+    desk = build_desk_with_tests(tests, despite_checks=despite_checks)
+    stops = stops and not despite_checks
+
+    assert isinstance(desk.judge(), Halt) == stops
+    for prediction in list_predictions(desk):
+        assert (prediction.will_stop(LIB), prediction.will_test_again(LIB)) == (stops, False)
+
+
+def test_predictions_stop_at_a_known_failure_and_say_that_a_request_tests_again():
+    desk = build_desk_with_tests([replace(FAILURE, profile="coder")], plan=PLAN)
+
+    assert desk.judge().note.cause == "test-due"
+    for prediction in list_predictions(desk):
+        assert prediction.will_stop(LIB)
+        assert prediction.will_test_again(LIB)
+
+
+def build_desk_with_tests(tests, plan=None, **request):
+    desk = CannedDesk(pin(test_plan=plan or MergeTestPlan()), **request)
+    desk.put(MERGE_TESTS, LIB, tuple(tests))
+    desk.put(BRANCHES, LIB, Branches("", "work"))
+    desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)
+    return desk
+
+
+def list_predictions(desk):
+    async def fetch(**options):
+        reads = ReadRound(desk.send, run_in_turn)
+        listing = await fetch_merge_listing(LIB, desk.audience, reads)
+        return await fetch_prediction(LIB, listing, desk.audience, reads, requester=desk.request.by, **options)
+
+    fetched = (asyncio.run(fetch(**options)) for options in ({}, {"is_thorough": True}, {"is_shown": False}))
+    return [predict_from_state(LIB, desk.audience), *fetched]
 
 
 FILE_CHECKS = {

@@ -59,9 +59,9 @@ def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], 
     for pinned in pulls:
         if digest := digest_findings(pinned, audience.state):
             warnings.append((pinned.pull, digest))
-        if pinned.test_plan.gap and not (pinned.despite_checks or pinned.has_stopped):
+        if pinned.test_plan.gap and not (pinned.despite_checks or pinned.is_ruled_out):
             warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
-        if not pinned.has_stopped:
+        if not pinned.is_ruled_out:
             warnings += ((pinned.pull, warning) for warning in _list_unawaited_checks(pinned))
     keys = {_make_item_key(item, heads.get(item), warning) for item, warning in warnings}
     users = (user for pinned in pulls if not pinned.despite_checks for user in pinned.outside_users)

@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
 from bot.features.pulls.merging.checks.retired_checks import fetch_changed_workflows
-from bot.features.pulls.merging.guards.check_guard import CHECK_CAUSES, find_unawaited_checks
+from bot.features.pulls.merging.guards.check_guard import find_unawaited_checks
 from bot.features.pulls.merging.guards.judge import judge_merge
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts
@@ -16,7 +16,7 @@ from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_merge_listing
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
-from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, MergeCandidate
+from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Halt, MergeCandidate
 from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.request.dependencies import map_dependents
 from bot.features.pulls.merging.request.pin_choice import plan_pins
@@ -31,8 +31,8 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_tests_of_head
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, is_awaiting_merge
+from bot.state.feature_tables.merge_tests import find_known_failure
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
@@ -53,8 +53,7 @@ def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | Non
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, waivers)
-    _add_failed_tests(merge, state)
-    return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge))
+    return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge, state))
 
 
 async def fetch_prediction(
@@ -106,12 +105,8 @@ async def fetch_prediction(
         facts = merge.pulls[pull]
         if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
             merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
-    if is_thorough:  # A request tests again, since the base or the machine may have been mended.
-        _add_failed_tests(merge, audience.state)
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
-    halts = _list_halted_pulls(merge, unsure)
-    if is_shown and not is_thorough:
-        halts = tuple(_put_failed_test_first(halted, merge, audience.state) for halted in halts)
+    halts = _list_halted_pulls(merge, audience.state, unsure)
     unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
     return MergePrediction(
         tuple(listing.pulls),
@@ -121,32 +116,6 @@ async def fetch_prediction(
         reaches=tuple(listing.reaches.items()),
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
     )
-
-
-def _add_failed_tests(merge: MergeFacts, state: State) -> None:
-    """Let each pull request stop whose head has failed its last test, be it that of a push or of a merge."""
-    for pull, facts in merge.pulls.items():
-        if test := _find_failed_test(pull, merge, state):
-            merge.pulls[pull] = replace(facts, test=judge_outcome(test))
-
-
-def _put_failed_test_first(halted: HaltedPull, merge: MergeFacts, state: State) -> HaltedPull:
-    """Name a failed test in place of the checks that hold a pull request, since doing without CI would not help.
-
-    The stage stays, because the request tests again.
-    """
-    test = _find_failed_test(halted.pull, merge, state) if halted.note and halted.note.cause in CHECK_CAUSES else None
-    stop = judge_outcome(test) if test else None
-    return replace(halted, note=stop.note) if stop else halted
-
-
-def _find_failed_test(pull: IssueId, merge: MergeFacts, state: State) -> MergeTest | None:
-    """Return the last test of the head of ``pull``, if it has failed, and no request repeats or skips it."""
-    pinned = merge.pulls[pull].pinned
-    if is_awaiting_merge(pull, state) or merge.request.skips_tests(pinned):
-        return None
-    test = next(iter(list_tests_of_head(pull, pinned.head, state)), None)
-    return test if test and test.outcome is MergeTestOutcome.FAILED else None
 
 
 async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:
@@ -187,9 +156,14 @@ def _imagine_request(
 
 
 def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
-    request = MERGE_REQUESTS.of(state).get(item)
+    requests = MERGE_REQUESTS.of(state)
+    request = requests.get(item)
     if request is None or not request.waiting_pulls:
-        return Waivers()
+        # The request for a plan also covers its pull requests, and the other way round.
+        waived = [
+            pinned.pull for other in requests.values() for pinned in other.waiting_pulls if other.skips_tests(pinned)
+        ]
+        return Waivers(named=waived)
     named = [pinned.pull for pinned in request.pulls if pinned.despite_checks]
     return Waivers(request.despite_checks, named, request.without_ci)
 
@@ -242,7 +216,34 @@ def pin_stored_pulls(
     return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
 
 
-def _list_halted_pulls(merge: MergeFacts, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
+def _list_halted_pulls(merge: MergeFacts, state: State, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
     """List the judge's halts, and a wait for those in which GitHub has yet to look for conflicts."""
-    halts = {pull: halt or (WAIT_FOR_GITHUB if pull in unsure else None) for pull, halt in judge_merge(merge).items()}
+    halts = _judge_with_known_failures(merge, state)
+    halts = {pull: halt or (WAIT_FOR_GITHUB if pull in unsure else None) for pull, halt in halts.items()}
     return tuple(HaltedPull(pull, halt.stage, halt.note) for pull, halt in halts.items() if halt)
+
+
+def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId, Halt | None]:
+    """Judge ``merge`` as if each failed test failed again, and mark the stops that a pass would end or change."""
+    failures: dict[IssueId, Halt | None] = {}
+    lasting_failures: dict[IssueId, Halt | None] = {}
+    for pinned in merge.request.waiting_pulls:
+        failure = find_known_failure(pinned.pull, pinned.head, state, pinned.base_digest)
+        if failure is None or merge.request.skips_tests(pinned):
+            continue
+        failures[pinned.pull] = judge_outcome(failure)
+        # Only a pull request that GitHub has listed has a base and a plan.
+        plan = pinned.test_plan if pinned.base else preview_merge_test(pinned.pull, pinned.head, state)
+        if not plan.profile:
+            lasting_failures[pinned.pull] = failures[pinned.pull]
+    halts = _judge_with_tests(merge, failures)
+    after_passes = halts if failures == lasting_failures else _judge_with_tests(merge, lasting_failures)
+    for pull, halt in halts.items():
+        if halt and halt.note and not halt.is_wait and halt != after_passes[pull]:
+            halts[pull] = replace(halt, note=replace(halt.note, is_tested_again=True))
+    return halts
+
+
+def _judge_with_tests(merge: MergeFacts, stops: Mapping[IssueId, Halt | None]) -> dict[IssueId, Halt | None]:
+    tested = {pull: replace(merge.pulls[pull], test=stop) for pull, stop in stops.items()}
+    return judge_merge(replace(merge, pulls=merge.pulls | tested))

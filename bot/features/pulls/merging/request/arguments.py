@@ -167,6 +167,8 @@ class MergeListRow:
     """The evidence for a warning."""
     unawaited_checks: str = ""
     """The sentences that name the checks which its merge does without."""
+    is_tested_again: bool = False
+    """Whether the stop that it ``will_stop`` at rests on a failed test, which a request runs again."""
 
 
 MAX_PAUSE_SECONDS = 1_800

@@ -1,9 +1,10 @@
 """Decides which stops of an ended request to merge still hold. No other code decides that. Pure.
 
 The judge says what a new request would do. A stop whose cause a prediction cannot show, such as a failed test of
-the merge, holds until a push.
+a library's user, holds until a push.
 """
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.request.prediction_data import MergePrediction, OmissionReason
 from bot.state.feature_tables.merges import (
@@ -35,7 +36,6 @@ _UNPREDICTABLE_STAGES = (
 _UNPREDICTABLE_CAUSES = (
     MergeCause.TEST_DUE,
     MergeCause.TEST_FAULT,
-    MergeCause.TEST_FAILED,
     MergeCause.TEST_CONFLICT,
     MergeCause.PINS_CHANGED,
     MergeCause.BRANCH_UNTESTED,
@@ -51,7 +51,9 @@ def can_recheck(pinned: PinnedPull) -> bool:
     """Return whether a prediction can show that the cause for which ``pinned`` has stopped is gone."""
     cause = pinned.note.cause if pinned.note else None
     has_own_pins_failed = cause is MergeCause.PINS_FAILED and pinned.stage is MergeStage.CHECKS_FAILED
-    return not (pinned.stage in _UNPREDICTABLE_STAGES or cause in _UNPREDICTABLE_CAUSES or has_own_pins_failed)
+    has_user_failed = pinned.note is not None and bool(pinned.note.users)
+    is_unpredictable = pinned.stage in _UNPREDICTABLE_STAGES or cause in _UNPREDICTABLE_CAUSES
+    return not (is_unpredictable or has_own_pins_failed or has_user_failed)
 
 
 def list_stops(request: MergeRequest, state: State) -> list[PinnedPull]:
@@ -96,7 +98,7 @@ def _recheck_own_stop(pinned: PinnedPull, prediction: MergePrediction, state: St
         return None
     halted = next((halted for halted in prediction.halted if halted.pull == pull), None)
     if halted and halted.stage is not MergeStage.WAITING:
-        return StopRecheck(halted.stage, halted.note)
+        return StopRecheck(halted.stage, replace(halted.note, is_tested_again=False) if halted.note else None)
     has_own_wait = halted and halted.note and halted.note.cause not in _WAITS_FOR_OTHERS
     # A check that runs again may fail again, and one that is awaited may never come.
     return None if has_own_wait and pinned.stage in _STAGES_ABOUT_CHECKS else NO_STOP

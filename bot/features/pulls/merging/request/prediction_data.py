@@ -71,3 +71,7 @@ class MergePrediction:
 
     def will_stop(self, pull: IssueId) -> bool:
         return any(halted.pull == pull and halted.stage is not MergeStage.WAITING for halted in self.halted)
+
+    def will_test_again(self, pull: IssueId) -> bool:
+        """Return whether the stop of ``pull`` rests on a failed test that a request runs again before it decides."""
+        return any(halted.pull == pull and halted.note and halted.note.is_tested_again for halted in self.halted)

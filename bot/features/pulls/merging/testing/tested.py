@@ -22,6 +22,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestGap,
     MergeTestOutcome,
     find_fault_since,
+    find_known_failure,
     find_last_test_entry,
     has_fault_since,
     list_finished_tests,
@@ -44,7 +45,13 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     pinned = candidate.pinned
     state = candidate.audience.state
     plan = pinned.test_plan
-    if candidate.request.skips_tests(pinned) or not plan.job_owner:
+    if candidate.request.skips_tests(pinned):
+        return None
+    failure = find_known_failure(pinned.pull, pinned.head, state, pinned.base_digest)
+    known_stop = judge_outcome(failure) if failure else None
+    if known_stop and not plan.profile:
+        return known_stop  # No test will come that could pass.
+    if not plan.job_owner:
         return None
     unmerged = _list_unmerged_dependencies(candidate)
     if must_test_later(pinned, unmerged, state):
@@ -53,11 +60,14 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
         return None  # Its pins hold the merge, and may bring another head.
     outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
     for test in _list_valid_tests(candidate):
+        if failure and test.entry < max(failure.entry, candidate.request.entry):
+            break  # Only a new test can answer a known failure.
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             if await _may_excuse_harm_of_plan(test, candidate, send):
                 continue
             return (
                 judge_outcome(test)
+                or known_stop
                 or _judge_gap(test.gap, plan.gap)
                 or _judge_doubts(test, plan)
                 or judge_new_rehearsal(test.rehearsal, pinned, unmerged)

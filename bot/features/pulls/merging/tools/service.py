@@ -232,6 +232,7 @@ def describe_merge(
             tests_users=any(user.tester for user in pinned.outside_users),
             checks_files=bool(pinned.test_plan.file_checker),
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
+            is_tested_again=prediction is not None and prediction.will_test_again(pinned.pull),
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
             pin_findings=list_pin_findings(pinned, reader),
             may_keep_pins=may_keep_pins(pinned, state),

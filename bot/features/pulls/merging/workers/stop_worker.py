@@ -18,6 +18,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS
 from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, StopRecheck
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -48,7 +49,7 @@ class StopWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(MERGE_REQUESTS.of)
-        for table in (LANDINGS, CI_RUNS, PULL_TESTS):
+        for table in (LANDINGS, CI_RUNS, PULL_TESTS, MERGE_TESTS):
             context.watch_state(table.of, changed)
         context.watch_state(lambda state: state.head_commits, changed)
         context.watch_state(lambda state: context.is_upgrading or is_standing_back(state), changed)
@@ -105,5 +106,5 @@ class StopWatcher(FeatureWorker):
 def _collect_news(request: MergeRequest, state: State) -> object:
     """Collect what the state has that may end a stop. It lacks conflicts and rights, which only a look shows."""
     pulls = [pinned.pull for pinned in request.pulls]
-    tables = (state.head_commits, CI_RUNS.of(state), LANDINGS.of(state), PULL_TESTS.of(state))
+    tables = (state.head_commits, CI_RUNS.of(state), LANDINGS.of(state), PULL_TESTS.of(state), MERGE_TESTS.of(state))
     return request.entry, [table.get(pull) for table in tables for pull in pulls]

@@ -276,6 +276,38 @@ def test_merge_without_ci_waits_for_the_runner_that_has_seen_the_pull_request_fa
     assert any("no runner is connected" in reply for reply in harness.list_reply_texts(PULL))
 
 
+@pytest.mark.parametrize("option", ["", " --despite-checks"])
+def test_known_failure_stops_the_merge_after_its_author_has_left(option):
+    harness = OwnPullHarness()
+    harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
+    harness.open_pull(by="tom")
+    report(harness, take_job(harness), FAILING)
+    harness.act(acts.SetRole("anna", WAZAA, "tom", Permission.READ))
+
+    harness.tell(f"/ecos merge{option}")
+    harness.tell(f"/ecos merge{option}")
+
+    assert harness.wait_with_runner(30) is None
+    assert harness.is_merged == bool(option)
+
+
+def test_list_names_a_known_failure_as_a_stop_and_the_merge_goes_on_if_it_passes_again():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    report(harness, take_job(harness), FAILING)
+
+    [row] = harness.ask(ListMerge(PULL)).pulls
+    reply = harness.tell("/ecos merge")
+    harness.tell("/ecos merge")
+    report(harness, harness.wait_with_runner(20))
+    harness.wait(MINUTE)
+
+    assert row.will_stop
+    assert row.is_tested_again
+    assert "runs the failed test again" in reply
+    assert harness.is_merged
+
+
 def test_test_of_a_push_that_stops_a_merge_gives_the_pull_request_back_to_its_agent():
     harness = OwnPullHarness(store=build_store())
     job, passed = open_tested_pull(harness)

@@ -214,6 +214,14 @@ def test_plan_does_not_offer_the_repair_that_was_asked_for(has_begun):
         assert "mend what fails" not in terminal[surface]
 
 
+def test_stop_for_a_failed_test_stays_while_the_test_has_not_passed():
+    harness = stop_merge_at_failed_test()
+
+    harness.wait(60_000)
+
+    assert harness.ask(ListMerge(PULL)).request[0].note.startswith("fails its tests")
+
+
 def test_stop_for_a_failed_test_is_gone_after_a_push():
     harness = stop_merge_at_failed_test()
     harness.push()

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
 from bot.features.agents.runs.head_tests.orders import HeadTestAsked
@@ -20,6 +21,7 @@ from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.runner_api.merge_tests import MergeTestJob
+from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MergeTest, find_head_order
 from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import list_tried_heads
@@ -49,8 +51,8 @@ class HeadTestJobs(MergeTestJobs):
         test_order = MergeTestOrder(list_tried_heads(pull, order.head, state), order.entry)
         return build_test_job(PinnedPull(pull, order.head, "", test_plan=plan), test_order, order.entry, caller)
 
-    def mark_test(self, test: MergeTest, caller: Caller) -> MergeTest:
-        return replace(test, unrequested_at=caller.ports.now())
+    def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
+        return replace(test, unrequested_at=caller.ports.now(), base=find_base(pull, caller.state))
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
         is_newest = lease.job.version == caller.state.head_commits.get(lease.item)

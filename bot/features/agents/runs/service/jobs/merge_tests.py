@@ -81,12 +81,14 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         if result.outcome == "fault" and has_fault_since(lease.item, Index(job.order), caller.state):
             return False  # A runner reports it again after each try.
         test, texts = _build_test(self.calls, caller, lease, job, result)
-        await self.calls.submit_and_await_decision(MergeTestCalled(lease.item, self.mark_test(test, caller)), *texts)
+        test = self.mark_test(test, lease.item, caller)
+        await self.calls.submit_and_await_decision(MergeTestCalled(lease.item, test), *texts)
         return True
 
-    def mark_test(self, test: MergeTest, caller: Caller) -> MergeTest:
-        """Return ``test`` with what is special about this kind of job."""
-        return test
+    def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
+        """Return ``test`` with what only its order says."""
+        _, pinned, _ = map_due_tests(caller.state)[pull]
+        return replace(test, base=pinned.base_digest)
 
 
 def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
