@@ -1,7 +1,5 @@
 """Collects the repositories and files that an agent gets for a plan. All readers of the plan may see them."""
 
-from collections import Counter
-from collections.abc import Sequence
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
@@ -20,9 +18,8 @@ from bot.features.agents.proposals.repositories import (
 from bot.features.agents.split.by_agent.neighbours import select_neighbours
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
-from bot.record.readings import InputFile, ReadingCheckout
+from bot.record.readings import InputFile
 from bot.state.feature_tables.uses import list_uses
-from bot.state.model import State
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plan.source_mark import parse_source_file_mark
@@ -72,19 +69,6 @@ def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
     tied = {repo for pair in pairs if not pair.isdisjoint(repos) for repo in pair}
     repos += [repo for _, repo in find_repository_words(text, resolve) if repo in tied]
     return [*dict.fromkeys(repos)]
-
-
-def name_checkouts(repos: Sequence[RepoId], state: State) -> tuple[ReadingCheckout, ...]:
-    """Give each repository a folder with its name. The owner comes first where that name may be taken."""
-    names = {repo: state.repositories[repo].snapshot.name for repo in repos}
-    counts = Counter(name.name.casefold() for name in names.values())
-    checkouts = []
-    for repo, name in names.items():
-        key = name.name.casefold()
-        is_taken = counts[key] > 1 or key.startswith(("ecos-", "."))
-        folder = f"{name.owner}_{name.name}" if is_taken else name.name
-        checkouts.append(ReadingCheckout(str(name), repo, folder))
-    return tuple(checkouts)
 
 
 async def fetch_neighbours(source: SourceFile, plan_text: str, context: WorkerContext) -> list[InputFile]:

@@ -13,6 +13,7 @@ from bot.crews.split.planner_task import number_lines, parse_planner_answer
 from bot.crews.split.step_order import SplitRole, dump_prompt_json
 from bot.crews.step_order import MAX_ERROR_LENGTH
 from bot.crews.strict_json import MalformedJson
+from bot.features.agents.proposals.code.checkouts import name_checkouts
 from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.split.by_agent import material, prompt
@@ -101,8 +102,7 @@ class AgentPlanning:
         plan_file = InputFile(prompt.PLAN_FILE, number_lines(self.brief.text))
         commits = map_commits_for_planner(self.brief.target, state)
         checkouts = tuple(
-            replace(checkout, commit=commits.get(RepoId(checkout.id), ""))
-            for checkout in material.name_checkouts(repos, state)
+            replace(checkout, commit=commits.get(RepoId(checkout.id), "")) for checkout in name_checkouts(repos, state)
         )
         return ReadingJob(
             name=self.draft,

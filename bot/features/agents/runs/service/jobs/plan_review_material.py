@@ -4,9 +4,9 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.agents.proposals.code.checkouts import name_checkouts
 from bot.features.agents.proposals.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_plan_version
 from bot.features.agents.runs.service.issue_text import is_text_trusted
-from bot.features.agents.split.by_agent.material import name_checkouts
 from bot.record.readings import ReadingCheckout
 from bot.runner_api.plan_reviews import PlanIssue
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
