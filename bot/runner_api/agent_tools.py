@@ -5,7 +5,7 @@ from typing import Annotated, Literal, NotRequired, TypedDict
 from msgspec import Meta, Struct
 
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, CommandLineOption, Item, ItemRow, JsonObject, Outcome
-from bot.runner_api.pull_rows import FailedCheck, PullDetails, ReviewRow
+from bot.runner_api.pull_rows import FailedCheck, FindingRow, PullDetails, ReviewRow
 
 Plan = Annotated[str, Meta(max_length=300, description="only work for this issue"), CommandLineOption(positional=True)]
 Repository = Annotated[
@@ -206,6 +206,7 @@ class ContextReport(ItemRow, total=False):
     joined_issues: list[ContextEntry]
     pull_requests: list[PullEntry]
     failed_checks: list[FailedCheck]
+    findings: list[FindingRow]
     reviews: list[ReviewRow]
     rejections: list[ReviewRow]
     comments: list[ContextEntry]

@@ -38,6 +38,20 @@ class FailedCheck(TypedDict):
     cut: NotRequired[bool]
 
 
+class FindingRow(TypedDict):
+    """The entry for tests that newly fail, for broken files, or for the objections of a reviewing model."""
+
+    pull_request: str
+    on: str
+    """The issue, pull request or plan that it is about."""
+    kind: str
+    """One of ``new-failures``, ``broken-files``, ``reviewer-objects`` and ``plan-reviewer-objects``."""
+    origin: str
+    """``agent`` for a model's words, and ``outsider`` for text from tests and files."""
+    text: str
+    cut: NotRequired[bool]
+
+
 class ReviewRow(TypedDict):
     """The entry for a review, a comment on lines, or a comment in the thread of the pull request."""
 

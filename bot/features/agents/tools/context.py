@@ -17,6 +17,7 @@ from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.claims.full_texts import read_full_text
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.features.agents.tools.earlier_work import list_earlier_work, list_own_work
+from bot.features.agents.tools.findings import list_findings_to_mend
 from bot.features.agents.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.agents.tools.holds import list_questions_and_answers
 from bot.features.agents.tools.pull_report import add_pull_report_to_context
@@ -44,6 +45,7 @@ SHORTENABLE_LISTS = (
     "own_work",
     "pull_requests",
     "failed_checks",
+    "findings",
     "reviews",
     "rejections",
     "joined_issues",
@@ -241,6 +243,7 @@ async def build_context_report(
     result["session_notes"] = sessions["session_notes"]
     result["untrusted"] = collector.untrusted if with_untrusted else []
     collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size, handover)
+    result["findings"] = list_findings_to_mend(caller, item)
     collector.left_out["untrusted"] = 0 if with_untrusted else len(collector.untrusted)
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names

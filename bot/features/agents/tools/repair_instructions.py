@@ -18,6 +18,7 @@ from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repairs import LinePlace, list_open_repair_requests, list_postponed_requests
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
+from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_EARLIER_REPLIES = 3
@@ -69,11 +70,16 @@ async def list_repair_instructions(
                 )
                 for said in list_preceding_exchange(caller, plan, plan_wish, recipient)
             )
-    is_for_whole_pull = reader is None or any(
-        not request.issue for request in requests if request.flaw in REMARK_REASONS
-    )
+    is_for_whole_pull = reader is None or has_remark_for_whole_pull(pull, reader, state)
     replies = [reply for reply in list_standing_replies(pull, state) if is_for_whole_pull or reply.issue == reader]
     return rows + await _list_settled_remarks(caller, pull, replies)
+
+
+def has_remark_for_whole_pull(pull: IssueId, reader: IssueId, state: State) -> bool:
+    """Return whether a repair for the issue ``reader`` answers somebody's request about all of ``pull``."""
+    postponed = list_postponed_requests(pull, reader, state)
+    requests = (request for request in list_open_repair_requests(pull, state) if request not in postponed)
+    return any(not request.issue for request in requests if request.flaw in REMARK_REASONS)
 
 
 def list_comments_passed_to_others(
