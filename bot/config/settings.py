@@ -35,6 +35,7 @@ from bot.config.variables import (
     REVIEWER_VARIABLE,
     VARIABLES,
     get_data_dir,
+    is_in_practice,
     read_variables_with_defaults,
 )
 from bot.crews.settings import CrewSettings
@@ -80,6 +81,8 @@ class Settings:
     user: UserAuth | None = field(default=None, repr=False)
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    is_practice: bool = False
+    """Whether this is the bot of ``ecos sandbox --up``."""
     is_trial: bool = False
     """Whether this is the bot of ``ecos doctor --trial``, which runs beside the person's own."""
 
@@ -164,6 +167,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
+        is_practice=is_in_practice(environment),
         planning_profile=errors.try_parse(_parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]),
     )
     if complete:

@@ -59,9 +59,13 @@ class AppIdentitySeen:
     GitHub's pages.
     """
 
+    OMITS_DEFAULTS = True
+
     slug: str
     user: UserId
     host: str
+    is_practice: bool = False
+    """Whether it runs under ``ecos sandbox --up``, where ``ecos up`` and ``ecos run`` would start another ecos."""
 
     @property
     def is_accountless_scan(self) -> bool:

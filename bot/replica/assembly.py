@@ -70,6 +70,7 @@ class App:
     """The address of GitHub's web pages."""
     host: str = "github.com"
     duty: LeaderDuty = LeaderDuty.ALL
+    is_practice: bool = False
 
 
 class Replica:
@@ -92,6 +93,7 @@ class Replica:
             began=lambda: context.active_since,
             now=lambda: context.now,
             pages=app.pages,
+            is_practice=app.is_practice,
         )
         self.contact = context.contact
         self.freshness = context.freshness

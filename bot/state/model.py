@@ -433,6 +433,11 @@ class State:
         """
         return repository.is_out_of_reach or self.is_suspended(repository.installation)
 
+    @property
+    def is_practice(self) -> bool:
+        """Whether this ecos runs under ``ecos sandbox --up``, which only a new start gives another agent."""
+        return self.app is not None and self.app.is_practice
+
     def include_unreachable_repos(self) -> "State":
         """Return the state that also contains the repositories that are out of reach.
 

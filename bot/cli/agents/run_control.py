@@ -28,6 +28,7 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
+from bot.config.variables import PRACTICE_COMMAND, is_in_practice
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
@@ -36,7 +37,6 @@ from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
 
-NO_RUNS_MESSAGE = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _HELP_BY_LIMIT = {
     "slots": "The most agents that each runner runs at a time.",
     "attempts": "The most attempts that agents may use on one issue.",
@@ -69,8 +69,13 @@ def status_command(environment: Mapping[str, str]) -> None:
         show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
         return
     scripts = _find_scripts(environment)
-    lines = (line for row in listing.profiles for line in _render_profile(row, scripts))
-    print_safe_text("\n".join(lines) or NO_RUNS_MESSAGE)
+    lines = (
+        line
+        for row in listing.profiles
+        for line in _render_profile(row, scripts, is_practice=is_in_practice(environment))
+    )
+    start = PRACTICE_COMMAND if is_in_practice(environment) else "ecos run"
+    print_safe_text("\n".join(lines) or f"No runner has started yet: `{start} --agent PROFILE` starts one.")
     if listing.runs:
         print_safe_text("")
         with_reviews = any(row.review_seconds for row in listing.runs)
@@ -87,7 +92,7 @@ def _find_scripts(environment: Mapping[str, str]) -> set[str]:
         return set()
 
 
-def _render_profile(row: runs.ProfileRow, scripts: Container[str] = ()) -> Iterator[str]:
+def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_practice: bool = False) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
     state = "paused" if row.paused else f"{row.running} running"
     if row.reviewing:
@@ -113,14 +118,16 @@ def _render_profile(row: runs.ProfileRow, scripts: Container[str] = ()) -> Itera
             f"unless you raise it with `ecos run set {row.name} --{option} N`."
         )
     if row.is_asking is not None:
-        yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts)}"
+        yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_practice=is_practice)}"
 
 
-def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool) -> str:
+def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool, is_practice: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
+    if not row.is_asking and is_practice:
+        return "at rest." if is_script else f"not connected. `{PRACTICE_COMMAND} --agent {row.name}` starts it anew."
     if not row.is_asking:
         command = f"`ecos run` with the token of {row.name}" if row.has_token else f"`ecos run --agent {row.name}`"
         if is_script:

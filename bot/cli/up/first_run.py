@@ -17,7 +17,7 @@ from bot.cli.up.agent import (
     parse_agent_choice,
 )
 from bot.config.settings import read_settings
-from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
+from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, get_start_command
 from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 
@@ -35,7 +35,8 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
         return requested, []
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
-        print_safe_text("\nNo coding agent is on the PATH. Install one, and run `ecos up --agent NAME`.")
+        start = get_start_command(terminal.environment)
+        print_safe_text(f"\nNo coding agent is on the PATH. Install one, and run `{start} --agent NAME`.")
         print_safe_text(f"{KILO_ADVICE}.")
         return NO_AGENT, []
     with open_ledger_view_or_empty(settings) as ledger:

@@ -28,6 +28,7 @@ from bot.cli.up.scripts import ScriptRunners
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
 from bot.config.settings import Settings
+from bot.config.variables import get_start_command
 from bot.crews.install_check import check_crewai
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE
 from bot.system.event_loop import new_event_loop
@@ -142,15 +143,16 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
 
     If the runner cannot run, the bot goes on without it.
     """
+    start = get_start_command(terminal.environment)
     if agent is None:
-        print_safe_text(substitute_program_name("No agent works on issues. `ecos up --agent NAME` starts one."))
+        print_safe_text(substitute_program_name(f"No agent works on issues. `{start} --agent NAME` starts one."))
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)
         try:
             await run_with_limit(terminal.load_settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
             add_stop_signal_handler(stop.set)
-            print_with_time(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
+            print_with_time(terminal.redaction(f"No agent works until you restart `{start}`: {error}"))
         except click.Abort:  # a second Ctrl-C
             stop.set()
         else:

@@ -90,6 +90,7 @@ class GatherDependencies:
     """Returns the current time."""
     pages: str = "https://github.com"
     """The base URL of GitHub's web pages."""
+    is_practice: bool = False
 
 
 async def gather_inputs(
@@ -174,7 +175,7 @@ async def _fetch_app_identity(
     slug = reader.read_app(answer).slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
-    last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host)
+    last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host, dependencies.is_practice)
     if installation is None:
         return last_known
     (answer,) = await _ask(asking, (reader.build_bot_user_call(installation, slug),))
@@ -183,7 +184,7 @@ async def _fetch_app_identity(
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
-    dependencies.app = AppIdentitySeen(slug, user.id, dependencies.host)
+    dependencies.app = AppIdentitySeen(slug, user.id, dependencies.host, dependencies.is_practice)
     return dependencies.app
 
 

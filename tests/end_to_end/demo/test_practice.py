@@ -164,6 +164,21 @@ def test_start_names_all_pins_from_a_registry_in_one_line_that_is_no_warning(ter
 
 
 @pytest.mark.long
+def test_practice_without_an_agent_names_no_command_that_starts_the_real_installation(terminal, tmp_path):
+    ecos = shlex.join(get_fork_client_command())
+    output = tmp_path / "output"
+    with terminal.run_in_background(f"{ecos} sandbox --up --agent none --port 0", output) as practice:
+        printed = wait_for_output("No agent works on issues", output, practice)
+        split = terminal.run(f"{ecos} split 'add a greeting to core' --repository noor/core --yes")
+        approval = terminal.run(f"{ecos} approve")
+        status = terminal.run(f"{ecos} run status")
+
+    said = "".join(result.stdout + result.stderr for result in (split, approval, status))
+    assert "Start the practice anew" in said, said
+    assert not re.search(r"`ecos (up|run --agent)", printed + said), printed + said
+
+
+@pytest.mark.long
 def test_practice_takes_the_model_of_the_environment(terminal, tmp_path):
     terminal.run(f"git init -q lib; cd lib; echo one > one.txt; git add .; {COMMIT} -m One").check_returncode()
     ecos = shlex.join(get_fork_client_command())

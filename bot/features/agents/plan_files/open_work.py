@@ -43,11 +43,14 @@ def require_work(file: PlanFile, state: State, *, has_planner: bool) -> int | No
         )
     is_whole = all(unit.head is None for unit in plan.units)
     if file.path and is_whole and not _asks_for_work(plan.layout):  # What is typed always does.
+        choose_model = "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`"
+        if state.is_practice:
+            choose_model = "Set ECOS_LLM before you start the practice"
         raise FileRefused(
             file.path,
             FileRefusalReason.NEEDS_MODEL,
             "it has no tasks, goal or criteria, and such prose needs a language model. "
-            "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`, add --agent PROFILE, "
+            f"{choose_model}, add --agent PROFILE, "
             'or write the tasks as a checklist, with lines such as "- [ ] Store the cards"',
         )
     return issue_count

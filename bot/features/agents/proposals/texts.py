@@ -216,7 +216,10 @@ MESSAGE_RENDERERS = (
     MessageRenderer(SplitRefused, _render_split_refused),
     MessageRenderer(EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
-    MessageRenderer(WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()),
+    MessageRenderer(
+        WishNeedsModel,
+        lambda _, audience: TEXTS[audience.language].wish_needs_model(is_practice=audience.state.is_practice),
+    ),
     MessageRenderer(SplitUndoing, _render_split_undoing),
     MessageRenderer(SplitReported, _render_split_report),
 )

@@ -54,6 +54,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,
+        is_practice=audience.state.is_practice,
     )
     return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
 

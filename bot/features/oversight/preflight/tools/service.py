@@ -11,6 +11,7 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, RepoId
+from bot.config.variables import PRACTICE_COMMAND
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.oversight.preflight.branch_rules import check_branch_rules
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
@@ -205,7 +206,7 @@ def _check_agents(
 ) -> Iterator[PreflightFinding]:
     """Check that a runner is connected that may start agents now, in each of ``repos``."""
     if not connected:
-        yield PreflightFinding(Problem.NO_AGENT)
+        yield PreflightFinding(Problem.NO_AGENT, detail=PRACTICE_COMMAND if caller.state.is_practice else "")
         return
     state = caller.state
     allowed = set[RepoId]()

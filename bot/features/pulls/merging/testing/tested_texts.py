@@ -25,7 +25,9 @@ def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -
     if plan.file_checker:
         return say.file_check_announced()
     if plan.untested:
-        return say.untested_announced(why=plan.untested.value, is_comment=audience.where is not None)
+        return say.untested_announced(
+            why=plan.untested.value, is_comment=audience.where is not None, is_practice=audience.state.is_practice
+        )
     if not plan.profile:
         return Markdown("")
     announce = say.late_test_announced if plan.comes_late else say.test_announced
