@@ -387,6 +387,10 @@ def find_attempt(run: Run | None, profile: str, token: Index) -> AgentAttempt | 
     return next((attempt for attempt in attempts if (attempt.profile, attempt.token) == (profile, token)), None)
 
 
+BUDGET_EXHAUSTED_NEEDS = (InterventionReason.MINUTES, InterventionReason.DOLLARS)
+"""The reasons for a hold that mean that an issue's time or money is used up."""
+
+
 def find_intervention_reason(item: IssueId, state: State) -> InterventionReason | None:
     """Return why the agent run of ``item`` waits for a person, or None if it does not.
 

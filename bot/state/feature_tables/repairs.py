@@ -16,7 +16,13 @@ from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
-from bot.state.feature_tables.claims import CLAIMS, ClaimHolder, find_closing_items, list_issues_closed_by
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    ClaimHolder,
+    find_closing_items,
+    get_stored_marks,
+    list_issues_closed_by,
+)
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -231,6 +237,19 @@ def is_push_allowed(pull: IssueId, state: State) -> bool:
     """Return whether somebody with write rights has asked for a repair of the person's ``pull``, which is still due."""
     requests = get_repair_state(pull, state).requests
     return any(request.allows_push for request in requests) and is_open_same_repo_pull(pull, state)
+
+
+def is_repair_running(pull: IssueId, state: State) -> bool:
+    """Return whether somebody holds a claim for the repair of ``pull``."""
+    return any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values())
+
+
+def is_taken_by_person(item: IssueId, state: State) -> bool:
+    """Return whether a person is assigned to the issue ``item`` or has claimed it. No agent repairs its work then."""
+    if is_persons_pull(item, state):  # Its repair takes nothing from anybody.
+        return False
+    claim = CLAIMS.of(state).get(item)
+    return bool(get_stored_marks(item, state).manual_assignees or (claim and not claim.holder.agent))
 
 
 def get_right_to_ask(pull: IssueId, state: State) -> Permission:

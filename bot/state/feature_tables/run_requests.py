@@ -75,3 +75,8 @@ def is_run_requested(item: IssueId, agent: str, state: State) -> bool:
         return is_push_allowed(item, state)
     is_named = request.profile in ("", agent) or are_in_one_chain(request.profile, agent, item, state)
     return is_named or find_closing_pull(item, state) is not None
+
+
+def is_meant_for_runner(item: IssueId, agent: str, state: State) -> bool:
+    """Return whether the label or a request gives ``item`` to a runner with the profile ``agent``."""
+    return not lacks_required_label(item, state) or is_run_requested(item, agent, state)

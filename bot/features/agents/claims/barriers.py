@@ -14,7 +14,10 @@ from bot.record.policy import AgentRules
 from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder, get_stored_marks
-from bot.state.feature_tables.run_requests import find_script, is_run_requested, lacks_required_label
+from bot.state.feature_tables.run_requests import (
+    find_script,
+    is_meant_for_runner,
+)
 from bot.state.model import State
 from bot.text.skills import hash_skill
 from bot.work.manual_steps import is_manual_step
@@ -121,7 +124,7 @@ def find_policy_barrier(item: IssueId, state: State, agent: str = "") -> AgentBa
 
 def find_runner_barrier(item: IssueId, state: State, agent: str = "") -> AgentBarrier | None:
     """Return the barrier that keeps a runner with the profile ``agent``, or with any profile, from ``item``."""
-    if lacks_required_label(item, state) and not is_run_requested(item, agent, state):
+    if not is_meant_for_runner(item, agent, state):
         return AgentBarrier.NO_LABEL
     return _find_approval_barrier(item, state)
 

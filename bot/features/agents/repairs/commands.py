@@ -19,7 +19,7 @@ from bot.features.agents.claims.hold_facts import QuestionAnswered, StopLifted
 from bot.features.agents.claims.messages import PlanStillStopped
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
-from bot.features.agents.repairs.hold_lifting import BUDGET_EXHAUSTED_NEEDS, lift_holds_for_repair_request
+from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.persons_pulls import (
     PushRefused,
     add_merge_reminder,
@@ -53,7 +53,7 @@ from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.attempts import find_intervention_reason
+from bot.state.feature_tables.attempts import BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.joint_runs import find_joined_pull

@@ -11,14 +11,16 @@ from bot.features.agents.claims.facts import LapsesCleared, has_lapses
 from bot.features.agents.claims.hold_facts import QuestionAnswered, QuestionSettled, StopLifted
 from bot.features.agents.claims.of_repairs.counting import have_checks_recovered
 from bot.record.kind import Fact
-from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    BUDGET_EXHAUSTED_NEEDS,
+    InterventionReason,
+    find_intervention_reason,
+)
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question
 from bot.state.feature_tables.repairs import find_issue_for_repair, list_repair_causes, list_repairable_failures
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
-
-BUDGET_EXHAUSTED_NEEDS = (InterventionReason.MINUTES, InterventionReason.DOLLARS)
-"""The reasons for a hold that mean that an issue's time or money is used up."""
 
 
 def lift_needless_hold(pull: IssueId, state: State) -> tuple[Fact, ...]:

@@ -14,7 +14,6 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.repairs import (
     REPAIRS,
-    find_issue_for_repair,
     find_pull_to_repair,
     has_unrepaired_cause,
     is_agent_pull,
@@ -23,7 +22,7 @@ from bot.state.feature_tables.repairs import (
     list_flaw_names,
     list_repair_causes,
 )
-from bot.work.reasons import WorkStatus
+from bot.work.repairs import find_issue_open_to_repair
 from bot.work.status import WorkModel
 
 FLAW_DESCRIPTIONS = {
@@ -60,10 +59,10 @@ def list_issues_to_repair(caller: Caller, work: WorkModel) -> list[IssueId]:
     for pull in REPAIRS.of(state):
         if pull.repo not in caller.works or not (reasons := list_repair_causes(pull, state)):
             continue
-        item = find_issue_for_repair(pull, state)
+        item = find_issue_open_to_repair(pull, work)
         if item is None or item.repo not in caller.works or find_pull_to_repair(item, state) != pull:
             continue
-        if may_take_repair(caller.holder, item, pull, state, now) and work.get_status(item) is WorkStatus.IN_REVIEW:
+        if may_take_repair(caller.holder, item, pull, state, now):
             has_priority = has_repair_priority(caller.holder, item, pull, state)
             ranked.append((not has_priority, min(cause.at for cause in reasons), item))
     return [item for *_, item in sorted(ranked)]

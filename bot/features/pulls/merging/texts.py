@@ -12,7 +12,11 @@ from bot.features.pulls.merging.request import facts
 from bot.features.pulls.merging.request.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.request.ended_stops import can_recheck
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, OmissionReason
-from bot.features.pulls.merging.request.repair_advice import may_offer_repair
+from bot.features.pulls.merging.request.repair_advice import (
+    is_in_repair,
+    may_ask_agent,
+    will_runner_repair,
+)
 from bot.features.pulls.merging.request.selection import list_pulls_in_cycle
 from bot.features.pulls.merging.request.texts import render_merge_command
 from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
@@ -38,14 +42,24 @@ from bot.state.feature_tables.merges import (
     find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
-from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull, is_persons_pull, is_push_allowed
-from bot.state.feature_tables.run_requests import find_script
-from bot.state.model import State
+from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.repairs import is_by_script
 
 TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
+
+
+@dataclass(frozen=True, slots=True)
+class _RepairValues:
+    """What a macro can say of who mends a pull request."""
+
+    is_promised: bool
+    """Whether a runner takes it back unasked."""
+    is_by_script: bool
+    other_way: Markdown
+    """What a person can do other than mend it by hand. It is empty, or a sentence after a blank."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,8 +83,7 @@ class _NoteValues:
     """How to merge it without the note's items. It is empty if ecos would not notice that they can merge too."""
     how_to_merge_all: Markdown
     is_by_agent: bool
-    repair_offer: Markdown
-    """The sentence that offers ``ecos repair`` for a person's pull request, or nothing."""
+    repair: _RepairValues
     failures: Markdown
     """The sentence that names what fails in the test, or nothing."""
     is_foreseen: bool
@@ -105,22 +118,35 @@ def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, c
     result = find_commit_result(pinned.pull, pinned.head, audience.state)
     if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
         return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
-    if pinned.stage is MergeStage.CONFLICT and _is_by_script(pinned.pull, audience.state):
-        return TEXTS[language].script_conflict()
-    is_by_agent = is_agent_pull(pinned.pull, audience.state)
-    words = TEXTS[language].stage(stage=pinned.stage.value, command=command, is_by_agent=is_by_agent)
-    return words + _offer_repair(pinned.pull, audience, language) if pinned.stage is MergeStage.CONFLICT else words
+    repair = _describe_repair(pinned.pull, audience, language)
+    return TEXTS[language].stage(stage=pinned.stage.value, command=command, repair=repair)
 
 
-def _offer_repair(pull: IssueId, audience: Audience, language: Language) -> Markdown:
-    """Return the sentence, after a blank, that says how to have the person's ``pull`` repaired, if it can be."""
-    state = audience.state
-    if not (is_persons_pull(pull, state) and may_offer_repair(pull, state)):
-        return Markdown("")
-    name = str(get_issue_ref(state, pull))
-    return Markdown(" ") + TEXTS[language].repair_offer(
-        name=name, is_comment=audience.where is not None, is_asked=is_push_allowed(pull, state)
+def _describe_repair(pull: IssueId, audience: Audience, language: Language) -> _RepairValues:
+    other_way = _offer_other_way(pull, audience, language)
+    return _RepairValues(
+        is_promised=will_runner_repair(pull, audience.work),
+        is_by_script=is_by_script(pull, audience.state),
+        other_way=Markdown(" ") + other_way if other_way else Markdown(""),
     )
+
+
+def _offer_other_way(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    """Return the sentence that says what a person can do about ``pull``, other than mend it by hand."""
+    state = audience.state
+    say = TEXTS[language]
+    if is_in_repair(pull, state):
+        return say.repair_asked()
+    if may_ask_agent(pull, state):
+        return say.repair_offer(name=str(get_issue_ref(state, pull)), is_comment=audience.where is not None)
+    if not is_agent_pull(pull, state):
+        return None
+    issue = find_issue_for_repair(pull, state)
+    if issue is None:
+        return say.repair_without_issue()
+    if not audience.can_see_item(issue):
+        return None
+    return say.repair_held(name=str(get_issue_ref(state, issue)), is_comment=audience.where is not None)
 
 
 def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdown:
@@ -209,7 +235,7 @@ def explain_note(
         how_to_merge_alone=_say_how_to_ask(pull, audience, language) if is_current else Markdown(""),
         how_to_merge_all=_say_how_to_ask(item or find_requested_item(pull, audience), audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
-        repair_offer=_offer_repair(pull, audience, language),
+        repair=_describe_repair(_find_pull_to_mend(note, pull), audience, language),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
         is_comment=audience.where is not None,
@@ -219,7 +245,7 @@ def explain_note(
     if note.cause is MergeCause.TEST_CONFLICT:
         tests = list_finished_tests(pull, audience.state)
         if tests and tests[-1].is_script_outdated:
-            return say.script_outdated()
+            return say.script_outdated(repair=values.repair)
     if note.gap:
         outcome = note.gap.outcome.value if note.gap.outcome else ""
         return say.gap_unannounced(note=values, gap=describe_gap(note.gap, audience, language), outcome=outcome)
@@ -230,9 +256,9 @@ def explain_note(
     return explain(note=values)
 
 
-def _is_by_script(pull: IssueId, state: State) -> bool:
-    issue = find_issue_for_repair(pull, state)
-    return issue is not None and bool(find_script(issue, state))
+def _find_pull_to_mend(note: MergeNote, pull: IssueId) -> IssueId:
+    """Return the pull request that has failed. A library is held back if its user fails with the new pins."""
+    return note.items[0] if note.cause is MergeCause.PINS_FAILED and note.items else pull
 
 
 def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Markdown:

@@ -3,15 +3,18 @@
 import pytest
 
 from bot.basics.vocabulary import HOUR, Permission, Visibility
+from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.looks import COPY_PROFILE
+from bot.runner_api import runs
 from bot.state.feature_tables.orders import OmissionReason
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.orders.harness import COPY, SCRIPT, TITLE, WEEK, OrderHarness, name_repo
 from tests.features.agents.runs.run_harness import PROFILE
+from tests.features.oversight.awareness.needs_harness import find_turn, read_needs
 
 pytestmark = pytest.mark.slow
 
@@ -385,3 +388,16 @@ def test_drop_of_a_round_says_that_its_order_goes_on_and_the_list_shows_the_drop
     listed = harness.tell("/ecos orders")
     assert "was dropped" in listed
     assert "approved by `anna`" in listed
+
+
+@pytest.mark.parametrize("option", [COPY, SCRIPT])
+def test_order_with_nothing_to_do_needs_nobody_until_a_round_finds_a_change(option):
+    harness = OrderHarness(option)
+    harness.ask(runs.Together(harness.plan))
+    harness.work(10 * MINUTE)
+
+    assert [entry for entry in read_needs(harness) if entry.item == harness.get_item_id(harness.plan)] == []
+    assert find_turn(harness, harness.plan).cause is not TurnCause.UNSPLIT
+    harness.changes["shop-0"] = "first"
+    harness.pass_weeks()
+    assert harness.list_open_issues()

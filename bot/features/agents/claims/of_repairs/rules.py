@@ -15,13 +15,14 @@ from bot.features.agents.claims.of_repairs.facts import RepairBegun, RepairNoted
 from bot.record.kind import Fact
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import are_in_one_chain, is_claimed_by_runner
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage, get_stored_marks
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage
 from bot.state.feature_tables.repairs import (
     RepairReason,
     Request,
     find_pull_to_repair,
     get_repair_state,
     is_open_same_repo_pull,
+    is_taken_by_person,
     list_postponed_requests,
     list_repair_causes,
     list_repairable_failures,
@@ -53,9 +54,7 @@ def may_take_repair(holder: ClaimHolder, item: IssueId, pull: IssueId, state: St
     if item == pull:
         return claim is None or not claim.is_repairing
     repair = get_repair_state(pull, state)
-    if get_stored_marks(item, state).manual_assignees or (
-        claim and (claim.stage is not ClaimStage.IN_REVIEW or not claim.holder.agent)
-    ):
+    if is_taken_by_person(item, state) or (claim and claim.stage is not ClaimStage.IN_REVIEW):
         return False
     if repair.maker == TERMINAL_HOLDER.agent and holder != TERMINAL_HOLDER:
         return False

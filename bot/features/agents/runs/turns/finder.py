@@ -8,7 +8,7 @@ from bot.features.agents.claims.of_repairs.second_run import find_second_run_dea
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
-from bot.features.agents.runs.turns.asked_work import find_asked_work
+from bot.features.agents.runs.turns.asked_work import find_asked_work, needs_no_issue
 from bot.features.agents.runs.turns.batches import is_left_behind
 from bot.features.agents.runs.turns.drops import find_drop_turn
 from bot.features.agents.runs.turns.live_facts import LiveFacts
@@ -19,12 +19,12 @@ from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES, is_being_closed_unchanged
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage, get_stored_marks
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state
+from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state, is_taken_by_person
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
 from bot.work.endings import is_done
@@ -230,7 +230,8 @@ class TurnFinder:
             return Turn(plan, TurnCause.CATCHING_UP)
         if find_remaining_items(plan, self.work):
             return Turn(plan, TurnCause.BLOCKED)
-        if compute_progress(plan, self.work).pieces and not self._has_tasks_without_issue(plan):
+        is_finished = compute_progress(plan, self.work).pieces and not self._has_tasks_without_issue(plan)
+        if is_finished or needs_no_issue(plan, self.work):
             return Turn(plan, TurnCause.NOT_CLOSED)
         return self._find_split_turn(plan)
 
@@ -279,8 +280,8 @@ class TurnFinder:
         if not to_repair or not self.work.sees(to_repair.repo) or is_awaiting_merge(pull, state):
             return self._find_turn_at_pull(issue, pull)
         is_persons_work = (
-            get_stored_marks(issue, state).manual_assignees
-            or (claim and (claim.is_repairing or not claim.holder.agent))
+            is_taken_by_person(issue, state)
+            or (claim and claim.is_repairing)
             or get_repair_state(to_repair, state).maker == TERMINAL_HOLDER.agent
         )
         if is_persons_work:

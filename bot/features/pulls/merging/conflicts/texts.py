@@ -1,10 +1,11 @@
 """Words the conflict of a pull request with an earlier one of its request."""
 
 from bot.basics.vocabulary import IssueId, Language
+from bot.features.pulls.merging.request.repair_advice import will_runner_repair
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MergeNote
-from bot.state.feature_tables.repairs import is_agent_pull
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.repairs import is_by_script
 
 _TEXTS = MessageTemplates(__file__)
 
@@ -14,5 +15,6 @@ def explain_mutual_conflict(note: MergeNote, pull: IssueId, audience: Audience, 
     return _TEXTS[language].mutual_conflict(
         other=audience.render_item_link(note.items[0]),
         names=note.names if audience.may_read_code(pull.repo) else (),
-        is_by_agent=is_agent_pull(pull, audience.state),
+        is_promised=will_runner_repair(pull, audience.work),
+        is_by_script=is_by_script(pull, audience.state),
     )

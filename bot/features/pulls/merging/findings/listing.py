@@ -20,18 +20,24 @@ from bot.orchestrator.inputs.reruns import needs_person_to_rerun
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
-from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merges import PinnedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.removed_work import list_removed_issues
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.repairs import (
+    RepairReason,
+    is_repair_running,
+    list_open_repair_requests,
+    list_repair_causes,
+)
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import WishStage
 from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
 from bot.work.pulls import list_issues_worked_on
+from bot.work.repairs import will_be_repaired
+from bot.work.status import build_work_for_readers
 from bot.work.wishes import list_wishes_above
 
 
@@ -125,14 +131,16 @@ def list_warnings(scope: MergeScope, audience: Audience) -> list[Finding]:
 
 def find_pending_change(pull: IssueId, state: State) -> Finding | None:
     """Find why ``pull`` is still to be changed or tested, such as a running repair or requested changes."""
-    if any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()):
+    if is_repair_running(pull, state):
         return Finding(FindingKind.REPAIR_RUNS, pull)
     requested = {request.flaw for request in list_open_repair_requests(pull, state)}
     if requested & {RepairReason.CHANGES, RepairReason.ASKED}:
         return Finding(FindingKind.CHANGES_REQUESTED, pull)
-    if RepairReason.DEPENDENCY_CHANGED in requested:
-        return Finding(FindingKind.RETEST_DUE, pull)
-    return Finding(FindingKind.REPAIR_DUE, pull) if list_repair_causes(pull, state) else None
+    if not (list_repair_causes(pull, state) and will_be_repaired(pull, build_work_for_readers(state, pull.repo))):
+        return None
+    return Finding(
+        FindingKind.RETEST_DUE if RepairReason.DEPENDENCY_CHANGED in requested else FindingKind.REPAIR_DUE, pull
+    )
 
 
 def find_rerun_by_hand(pull: IssueId, state: State) -> Finding | None:

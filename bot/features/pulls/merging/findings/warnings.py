@@ -7,6 +7,7 @@ from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.findings.listing import OpenQuestion, PlanObjection, UsersFinding
 from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.request.repair_advice import may_ask_agent
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Weight
@@ -14,6 +15,8 @@ from bot.findings.remark import Remark
 from bot.findings.wording import TEXTS, word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.record.comment import build_comment_anchor
+from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 
@@ -104,5 +107,13 @@ def _word_next_step(warning: Finding, audience: Audience, language: Language) ->
         commands=[format_sending_command(target, audience) for target in targets],
         address=Markdown(f"{audience.pages}/{repository}/{warning.page_path}"),
         is_comment=audience.where is not None,
+        has_no_agent=not _may_agent_change(warning.item, audience.state),
     )
     return str(step)
+
+
+def _may_agent_change(item: IssueId, state: State) -> bool:
+    """Return whether words after ``ecos repair`` would reach an agent. Those for a plan go to its planner."""
+    snapshot = state.items.get(item)
+    pull = snapshot if snapshot and snapshot.is_open_pull else find_closing_pull(item, state)
+    return pull is None or may_ask_agent(pull.id, state)

@@ -2,10 +2,20 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.request.selection import is_by_outsider
-from bot.state.feature_tables.claims import CLAIMS
+from bot.orchestrator.decide.writer_trust import is_known_untrusted
 from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, UntestedReason, find_merge_request
-from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull, is_push_allowed, takes_remarks
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    is_open_same_repo_pull,
+    is_persons_pull,
+    is_push_allowed,
+    is_repair_running,
+    takes_remarks,
+)
+from bot.state.feature_tables.run_requests import is_meant_for_runner
 from bot.state.model import State
+from bot.work.repairs import is_by_script, will_be_repaired, would_request_start_repair
+from bot.work.status import WorkModel, build_work_for_readers
 
 
 def needs_fix(pinned: PinnedPull) -> bool:
@@ -20,15 +30,34 @@ def needs_fix(pinned: PinnedPull) -> bool:
 
 
 def is_in_repair(pull: IssueId, state: State) -> bool:
-    """Return whether an agent repairs ``pull``, or a person has asked for that on a pull request of their own."""
-    is_running = any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values())
-    return is_running or is_push_allowed(pull, state)
+    """Return whether an agent repairs ``pull``, or is about to since a person has asked for that on their own."""
+    if is_push_allowed(pull, state):
+        return will_be_repaired(pull, build_work_for_readers(state, pull.repo))
+    return is_repair_running(pull, state)
+
+
+def will_runner_repair(pull: IssueId, work: WorkModel) -> bool:
+    """Return whether a text may promise that a runner takes the agent's or script's ``pull`` back, if it fails."""
+    issue = find_issue_for_repair(pull, work.state)
+    if issue is None or issue == pull or issue.repo != pull.repo:
+        return False
+    return is_meant_for_runner(issue, "", work.state) and will_be_repaired(pull, work)
 
 
 def may_offer_repair(pull: IssueId, state: State) -> bool:
-    """Return whether ``ecos repair`` would take ``pull``, as far as ecos knows without asking GitHub."""
-    if not is_persons_pull(pull, state):
-        return takes_remarks(pull, state)
+    """Return whether ``ecos repair`` would take ``pull`` and lead to work, as far as the state tells."""
+    is_accepted = _may_push_for_person(pull, state) if is_persons_pull(pull, state) else takes_remarks(pull, state)
+    return is_accepted and would_request_start_repair(pull, build_work_for_readers(state, pull.repo))
+
+
+def may_ask_agent(pull: IssueId, state: State) -> bool:
+    """Return whether ``ecos repair`` would bring ``pull`` to an agent. A script would only give its result again."""
+    return may_offer_repair(pull, state) and not is_by_script(pull, state)
+
+
+def _may_push_for_person(pull: IssueId, state: State) -> bool:
     merge = find_merge_request(pull, state)
     was_found_untrusted = merge is not None and merge[1].test_plan.untested is UntestedReason.UNTRUSTED
-    return is_open_same_repo_pull(pull, state) and not (was_found_untrusted or is_by_outsider(pull, state))
+    if was_found_untrusted or is_by_outsider(pull, state) or is_known_untrusted(pull, state, None, trust_agents=False):
+        return False
+    return is_open_same_repo_pull(pull, state)

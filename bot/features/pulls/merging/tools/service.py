@@ -90,6 +90,7 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
+from bot.work.repairs import will_be_repaired
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
@@ -267,6 +268,10 @@ def _name_pulls_to_fix(request: MergeRequest, audience: Audience) -> tuple[str, 
     return tuple(str(get_issue_ref(state, pull)) for pull in broken)
 
 
+def _awaits_repair(pull: IssueId, audience: Audience) -> bool:
+    return find_pending_change(pull, audience.state) is not None and will_be_repaired(pull, audience.work)
+
+
 def _describe_request(request: MergeRequest, reader: PinReader, command: str) -> tuple[MergeListRow, ...]:
     audience = reader.audience
     language = reader.language
@@ -281,7 +286,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
             _make_row(pinned, audience, pinned.stage.value),
             note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
             steps=list_merge_steps(current, request, state, language),
-            awaits_repair=pinned.has_stopped and find_pending_change(pinned.pull, state) is not None,
+            awaits_repair=pinned.has_stopped and _awaits_repair(pinned.pull, audience),
         )
         rows.append(row)
     return tuple(rows)

@@ -1,0 +1,80 @@
+"""Decides whether an agent takes the repair of a pull request. The selection of work and each promise of it ask here.
+
+Only what lasts until a person acts is considered. The limits and faults of one runner are left to the turns.
+"""
+
+from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.approvals import needs_approval
+from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.repairs import (
+    MAX_FAILED_REPAIRS,
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+    is_push_allowed,
+    is_repair_running,
+    is_taken_by_person,
+)
+from bot.state.feature_tables.run_requests import find_script, is_meant_for_runner
+from bot.state.model import State
+from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
+from bot.work.status import WorkModel
+
+
+def find_issue_open_to_repair(pull: IssueId, work: WorkModel) -> IssueId | None:
+    """Return the issue by which a repair of ``pull`` can be claimed as soon as one is needed, or None."""
+    state = work.state
+    if not (is_agent_pull(pull, state) or is_push_allowed(pull, state)):
+        return None
+    issue = find_issue_for_repair(pull, state)
+    if issue is None or not work.sees(issue.repo) or get_repair_state(pull, state).attempts >= MAX_FAILED_REPAIRS:
+        return None
+    is_free = work.get_status(issue) is WorkStatus.IN_REVIEW and not is_taken_by_person(issue, state)
+    return issue if is_free else None
+
+
+def will_be_repaired(pull: IssueId, work: WorkModel) -> bool:
+    """Return whether an agent or a script repairs ``pull`` now, or will do so unasked if it needs that."""
+    if is_repair_running(pull, work.state):
+        return True
+    issue = find_issue_open_to_repair(pull, work)
+    return issue is not None and _may_agent_take(issue, pull, work.state)
+
+
+def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
+    """Return whether an agent or a script would begin, once ecos has accepted a request to repair ``pull``."""
+    state = work.state
+    issue = find_issue_for_repair(pull, state)
+    if issue is None or not work.sees(issue.repo) or is_taken_by_person(issue, state):
+        return False
+    if issue != pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
+        return False
+    # A script does not read the request, so it would end with the same question.
+    if find_script(issue, state) and find_open_question(issue, state):
+        return False
+    reasons = work.explain_status(issue).reasons
+    lasting = (reason for reason in reasons if issue.repo != pull.repo or not _is_lifted_by_request(reason))
+    is_held = any(STATUS_BY_REASON[reason.why] not in TAKEN_STATUSES for reason in lasting)
+    return not is_held and (issue == pull or _may_agent_take(issue, pull, state))
+
+
+def is_by_script(pull: IssueId, state: State) -> bool:
+    """Return whether a repair of ``pull`` only runs a script again, which reads no remark."""
+    issue = find_issue_for_repair(pull, state)
+    return issue is not None and bool(find_script(issue, state))
+
+
+def _is_lifted_by_request(reason: StatusReason) -> bool:
+    if reason.why is ReasonKind.STOPPED:
+        return not reason.items  # The stop of a plan stays.
+    return reason.why in (ReasonKind.QUESTION, ReasonKind.DROP_PROPOSED, ReasonKind.GIVEN_BACK)
+
+
+def _may_agent_take(issue: IssueId, pull: IssueId, state: State) -> bool:
+    if get_repair_state(pull, state).maker == TERMINAL_HOLDER.agent or needs_approval(issue, state):
+        return False
+    # An agent that connects by itself needs a label only if the policy names one.
+    needs_label = state.policy.agent_rules.label or issue in AGENT_RUNS.of(state)
+    return not needs_label or is_meant_for_runner(issue, "", state)

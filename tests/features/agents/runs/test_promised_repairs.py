@@ -1,0 +1,117 @@
+"""ecos promises a repair only if a runner takes it, and offers one only if asking leads to work."""
+
+import re
+
+import pytest
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Language
+from bot.features.agents.claims.of_repairs.facts import ConflictSeen
+from bot.features.agents.runs.turn import Mover, Turn, TurnCause
+from bot.features.agents.runs.turns.texts import render_turn
+from bot.features.pulls.merging.findings.listing import find_pending_change
+from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
+from bot.features.pulls.merging.texts import describe_stage
+from bot.lab.sandbox import acts
+from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from tests.features.agents.repairs.persons_harness import PULL, Desk
+from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
+from tests.features.agents.runs.waits_harness import read_brief
+from tests.features.oversight.awareness.needs_harness import find_turn, view
+
+pytestmark = pytest.mark.slow
+STARTS_REAL_ECOS = re.compile(r"`ecos (up|run)\b")
+PROMISE = "A runner has an agent resolve it."
+
+
+class Conflict(RunHarness):
+    """An agent's pull request for an issue with the label has a conflict."""
+
+    def __init__(self):
+        super().__init__(needs_label=True)
+        self.number = self.get_item_id(self.issue).number
+        self.act(acts.AddLabel("anna", WAZAA, self.number, "agent-ready"))
+        self.settle()
+        self.deliver(self.job())
+        self.pull = self.get_item_id(PULL)
+        self.run(self.log_calls.submit_and_await_decision(ConflictSeen(self.pull, self.state.head_commits[self.pull])))
+
+    def describe(self, language=Language.ENGLISH):
+        return str(describe_stage(PinnedPull(self.pull, "", "", MergeStage.CONFLICT), view(self), language))
+
+
+CHANGES = {
+    "nothing": lambda harness: None,
+    "issue closed": lambda harness: harness.act(acts.CloseIssue("anna", WAZAA, harness.number)),
+    "issue stopped": lambda harness: harness.comment("anna", harness.issue, "/ecos stop"),
+    "plan stopped": lambda harness: harness.comment("anna", harness.plan, "/ecos stop"),
+    "plan dropped": lambda harness: harness.act(
+        acts.CloseIssue("anna", WAZAA, harness.get_item_id(harness.plan).number, completed=False)
+    ),
+    "label removed": lambda harness: harness.act(acts.RemoveLabel("anna", WAZAA, harness.number, "agent-ready")),
+    "on hold": lambda harness: harness.act(acts.AddLabel("anna", WAZAA, harness.number, "blocked")),
+    "blocked": lambda harness: harness.comment("anna", harness.issue, f"/ecos link {harness.part()} as depends-on"),
+    "assigned": lambda harness: harness.act(acts.Assign("anna", WAZAA, harness.number, "anna")),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_conflict_is_promised_a_runner_only_if_one_takes_it(change):
+    harness = Conflict()
+    CHANGES[change](harness)
+    harness.settle()
+
+    is_promised = PROMISE in harness.describe()
+    assert is_promised == (change == "nothing")
+    assert ("Un runner" in harness.describe(Language.FRENCH)) == is_promised
+    assert bool(find_pending_change(harness.pull, harness.state)) == is_promised
+    assert bool(harness.next(plan=None).job) == is_promised
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_repair_is_offered_only_if_the_request_starts_an_agent(change):
+    harness = Conflict()
+    CHANGES[change](harness)
+    harness.settle()
+
+    is_offered = may_offer_repair(harness.pull, harness.state)
+    assert ("ecos repair" in harness.describe()) == (change == "issue stopped")
+    harness.comment_and_settle("anna", PULL, "/ecos repair")
+    assert bool(harness.next(plan=None).job) == is_offered
+
+
+def test_agents_pull_request_of_a_closed_issue_is_a_persons_turn_until_it_is_closed():
+    harness = Conflict()
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
+
+    assert harness.is_open(PULL)
+    assert "close the pull request" in harness.describe()
+    turn = find_turn(harness, PULL)
+    assert (turn.cause, turn.mover) == (TurnCause.UNFINISHED_PULL, Mover.PERSON)
+    assert "or close it" in read_brief(harness)
+
+    harness.act_and_settle(acts.CloseIssue, "anna", PULL)
+    assert f"#{NUMBER}" not in read_brief(harness)
+
+
+def test_persons_blocked_pull_request_is_not_in_repair_and_gets_no_offer():
+    desk = Desk()
+    desk.request_repair()
+    assert is_in_repair(desk.pull, desk.state)
+
+    desk.comment_and_settle("anna", PULL, f"/ecos link {desk.issue} as depends-on")
+    assert desk.next().job is None
+    assert not is_in_repair(desk.pull, desk.state)
+    assert not may_offer_repair(desk.pull, desk.state)
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("cause", [TurnCause.NO_RUNNER, TurnCause.NO_SCRIPT, TurnCause.PASSED_OVER])
+def test_turn_in_a_practice_names_no_command_that_starts_the_real_installation(cause, language):
+    harness = RunHarness()
+    turn = Turn(harness.get_item_id(harness.issue), cause, profile="coder")
+    assert STARTS_REAL_ECOS.search(render_turn(turn, view(harness), language))
+
+    audience = view(harness)
+    audience.state.app = replace(audience.state.app, is_practice=True)
+    assert not STARTS_REAL_ECOS.search(render_turn(turn, audience, language))
