@@ -1,11 +1,20 @@
-"""Closes a dropped issue as not planned, and then the pull requests that have no other work."""
+"""Closes a dropped issue as not planned, and then the pull requests that have no other work.
+
+The pull request of a script is also closed if a person gives it up by closing its issue.
+"""
 
 from collections.abc import Iterator
 
-from bot.basics.vocabulary import IssueId, ItemState
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import IssueId, IssueRef, ItemState
+from bot.features.agents.runs.drops.given_up import find_given_up_pull, may_close_with_issue
+from bot.github.changes import build_pull_call
+from bot.github.objects import Pull, parse_shape
 from bot.github.port import Call
+from bot.github.writes.classify import CallSuccess, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.task import WriteTask
+from bot.github.writes.single_call import send_planned_call
+from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
@@ -27,6 +36,8 @@ class CloseDropped(Action):
 
     item: IssueId
     issue: IssueId
+    head: str = ""
+    """If nobody dropped ``issue`` by command, the only commit at which the pull request may be closed."""
 
 
 def close_dropped_items(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -37,6 +48,8 @@ def close_dropped_items(inbound: Inbound, situation: Situation, changes: Decisio
         {*changes.faces, *DROPS.find_changed_keys(before, after), *AGENT_RUNS.find_changed_keys(before, after)}
     ):
         if (drop := DROPS.of(after).get(issue)) is None:
+            if pull := find_given_up_pull(issue, before, after):
+                yield CloseDropped(pull, issue, after.head_commits[pull])
             continue
         earlier = DROPS.of(before).get(issue)
         is_repeated = earlier is not None and earlier.at == drop.at
@@ -68,6 +81,8 @@ def _list_late_pulls(issue: IssueId, drop: IssueDrop, state: State) -> tuple[Iss
 
 def _is_still_due(action: CloseDropped, audience: Audience) -> bool:
     state = audience.state
+    if action.head:
+        return may_close_with_issue(action.item, action.issue, state)
     drop = DROPS.of(state).get(action.issue)
     if drop is None:
         return False
@@ -86,9 +101,27 @@ def _build_close_call(task: WriteTask) -> Call:
     return Call(task.installation, "PATCH", build_thread_path(task), body=body)
 
 
-WRITE_KIND = define_state_write(
-    CloseDropped,
-    _is_still_due,
-    lambda action, log: f"close the dropped {log.format_item(action.item)}",
-    _build_close_call,
+async def _close_unless_changed(task: WriteTask) -> WriteResult:
+    """Send the planned call, unless the pull request got a commit or has ended since ecos read it."""
+    action = task.action
+    assert isinstance(action, CloseDropped), "no other action is written here"
+    if action.head:
+        call = build_pull_call(task.installation, IssueRef(task.repo, action.item.number))
+        response = await send_and_classify(task, call, lambda body: parse_shape(body, Pull, "a pull request"))
+        if not isinstance(response, CallSuccess):
+            return postpone_or_give_up(task, response)
+        shown: Pull = response.body
+        if shown.state != "open" or shown.head is None or shown.head.sha != action.head:
+            return WritePerformed(0, as_of=task.as_of, already=True)
+    return await send_planned_call(task)
+
+
+WRITE_KIND = replace(
+    define_state_write(
+        CloseDropped,
+        _is_still_due,
+        lambda action, log: f"close the dropped {log.format_item(action.item)}",
+        _build_close_call,
+    ),
+    perform=_close_unless_changed,
 )

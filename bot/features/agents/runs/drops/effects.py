@@ -70,7 +70,7 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
         elif pull in joint_pulls:
             if await _needs_revert_job(issue, pull, shown.head_commit, state, send):
                 effects = replace(effects, pull=pull)
-        elif pull.repo == issue.repo and _has_no_other_work(pull, issue, work):
+        elif pull.repo == issue.repo and has_no_other_work(pull, issue, work):
             effects = replace(effects, pulls_to_close=(*effects.pulls_to_close, pull))
         else:
             return DropEffects(issue, DropRefusal.MIXED_PULL, pull)
@@ -79,7 +79,7 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     return effects
 
 
-def _has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
+def has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
     """Return whether ``pull`` is only for ``issue``. To implement a plan of that issue is no other work."""
     plans = set(work.find_ancestors(issue)) - list_issues_of_pull(pull, work.state)
     return list_stated_issues(pull, work.state) <= {issue, *plans}

@@ -29,11 +29,12 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.draft import DraftPurpose
 from bot.record.fact import TerminalCommandAnswered
-from bot.record.inbound import Inbound, ItemChange, ItemWritten
+from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.record.kind import Fact
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.batches import find_pull_of_script
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -227,6 +228,9 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from list_drop_read_keys(inbound.item, state)
     if isinstance(inbound, DropCalled):
         yield from list_effect_read_keys(inbound.effects)
+    # If this closes the issue of a script, its pull request may end too.
+    if isinstance(inbound, ItemWritten | CommentWritten) and (pull := find_pull_of_script(inbound.item.id, state)):
+        yield make_item_key(pull)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)
