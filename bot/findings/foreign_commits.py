@@ -143,7 +143,7 @@ def is_head_test_due(pull: IssueId, state: State) -> bool:
     if order is None:
         return False
     tests = list_tests_of_head(pull, order.head, state)
-    if order.is_asked:
+    if order.is_asked or order.has_new_base:
         return not any(test.entry > order.entry for test in tests)
     has_passed = any(result.commit == order.head for result in get_pull_tests(pull, state).results)
     return not (tests or has_passed or order.head in list_runner_commits(pull, state))

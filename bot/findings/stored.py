@@ -29,7 +29,7 @@ from bot.state.feature_tables.deliveries import (
     list_standing_deliveries,
     map_weakening_commits,
 )
-from bot.state.feature_tables.merge_tests import find_test_with_proof, list_finished_tests
+from bot.state.feature_tables.merge_tests import find_test_with_proof, list_finished_tests, list_tests_of_head
 from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.feature_tables.repairs import is_persons_pull
@@ -175,10 +175,9 @@ def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
     A merge of the base that leaves the diff as it was counts as the commit before it.
     """
     delivered = {commit for commits in list_delivered_commits(pull, state) for commit in commits}
-    delivered_or_judged = delivered | {
-        test.head for test in list_finished_tests(pull, state) if test.judges_foreign_commits
-    }
     heads = list_heads_with_same_diff(pull, head, state)
+    tests = (test for commit in heads for test in list_tests_of_head(pull, commit, state))
+    delivered_or_judged = delivered | {test.head for test in tests if test.judges_foreign_commits}
     is_tested = any(commit in delivered_or_judged or find_commit_result(pull, commit, state) for commit in heads)
     return bool(head and delivered) and not is_tested
 

@@ -216,6 +216,8 @@ class CheckRerunOrActionRequested:
     pulls: tuple[int, ...] = ()
     """The numbers of the commit's pull requests, if GitHub sent them. It does not for those from forks."""
     button: str | None = None
+    check: str = ""
+    """The name of the check. It is empty if all checks are to run again."""
 
 
 @kind("merge-group-changed")

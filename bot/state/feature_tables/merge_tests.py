@@ -152,6 +152,10 @@ class HeadTestOrder:
     follows_push: bool = False
     """Whether it came right after another push, so that more may follow."""
     entry: Index = Index(0)
+    base: str | None = None
+    """The branch that it is for, as ``Branches`` has it. Earlier releases did not record it."""
+    has_new_base: bool = False
+    """Whether the pull request has got another base since ``head`` was pushed."""
 
 
 HEAD_TEST_ORDERS = FeatureTable("head-test-orders", IssueId, HeadTestOrder)
@@ -216,11 +220,21 @@ def find_test_with_proof(pull: IssueId, head: str, state: State) -> MergeTest | 
 
 
 def find_head_order(pull: IssueId, state: State) -> HeadTestOrder | None:
-    """Return the order for the newest commit of ``pull``, if that is open. It may have had its test."""
+    """Return the order for the newest commit and the base of ``pull``, if that is open. It may have had its test."""
     order = HEAD_TEST_ORDERS.of(state).get(pull)
     if order is None or order.head != state.head_commits.get(pull):
         return None
+    if not is_same_base(order.base, find_base(pull, state)):
+        return None
     return order if order.is_asked or state.policy.test_pull_requests else None
+
+
+def has_changed_base(pull: IssueId, head: str, state: State) -> bool:
+    """Return whether ``pull`` has got another base since the first order for ``head``."""
+    order = HEAD_TEST_ORDERS.of(state).get(pull)
+    if order is None or order.head != head:
+        return False
+    return order.has_new_base or not is_same_base(order.base, find_base(pull, state))
 
 
 def list_tests_of_user(user: RepoId, state: State) -> list[MergeTest]:

@@ -102,6 +102,8 @@ class CheckRunOrSuite(GitHubShape):
 
     head_sha: Sha
     pull_requests: tuple[PullOfCommit, ...] = ()
+    name: str = ""
+    """A suite has none."""
 
 
 class CheckRunButton(GitHubShape):
@@ -255,7 +257,7 @@ def _build_check_request(
     collector: TextCollector, event: RepositoryEnvelope, check: CheckRunOrSuite, button: str | None
 ) -> Inbound:
     pulls = tuple(pull.number for pull in check.pull_requests if pull.targets_repository(event.repository))
-    return CheckRerunOrActionRequested(collector.build_source(event), check.head_sha, pulls, button)
+    return CheckRerunOrActionRequested(collector.build_source(event), check.head_sha, pulls, button, check.name)
 
 
 def _translate_merge_group(collector: TextCollector, event: MergeGroupEvent, *, present: bool) -> Inbound | None:

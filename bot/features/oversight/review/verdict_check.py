@@ -19,6 +19,7 @@ from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_head_unread
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.pull_tests import PULL_TESTS
@@ -55,7 +56,8 @@ def list_verdict_refreshes(inbound: Inbound, situation: Situation, changes: Deci
     written = changes.after.written_aspects
     rerun = (item for item, _ in find_changed_keys(changes.before.written_aspects, written))
     # These causes only renew a check, since an upgrade would else write one on each old pull request.
-    touched = (*changes.again, *rerun, *(change.item for change in changes.moved))
+    retargeted = BRANCHES.find_changed_keys(changes.before, changes.after)
+    touched = (*changes.again, *rerun, *retargeted, *(change.item for change in changes.moved))
     pulls = {item for item in touched if (item, VERDICT_CHECK) in written and item in changes.after.head_commits}
     pulls.update(_list_pulls_with_changed_work(changes.before, changes.after))
     yield from (RefreshItemAspect(pull, VERDICT_CHECK) for pull in sorted(pulls))

@@ -18,9 +18,12 @@ from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept, Details, FeatureDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
+from bot.state.feature_tables.branches import BRANCHES, find_base, is_same_base
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MERGE_TESTS, find_head_order
+from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MERGE_TESTS, find_head_order, has_changed_base
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.repairs import REPAIRS, RepairReason, get_repair_state
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.table import find_changed_keys
@@ -56,7 +59,8 @@ def build_tests_check(pull: IssueId, audience: Audience) -> CheckRun | None:
     last_run = written.details.get(CheckKept) if written else None
     head = _find_head_to_show(pull, state)
     abandoned = None
-    if last_run and last_run.commit != head and is_check_pending(pull, state):
+    is_outdated = last_run and (is_check_pending(pull, state) or has_changed_base(pull, last_run.commit, state))
+    if last_run and last_run.commit != head and is_outdated:
         result = judge_head(pull, last_run.commit, state, audience.words)
         result = HeadResult(HeadOutcome.ABANDONED) if result.outcome is HeadOutcome.PENDING else result
         abandoned = replace(render_tests_check(pull, last_run.commit, result, audience), known=last_run)
@@ -113,6 +117,7 @@ def list_check_refreshes(inbound: Inbound, situation: Situation, changes: Decisi
     pulls = {*changes.again, *find_changed_keys(before.head_commits, after.head_commits)}
     for table in (HEAD_TEST_ORDERS, MERGE_TESTS, PULL_TESTS):
         pulls.update(table.find_changed_keys(before, after))
+    pulls.update(_list_pulls_with_changed_base_or_conflict(before, after))
     for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):
         pulls.update(delivery.pull for delivery in RUNNER_DELIVERIES.of(after).get(issue, ())[-1:])
     for pull in sorted(pulls):
@@ -121,6 +126,21 @@ def list_check_refreshes(inbound: Inbound, situation: Situation, changes: Decisi
         is_unread = pull not in after.items and after.policy.test_pull_requests
         if is_unread or (order and order.has_check) or is_check_pending(pull, after):
             yield RefreshItemAspect(pull, TESTS_CHECK)
+
+
+def _list_pulls_with_changed_base_or_conflict(before: State, after: State) -> Iterator[IssueId]:
+    for pull in BRANCHES.find_changed_keys(before, after):
+        if not is_same_base(find_base(pull, before), find_base(pull, after)):
+            yield pull
+    for pull in REPAIRS.find_changed_keys(before, after):
+        repairs = (*get_repair_state(pull, before).requests, *get_repair_state(pull, after).requests)
+        if any(repair.flaw is RepairReason.CONFLICTS for repair in repairs):
+            yield pull
+    for item in MERGE_REQUESTS.find_changed_keys(before, after):
+        for request in filter(None, (MERGE_REQUESTS.of(state).get(item) for state in (before, after))):
+            yield from (
+                pinned.pull for pinned in request.pulls if pinned.stage is MergeStage.CONFLICT or pinned.recheck
+            )
 
 
 WRITE_KIND = WriteKind(

@@ -15,7 +15,9 @@ from bot.record.detail import FeatureDetail
 from bot.record.fact import PullHeadObserved, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, ItemWritten
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, HeadTestOrder
+from bot.record.snapshots import Branches
+from bot.state.feature_tables.branches import BranchesObserved, find_base, is_same_base
+from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, HeadTestOrder, has_changed_base
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -32,6 +34,8 @@ class TrustedHeadSeen(FeatureDetail):
     head: str
     asked_at: Instant | None = None
     """If a person has asked for its test, GitHub's time of the pull request's last change."""
+    new_branches: Branches | None = None
+    """The branches that GitHub has shown, if the base among them is new to ecos or to the last order."""
 
 
 @kind("head-test-asked")
@@ -50,13 +54,22 @@ class HeadTestOrdered(Fact):
     order: HeadTestOrder
 
 
+def find_new_branches(pull: IssueId, shown: Branches | None, state: State) -> Branches | None:
+    """Return ``shown`` if its base is not the one that ecos has read, or that the last order of ``pull`` is for."""
+    order = HEAD_TEST_ORDERS.of(state).get(pull)
+    known_bases = (find_base(pull, state), order.base if order else None)
+    return shown if shown and not all(is_same_base(shown.base, base) for base in known_bases) else None
+
+
 def is_push_to_test(written: ItemWritten, state: State) -> bool:
-    """Return whether ``written`` brings a head that gets a test, provided that its author has write rights."""
+    """Return whether ``written`` brings a head or a base that gets a test, if its author has write rights."""
     pull = written.item.id
     if not (state.policy.test_pull_requests and written.item.is_open_pull and written.head) or written.imported:
         return False
     if not (written.branches and written.branches.head):  # It comes from a fork.
         return False
+    if find_new_branches(pull, written.branches, state):
+        return True
     order = HEAD_TEST_ORDERS.of(state).get(pull)
     if order and order.has_check:
         return order.head != written.head
@@ -70,14 +83,16 @@ async def _gather_trust(asked: GatherRequest, asking: GatherSources) -> Gathered
         return (), ()
     pull = written.item.id
     is_trusted = await may_merge(written.item.author, [pull], asked.state, make_read_round(asked, asking))
-    return ((TrustedHeadSeen(pull, written.head),) if is_trusted else ()), ()
+    seen = TrustedHeadSeen(pull, written.head, new_branches=find_new_branches(pull, written.branches, asked.state))
+    return ((seen,) if is_trusted else ()), ()
 
 
 def order_head_test(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, HeadTestAsked):
         return Decision((*_list_order_facts(inbound.seen, situation), TerminalCommandAnswered(())))
-    seen = situation.observed.details.get(TrustedHeadSeen)
-    return Decision((*_list_order_facts(seen, situation),)) if seen else EMPTY_DECISION
+    heads = situation.observed.details.get_all(TrustedHeadSeen)
+    facts = tuple(fact for seen in heads for fact in _list_order_facts(seen, situation))
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[Fact]:
@@ -89,11 +104,19 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
     if seen.asked_at is not None and head != seen.head and seen.asked_at >= state.head_reported_at.get(pull, 0):
         head = seen.head
         yield PullHeadObserved(pull, head, seen.asked_at)
+    base = find_base(pull, state)
+    is_fresh = seen.asked_at is not None and seen.asked_at >= state.items[pull].updated_at
+    if is_fresh and seen.new_branches and seen.new_branches.base != base:
+        base = seen.new_branches.base
+        yield BranchesObserved(pull, seen.new_branches)
     earlier = HEAD_TEST_ORDERS.of(state).get(pull)
     is_asked = seen.asked_at is not None
-    if not head or (earlier and earlier.head == head and not is_asked):
+    # A late webhook may show a base that the pull request has left since.
+    is_base_new = seen.new_branches is not None and (earlier is None or earlier.base != base)
+    is_ordered = earlier is not None and earlier.head == head and not is_base_new
+    if not head or (is_ordered and not is_asked):
         return
-    is_hurried = earlier is not None and earlier.head == head and is_head_test_due(pull, state)
+    is_hurried = is_ordered and is_head_test_due(pull, state)
     order = HeadTestOrder(
         head=head,
         at=situation.now,
@@ -101,6 +124,8 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
         has_check=state.policy.test_pull_requests,
         follows_push=not is_asked and earlier is not None and situation.now - earlier.at < QUIET_TIME,
         entry=earlier.entry if earlier and is_hurried else Index(0),  # The test that is running for it still counts.
+        base=base,
+        has_new_base=is_base_new or has_changed_base(pull, head, state),
     )
     yield HeadTestOrdered(pull, order)
 

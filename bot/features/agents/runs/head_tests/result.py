@@ -5,21 +5,26 @@ from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Index, IssueId
 from bot.findings.finding import Finding
-from bot.findings.foreign_commits import list_runner_commits, read_test_proof
+from bot.findings.foreign_commits import is_head_test_due, list_runner_commits, read_test_proof
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_pull_findings
 from bot.record.proof import BrokenFile, FileFault
 from bot.record.text import TextLookup
+from bot.state.feature_tables.branches import find_base, is_same_base
 from bot.state.feature_tables.merge_tests import (
     MergeTest,
     MergeTestOutcome,
+    find_fault_since,
     find_head_order,
-    list_merge_tests,
+    find_known_failure,
+    has_changed_base,
     list_tests_of_head,
 )
+from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
 from bot.state.model import State
 
 _START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)
@@ -58,20 +63,27 @@ class HeadResult:
 
 
 def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> HeadResult:
+    """Say what is known of the merge of ``head`` into the base that ``pull`` has now."""
+    order = find_head_order(pull, state)
+    is_due = order is not None and order.head == head and is_head_test_due(pull, state)
+    fault = find_fault_since(pull, order.entry if order and is_due else Index(0), state)
+    fault = fault if fault and fault.head == head else None
+    if is_due and not fault:
+        return HeadResult(HeadOutcome.PENDING)
     test = next(iter(list_tests_of_head(pull, head, state)), None)
-    result = find_commit_result(pull, head, state)
-    if not (test or result or head in list_runner_commits(pull, state)):
-        fault = next((other for other in list_merge_tests(pull, state) if other.head == head), None)
-        if fault is None:
-            return HeadResult(HeadOutcome.PENDING)
-        return HeadResult(HeadOutcome.NO_RUNNER if fault.lacks_runner else HeadOutcome.FAULT)
-    if test and test.outcome is MergeTestOutcome.CONFLICT:
+    if (test and test.outcome is MergeTestOutcome.CONFLICT) or _has_reported_conflict(pull, head, test, state):
         return HeadResult(HeadOutcome.CONFLICT)
-    if test and test.outcome is MergeTestOutcome.FAILED:
-        proof = read_test_proof(pull, test, state, get_text)
+    if failure := find_known_failure(pull, head, state):
+        proof = read_test_proof(pull, failure, state, get_text)
         failures = proof.new_failures if proof else None
         names = tuple(dict.fromkeys(filter(None, map(cut_before_path, failures.tests)))) if failures else ()
         return HeadResult(HeadOutcome.FAILED, names, failures.count if failures else 0)
+    result = find_commit_result(pull, head, state)
+    was_tested_at_push = result is not None or head in list_runner_commits(pull, state)
+    if is_due or not (test or (was_tested_at_push and not has_changed_base(pull, head, state))):
+        if fault is None:
+            return HeadResult(HeadOutcome.PENDING)
+        return HeadResult(HeadOutcome.NO_RUNNER if fault.lacks_runner else HeadOutcome.FAULT)
     findings = list_pull_findings(pull, state, get_text, head)
     if faults := _list_file_faults(findings):
         return HeadResult(HeadOutcome.BROKEN_FILES, faults, len(faults))
@@ -86,6 +98,22 @@ def is_result_pending(pull: IssueId, state: State) -> bool:
     if order is None or not order.has_check:
         return False
     return judge_head(pull, order.head, state, lambda _: None).outcome is HeadOutcome.PENDING
+
+
+def _has_reported_conflict(pull: IssueId, head: str, test: MergeTest | None, state: State) -> bool:
+    """Return whether GitHub has reported a conflict of ``head`` with its base, after the newest ``test`` of it."""
+    tested_at = test.unrequested_at if test and test.unrequested_at else 0
+    repairs = (repair for repair in list_open_repair_requests(pull, state) if repair.flaw is RepairReason.CONFLICTS)
+    if any(head in repair.heads and repair.at > tested_at for repair in repairs):
+        return True
+    merge = find_merge_request(pull, state)
+    if merge is None:
+        return False
+    request, pinned = merge
+    # A stop with a note is about a test, or about another pull request.
+    is_conflict = pinned.stage is MergeStage.CONFLICT and pinned.note is None and not pinned.is_mended
+    is_newer = test is None or test.entry < request.entry or pinned.recheck is not None
+    return is_conflict and is_newer and pinned.head == head and is_same_base(pinned.base_digest, find_base(pull, state))
 
 
 def _list_file_faults(findings: Iterable[Finding]) -> tuple[str, ...]:

@@ -69,6 +69,19 @@ class OwnPullHarness(RunHarness):
         self.act(acts.Push("anna", WAZAA, NUMBER, {"a.py": text}))
         self.wait(pause)
 
+    def change_base(self, base, number=NUMBER):
+        self.act(acts.EditIssue("anna", WAZAA, number, base=base))
+        self.wait(4_000)
+
+    def add_side_branch(self):
+        self.act(acts.OpenPull("anna", WAZAA, "Side", number=69, files={"s": "1"}, head="side"))
+        self.act(acts.CloseIssue("anna", WAZAA, 69))
+        self.wait(4_000)
+
+    def press_rerun(self, by="anna", check=TESTS_CHECK_NAME):
+        self.act(acts.RerunCheck(by, WAZAA, NUMBER, check=check))
+        self.wait(4_000)
+
     def wait_with_runner(self, seconds, **options):
         """Let a runner ask for jobs, and return the first that it gets."""
         for _ in range(seconds // 2):
