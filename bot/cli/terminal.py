@@ -22,7 +22,7 @@ CommandParams = ParamSpec("CommandParams")
 CommandResult = TypeVar("CommandResult")
 Decorated = TypeVar("Decorated", bound=Callable[..., object])
 
-COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "check", "mcp", "executor", "group init"))
+COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "mcp", "executor", "group init"))
 """The commands that do not use the user's remembered installation.
 
 ``scan``, ``init``, ``setup`` and ``orchestrate`` do not use it either.

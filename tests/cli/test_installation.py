@@ -76,6 +76,14 @@ def test_running_demo_overrides_installation_except_for_ecos_run(user, folder, t
     assert f"For your real installation, set ECOS_DATA_DIR={folder}" in capsys.readouterr().err
 
 
+def test_check_uses_remembered_installation_but_sends_no_exported_token_where_its_file_says(user, folder, capfd):
+    write_private_file(folder / "ecos.env", "ECOS_GITHUB_API_URL=http://127.0.0.1:1/api\n")
+
+    assert choose(user, "check") == str(folder)
+    assert main(["check", "acme/api#1"], user | {"GITHUB_TOKEN": "ghp_" + "a" * 36}) != 0
+    assert "no file may say where GITHUB_TOKEN goes" in capfd.readouterr().err
+
+
 def test_data_folder_in_parent_directory_is_ignored(user, folder, tmp_path):
     (tmp_path / ".ecos").mkdir()
     write_private_file(tmp_path / ".ecos/ecos.env", "ECOS_POLL=yes\n")

@@ -208,3 +208,54 @@ async def test_check_command_with_json_writes_annotations_to_stderr(tmp_path: Pa
     assert (code, document["passed"], document["item"]) == (1, False, "gerivdb/KIVA#12")
     assert [check["conclusion"] for check in document["checks"]] == ["failure"]
     assert "::error title=" in err
+
+
+PRIVATE = """
+name: private
+ecosystem:
+  app: ecos
+  owners: {anna: {kind: user}}
+  users: {rita: {}}
+  repositories:
+    anna/shop:
+      visibility: private
+      roles: {%s}
+      issues:
+        - {number: 1, by: anna, title: Labels, pull: true, body: "Depends-On: anna/stock#1"}
+    anna/stock:
+      visibility: private
+      issues:
+        - {number: 1, by: anna, title: Shelves}
+acts:
+  - {at: 2025-03-02T09:00:00Z, by: anna, comment: "shop#1", body: hello}
+expect: []
+"""
+
+
+@pytest.mark.parametrize(
+    ("keys", "roles", "is_named"),
+    [
+        ("trust_same_readers: true", "", True),
+        ("trust_same_readers: true, select: {forks: false}", "", True),
+        ("trust_same_readers: true", "rita: read", False),
+        ("trust_same_readers: false", "", False),
+        ("trust_same_readers: true, select: {exclude: [stock]}", "", False),
+        ("trust: [[anna/shop, anna/stock]], select: {exclude: [stock]}", "", True),
+    ],
+)
+async def test_check_command_names_a_private_dependency_only_where_the_app_does(
+    tmp_path: Path, observer: Observer | None, keys: str, roles: str, is_named: bool
+) -> None:
+    policy = tmp_path / "ecosystem.yml"
+    policy.write_text(f"{{owners: [anna], adopted: [anna], checks: gate, {keys}}}")
+    async with open_live_sandbox(tmp_path, observer, PRIVATE % roles) as life:
+        shared = {"ECOS_ECOSYSTEM": str(policy)}
+        life.environment.update(shared)
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
+        (run,) = life.world.store.checks.values()
+        _, out, _ = await ecos(build_token_environment(life) | shared, "check", "anna/shop#1")
+
+    assert out.splitlines()[0] == f"{run.name}: {run.output.title} (failure)"
+    assert ("upstream" in out) == ("upstream" in run.output.summary)
+    assert ("Shelves" in out) is is_named

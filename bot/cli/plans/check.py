@@ -94,10 +94,10 @@ def _read_settings_without_app(environment: Environment) -> Settings:
 
 def _find_token(settings: Settings, environment: Environment) -> BearerToken:
     """Return the workflow's ``GITHUB_TOKEN``, or else the user's own token, as ``ecos serve --poll`` finds it."""
+    refuse_token_redirect(settings, click.get_current_context().obj.environment)
     workflow_token = environment.get("GITHUB_TOKEN", "")
     if workflow_token.strip():
         return parse_configured_token(workflow_token, "GITHUB_TOKEN")
-    refuse_token_redirect(settings, click.get_current_context().obj.environment)
     return find_user_token(settings.github_host, environment)[0] or parse_configured_token(
         workflow_token, "GITHUB_TOKEN"
     )
@@ -161,7 +161,7 @@ def _compute_check_runs(
         state=state, words=lambda _: None, outcome=ask, now=wall_clock(), host=settings.github_host, app=app
     )
     threads = ThreadReader(dry_run)
-    repository = threads.read_repository(ref.repo)
+    repository = threads.read_repository(ref.repo, is_asked_for=True)
     invalid_files = threads.read_config_files(repository, level) if repository else []
     item = threads.read_thread(repository, ref.number) if repository else None
     if repository is None or item is None:

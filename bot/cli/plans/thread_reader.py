@@ -19,9 +19,11 @@ from bot.basics.vocabulary import (
     ItemState,
     Relation,
     RepoName,
+    Visibility,
 )
 from bot.cli.client.dry_run import DryRun, run_without_event_loop
 from bot.config.repository_file import build_config_file_record
+from bot.features.upkeep.readers.listing import fetch_reader_change
 from bot.github import listing, reader
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.listing import FetchedComment
@@ -30,6 +32,7 @@ from bot.github.objects import GHOST, FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.admission import SURVEY_DELIVERY
 from bot.orchestrator.sync.repository_import import Texts
 from bot.record.inbound import (
     Actor,
@@ -56,6 +59,7 @@ from bot.record.policy import (
     Levels,
 )
 from bot.record.text import SALT_BYTES, Place
+from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
 from bot.work.endings import is_done
 
@@ -83,24 +87,35 @@ class ThreadReader:
     asked: set[RepoName] = field(default_factory=set)
     """The case-folded names of the repositories that were already looked up."""
 
-    def read_repository(self, name: RepoName) -> RepositorySnapshot | None:
-        """Fetch the repository ``name``, and from now on treat ecos as installed in it. Return None if GitHub
-        hides it.
+    def read_repository(self, name: RepoName, *, is_asked_for: bool = False) -> RepositorySnapshot | None:
+        """Fetch the repository ``name``, and from now on treat ecos as installed in it.
+
+        Return None if GitHub hides it. Unless it ``is_asked_for``, the same holds if the policy does not select it.
         """
         self.asked.add(name.casefold())
-        repository = reader.read_repository(
-            self._send_call(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name))
-        )
-        if repository is not None:
-            account = Actor(repository.owner, repository.name.owner)
-            source = Source(_PLACEHOLDER_DELIVERY, _make_installation_id(repository), None, account)
-            change = InstallationChange.REPOSITORIES
-            self.rehearsal.decide(
-                f"repository:{repository.id}",
-                InstallationChanged(source, _make_installation_id(repository), account, change, (repository,)),
-                (),
-            )
+        outcome = self._send_call(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name))
+        repository = reader.read_repository(outcome)
+        state = self.rehearsal.state
+        if repository is None or _is_served(repository, state):
+            return repository
+        selection = state.policy.selection
+        if selection and not is_asked_for and not reader.read_is_repository_selected(outcome, selection, ()):
+            return None
+        account = Actor(repository.owner, repository.name.owner)
+        installation = _make_installation_id(repository)
+        # Under a policy with `select`, only a survey adds repositories.
+        source = Source(SURVEY_DELIVERY, installation, None, account)
+        added = InstallationChanged(source, installation, account, InstallationChange.REPOSITORIES, (repository,))
+        self.rehearsal.decide(f"repository:{repository.id}", added, ())
+        if state.policy.trust_same_readers and repository.visibility is Visibility.PRIVATE:
+            self._read_readers(repository)
         return repository
+
+    def _read_readers(self, repository: RepositorySnapshot) -> None:
+        """Read who can read ``repository``, as far as the token may know. That decides what its threads may name."""
+        stored = self.rehearsal.state.repositories.get(repository.id)
+        if stored and (change := run_without_event_loop(fetch_reader_change(stored, self.rehearsal.send))):
+            self.rehearsal.decide(f"readers:{repository.id}", change, ())
 
     def read_config_files(self, repository: RepositorySnapshot, level: CheckLevel | None) -> list[str]:
         """Read the configuration files that apply to ``repository``, and return the paths of those with mistakes.
@@ -267,6 +282,11 @@ class ThreadReader:
 _PLACEHOLDER_DELIVERY = DeliveryId("read")
 _PLACEHOLDER_INSTALLATION = InstallationId(0)
 """The installation id for a call whose installation does not matter, since all calls use the same token."""
+
+
+def _is_served(repository: RepositorySnapshot, state: State) -> bool:
+    stored = state.repositories.get(repository.id)
+    return stored is not None and stored.installation is not None
 
 
 def _make_installation_id(repository: RepositorySnapshot) -> InstallationId:
