@@ -8,7 +8,7 @@ from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params,
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.backoff import compute_backoff
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
 from bot.basics.vocabulary import Duration
 
 INITIAL_BACKOFF_SECONDS = 0.1
@@ -86,9 +86,9 @@ class BotConnection:
         """
         try:
             return await self.call_with_retry(operation, params)
+        except UnknownOperation:
+            return None
         except (Misconfigured, UserMistake) as refusal:
-            if "has no method" in str(refusal):
-                return None
             raise Outage(str(refusal)) from None
 
     async def _send(self, operation: Operation[Params, Result], params: Params, token: str) -> Result:

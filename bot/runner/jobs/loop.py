@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from msgspec.structs import replace
 
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.jobs import kinds
@@ -130,7 +130,7 @@ class JobLoop:
         try:
             return await self._bot.call(TAKE_JOB, request)
         except (Misconfigured, OperationFailed, UserMistake) as refusal:
-            is_bot_old = "has no method" in str(refusal)
+            is_bot_old = isinstance(refusal, UnknownOperation)
             self._tell_once(_OLD_BOT_MESSAGE if is_bot_old else f"The bot gives this runner no jobs: {refusal}")
             return TakeResult()
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.basics.errors import EcosError, Misconfigured, Outage
+from bot.basics.errors import EcosError, Misconfigured, Outage, UnknownOperation
 from bot.basics.vocabulary import RepoId
 from bot.config.settings import read_settings
 from bot.messaging.jsonrpc import Nothing
@@ -88,9 +88,10 @@ async def follow_renames_of_bot(
         names = await bot.call(REPOSITORY_NAMES, Nothing())
     except Outage:  # The connection reports that.
         return
+    except UnknownOperation:
+        return
     except EcosError as error:
-        if "has no method" not in str(error):
-            tell(f"Accepted commands cannot follow renamed repositories until the bot gives their names: {error}")
+        tell(f"Accepted commands cannot follow renamed repositories until the bot gives their names: {error}")
         return
     for sentence in await asyncio.to_thread(follow_renames, names, environment):
         tell(sentence)

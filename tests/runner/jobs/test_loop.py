@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import Outage, UnknownOperation, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs import loop
@@ -51,11 +51,12 @@ def build_loop(bot, tell=print):
 
 
 @pytest.mark.parametrize(
-    ("refusal", "words"), [("shop/api#7 is unknown", "shop/api#7 is unknown"), ("ecos has no method x", "is older")]
+    ("refusal", "words"),
+    [(UserMistake("shop/api#7 has no method"), "shop/api#7 has no method"), (UnknownOperation("x"), "is older")],
 )
 async def test_refusal_of_the_bot_is_told_once(refusal, words):
     told = []
-    jobs = build_loop(ScriptedBot(UserMistake(refusal)), told.append)
+    jobs = build_loop(ScriptedBot(refusal), told.append)
 
     assert [await jobs.run_until_idle() for _ in range(2)] == [False, False]
 
