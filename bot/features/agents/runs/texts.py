@@ -13,6 +13,7 @@ from bot.text.templates import MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 MAX_QUOTED_OUTPUT_CHARS = 120
+_NEEDS_AFTER_SCRIPT_FAILURE = (InterventionReason.ATTEMPTS, InterventionReason.TURNS)
 
 
 def render_question(need: InterventionReason, name: str, language: Language) -> str:
@@ -37,7 +38,7 @@ def render_script_question(
     say = TEXTS[language]
     if need is InterventionReason.FOREIGN_COMMITS:
         return str(say.script_replaces(label=label or "")).strip()
-    if need not in (InterventionReason.ATTEMPTS, InterventionReason.TURNS):
+    if need not in _NEEDS_AFTER_SCRIPT_FAILURE:
         return render_question(need, name, language)
     is_repair = need is InterventionReason.TURNS
     paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
@@ -49,16 +50,19 @@ def render_script_question(
     return "\n\n".join(paragraph.strip() for paragraph in paragraphs)
 
 
-def quote_question(question: str) -> str:
-    """Quote the start of ``question`` in one line. If it has a script's output, quote its end, where the error is."""
-    for language in Language:
-        outcome, heading, rest = question.partition(f"\n\n{TEXTS[language].script_output()}\n")
-        if heading:
-            output = " ".join(rest.rpartition("\n\n")[0].split())
-            if len(output) > MAX_QUOTED_OUTPUT_CHARS:
-                output = f"…{output[1 - MAX_QUOTED_OUTPUT_CHARS :]}"
-            return f"{quote_as_code(outcome)} {quote_as_code(output, MAX_QUOTED_OUTPUT_CHARS)}"
-    return quote_as_code(question)
+def quote_question(question: str, need: InterventionReason | None) -> str:
+    """Quote the start of ``question`` in one line. If it has a script's output, quote its end, where the error is.
+
+    ``need`` is why the run waits for a person. It is None if an agent has asked.
+    """
+    outcome, *paragraphs = question.split("\n\n")
+    # Before its last paragraph, `render_script_question` has a line break only below the heading of the output.
+    output = " ".join(" ".join(paragraphs[:-1]).partition("\n")[2].split())
+    if need not in _NEEDS_AFTER_SCRIPT_FAILURE or not output:
+        return quote_as_code(question)
+    if len(output) > MAX_QUOTED_OUTPUT_CHARS:
+        output = f"…{output[1 - MAX_QUOTED_OUTPUT_CHARS :]}"
+    return f"{quote_as_code(outcome)} {quote_as_code(output, MAX_QUOTED_OUTPUT_CHARS)}"
 
 
 def describe_awaited_push(language: Language) -> str:

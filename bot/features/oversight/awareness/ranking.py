@@ -20,7 +20,7 @@ from bot.features.oversight.awareness.signal import (
     RuleSilence,
 )
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
@@ -266,7 +266,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         question = find_open_question(signal.item, audience.state)
         question_text = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
-        values["words"] = Markdown(quote_question(question_text) if question_text else "")
+        need = find_intervention_reason(signal.item, audience.state)
+        values["words"] = Markdown(quote_question(question_text, need) if question_text else "")
         if signal.rule is AwarenessRuleId.QUESTION:
             values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
             values["needs_no_change"] = bool(question and question.unchanged_in)

@@ -8,6 +8,7 @@ from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.agents.runs.comment.feature import render_run_comment
+from bot.features.agents.runs.texts import quote_question
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge
@@ -16,6 +17,7 @@ from bot.orchestrator.say.replies import render_reply
 from bot.record.clients import AgentAttemptEnding
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.runner_api import runs
+from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
@@ -188,6 +190,13 @@ def test_brief_quotes_the_end_of_a_failed_scripts_output():
     brief = " ".join(describe_entry(entry, view(harness)) for entry in read_needs(harness))
     assert "exit code 1" in brief
     assert "KeyError: 'name'" in brief
+
+
+def test_output_is_quoted_under_any_heading_but_only_from_a_question_of_ecos():
+    question = f"It failed.\n\nA heading of another version:\n{'line ' * 99}KeyError\n\nWhat now?"
+
+    assert "KeyError" in quote_question(question, InterventionReason.ATTEMPTS)
+    assert "KeyError" not in quote_question(question, None)
 
 
 @pytest.mark.parametrize("is_script", [True, False])
