@@ -35,6 +35,8 @@ class AttemptResult(NamedTuple):
     """What the issue's work lacks after a reply that came with no push."""
     workflow_diff: str = ""
     """The change of workflows that needs an approval."""
+    printed: str = ""
+    """What the failed programs wrote, for a script's question. It lacks the runner's own lines."""
     exit_code: int | None = None
     """The code with which a script has failed."""
     cause: str = ""

@@ -15,8 +15,9 @@ from bot.runner.blame.agent_errors import (
 def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
     job = launch.LaunchJob(AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {})
-    text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
-    return function(supervise.ProgramEnding(kind, f"exited with code {code}", text), job)
+    printed = output.replace("HERE", str(root))
+    text = f"--- the program: run {root}\n{printed}"
+    return function(supervise.ProgramEnding(kind, f"exited with code {code}", text, printed=printed), job)
 
 
 @pytest.mark.parametrize(
@@ -48,12 +49,3 @@ def test_silence_inside_a_tool_is_the_same_failure_as_silence_before_the_first_a
     details = ("the agent was silent for 10 minutes", "the agent was silent for 10 minutes inside its tool `Agent`")
     failures = [build_agent_failure_signature(supervise.ProgramEnding("silent", detail), None) for detail in details]
     assert is_same_error(*failures)
-
-
-def test_acp_end_of_turn_line_is_ignored_when_failures_are_compared():
-    """goose ends its turn as usual after an outage."""
-    outputs = ("Network error: Could not connect", "I cannot prove this theorem")
-    outage, refusal = (
-        describe(build_agent_failure_signature, f"{text}\n--- turn ended: end_turn", "12") for text in outputs
-    )
-    assert not is_same_error(outage, refusal)

@@ -1,12 +1,13 @@
 """A script's output reaches GitHub without the folders of the machine, and its cause in the thread's language."""
 
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.agents.log import list_printed_lines
+from bot.runner.agents.log import ProgramLog
 from bot.runner.attempt.script_failure import hide_folders, word_cause
 from bot.runner.result import AttemptResult
 from bot.runner_api.runs import MAX_CAUSE_CHARS
@@ -58,8 +59,11 @@ def test_english_detail_is_quoted_after_french_advice_and_cut_within_its_quotes(
     assert list_english_lines(text[:MAX_CAUSE_CHARS]) == []
 
 
-def test_only_the_runners_own_lines_are_left_out_of_a_scripts_output():
-    printed = ["=== ERROR: config.yml is missing ===", "--- FAIL: TestYear", "exit 1"]
-    log = ["=== make test", "--- the script: ./year.sh --key 1", "", *printed, "--- the script exited with code 1"]
+def test_printed_tail_lacks_the_runners_own_lines_and_keeps_a_programs_that_look_alike(tmp_path):
+    printed = "=== ERROR: config.yml is missing\n--- the year is wrong"
+    with closing(ProgramLog(tmp_path / "log")) as log:
+        log.append_text("--- the script: ./year.sh --key 1", is_own=True)
+        log.append_text(printed)
 
-    assert list_printed_lines("\n".join(log)) == printed
+    assert log.printed_tail == printed
+    assert log.tail == f"--- the script: ./year.sh --key 1\n{printed}"

@@ -18,8 +18,6 @@ MAX_LINE_CHARACTERS = 20_000
 TAIL_CHARACTERS = 6_000
 """The number of characters at the end of the log that are kept for the agent's next prompt."""
 _SOURCES_SUFFIX = ".sources"
-_OWN_LINE = re.compile(r"--- the |=== (?!.* ===$)")
-"""Matches the runner's own lines around a program's output. They have whole command lines."""
 _CONTROL_CHARACTERS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069\ud800-\udfff]")
 
 
@@ -28,9 +26,9 @@ def strip_control_characters(text: str) -> str:
     return _CONTROL_CHARACTERS.sub("", strip_terminal_escapes(text).replace("\r\n", "\n").replace("\r", "\n"))
 
 
-def list_printed_lines(output: str) -> list[str]:
-    """Return the lines of a log's ``output`` that a program has printed, without empty ones and the runner's own."""
-    return [line for line in output.splitlines() if line.strip() and not _OWN_LINE.match(line)]
+def list_filled_lines(output: str) -> list[str]:
+    """Return the lines of ``output`` that are not blank."""
+    return [line for line in output.splitlines() if line.strip()]
 
 
 def _get_rotated_path(path: Path) -> Path:
@@ -68,17 +66,28 @@ class ProgramLog:
         self._private_keys = PrivateKeyMasker()
         self._file = path.open("ab")
         self._recent_lines = deque[str](maxlen=200)
+        self._printed_lines = deque[str](maxlen=200)
 
     @property
     def tail(self) -> str:
         """The end of the text that this object has written, at most ``TAIL_CHARACTERS`` long."""
         return "\n".join(self._recent_lines)[-TAIL_CHARACTERS:]
 
-    def append_text(self, text: str) -> str:
-        """Append the lines of ``text`` to the log, and return the last line that is not empty."""
+    @property
+    def printed_tail(self) -> str:
+        """The ``tail`` without the runner's own lines, which have whole command lines."""
+        return "\n".join(self._printed_lines)[-TAIL_CHARACTERS:]
+
+    def append_text(self, text: str, *, is_own: bool = False) -> str:
+        """Append the lines of ``text`` to the log, and return the last line that is not empty.
+
+        ``is_own`` says that the runner has written ``text``, and no program.
+        """
         text = self._secrets.mask(self._private_keys.mask_lines(strip_control_characters(text)))
         lines = [line[:MAX_LINE_CHARACTERS] for line in text.rstrip("\n").split("\n")]
         self._recent_lines += lines
+        if not is_own:
+            self._printed_lines += lines
         self._file.write("".join(f"{line}\n" for line in lines).encode())
         self._file.flush()
         if self._file.tell() > ROTATE_AFTER_BYTES:
@@ -104,7 +113,7 @@ def add_to_log(path: Path, text: str) -> None:
     A failure is ignored here, since the next program that writes to this log reports it.
     """
     with suppress(OSError), closing(ProgramLog(path)) as log:
-        log.append_text(text)
+        log.append_text(text, is_own=True)
 
 
 class LogReader:

@@ -28,6 +28,8 @@ class SetUpFailure:
     """Whether the set-up had commands that link stand-ins."""
     unreadable: str = ""
     """The git dependency that the set-up had no access to, if that is the cause."""
+    printed: str = ""
+    """The ``output`` without the runner's own lines."""
 
     @property
     def is_for_namesake(self) -> bool:

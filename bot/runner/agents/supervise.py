@@ -76,6 +76,8 @@ class ProgramEnding:
     exit_code: int | None = None
     silent_tool: str = ""
     """The tool inside whose call an agent fell silent, if there is one."""
+    printed: str = ""
+    """The ``output`` without the runner's own lines."""
 
 
 @dataclass
@@ -179,7 +181,7 @@ async def run_commands(
                 raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")
             run = _SupervisedProgram(command_job, name, command_job.wrap_command(command.words), None, progress)
         except ProgramNotInWorkspace as error:
-            return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command)
+            return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command, printed=str(error))
         run.suite_output = output
         ending = await run.run(run.wait_for_exit)
         ending = replace(ending, command=command, exit_code=run.process.returncode)
@@ -272,7 +274,7 @@ class _SupervisedProgram:
         with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
             record_log_sources(self._job.log, self._job.sources)
             self._log.append_text(
-                f"--- {self._name}: {format_command(ProjectCommand(self._command, self._job.subfolder))}"
+                f"--- {self._name}: {format_command(ProjectCommand(self._command, self._job.subfolder))}", is_own=True
             )
             (self._job.folder / "running").touch()
             try:
@@ -284,8 +286,9 @@ class _SupervisedProgram:
             if self._silent_tool:
                 description += f" inside its tool `{self._silent_tool}`"
             output = self._log.tail
-            self._log.append_text(f"--- {self._name} {description}")
-        return ProgramEnding(kind, f"{self._name} {description}", output, silent_tool=self._silent_tool)
+            self._log.append_text(f"--- {self._name} {description}", is_own=True)
+        detail = f"{self._name} {description}"
+        return ProgramEnding(kind, detail, output, silent_tool=self._silent_tool, printed=self._log.printed_tail)
 
     async def _start_process(self) -> None:
         if self.is_cleanup:
@@ -314,7 +317,10 @@ class _SupervisedProgram:
         """Send ``prompt`` over the Agent Client Protocol, and wait until the agent has ended its turn."""
         assert self.session
         self._reader.end, description = await self.session.run_turn(self._job, prompt)
-        self._log_texts([self._reader.flush_partial_line() or None, f"--- {description}"])
+        self._log_texts([self._reader.flush_partial_line() or None])
+        # The description of any other ending is the agent's error.
+        is_own = self._reader.end == "exited"
+        self._progress.line = self._log.append_text(f"--- {description}", is_own=is_own)
 
     async def _watch_limits(self, work: "asyncio.Task[None]") -> tuple[ExitKind, str] | None:
         """Wait until ``work`` is done or the program exceeds a limit.

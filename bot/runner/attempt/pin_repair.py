@@ -37,5 +37,6 @@ async def try_repaired_pins(
     except RehearsalFailed as failure:
         advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.stand_ins))
         detail = "the project fails once its pins have moved"
-        return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, f"{failure.evidence}\n\n{advice}", cause="pins")
+        output = f"{failure.evidence}\n\n{advice}"
+        return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, output, printed=output, cause="pins")
     return None

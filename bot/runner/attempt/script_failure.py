@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from bot.basics.vocabulary import Language
-from bot.runner.agents.log import list_printed_lines, read_log_sources
+from bot.runner.agents.log import list_filled_lines, read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.wording import take_last_lines
@@ -34,7 +34,7 @@ def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptR
         masked = parts.gather_secrets(job).mask(strip_invisible_characters(text))
         return hide_folders(masked, (parts.folder.root, Path(home)))
 
-    lines = list_printed_lines(clean(result.whole_output or result.output))
+    lines = list_filled_lines(clean(result.printed))
     # A secret must be masked before a template may cut it.
     cleaned = result._replace(detail=clean(result.detail), subject=clean(result.subject))
     return ScriptFailure(

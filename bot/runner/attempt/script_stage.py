@@ -93,9 +93,15 @@ class ScriptStage:
         if isinstance(ending, AttemptResult):
             return ending
         if ending.kind in _ENDINGS_BY_EXIT:
-            return AttemptResult(_ENDINGS_BY_EXIT[ending.kind], ending.detail, ending.output)
+            return AttemptResult(_ENDINGS_BY_EXIT[ending.kind], ending.detail, ending.output, printed=ending.printed)
         if ending.kind != "exited":
-            return AttemptResult(AgentAttemptEnding.CRASHED, ending.detail, ending.output, exit_code=ending.exit_code)
+            return AttemptResult(
+                AgentAttemptEnding.CRASHED,
+                ending.detail,
+                ending.output,
+                printed=ending.printed,
+                exit_code=ending.exit_code,
+            )
         await record_summary(self._parts, job, workspace)
         return await self._judge_result(workspace, context)
 

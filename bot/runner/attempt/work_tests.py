@@ -278,7 +278,14 @@ class WorkTester:
 
 def _blame_set_up(failure: SetUpFailure) -> AttemptResult:
     detail = failure.detail + failure.cause
-    return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, failure.output, cause="set-up", subject=failure.label)
+    return AttemptResult(
+        AgentAttemptEnding.TESTS_FAILED,
+        detail,
+        failure.output,
+        printed=failure.printed,
+        cause="set-up",
+        subject=failure.label,
+    )
 
 
 def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
@@ -287,6 +294,7 @@ def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
         f"{failures[0].run.detail} (`{failures[0].run.label}`)",
         describe_new_failures(failures),
         whole_output=join_outputs(failures),
+        printed="\n".join(failure.run.output for failure in failures),
         cause="test",
         subject=failures[0].run.label,
     )

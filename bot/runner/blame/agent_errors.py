@@ -13,8 +13,6 @@ _AGENT_ERROR_LINES = 3
 One line is not enough, since standard output and standard error may arrive in either order.
 """
 _MIN_SHARE_OF_COMMON_WORDS = 0.5
-_END_OF_TURN_LINE = "--- turn ended: end_turn"
-"""The line that the runner logs after each finished turn of an ACP agent, whatever the agent said."""
 
 _ERROR_OPENING_PATTERN = re.compile(
     r"\W*(?:[\w.]+\W+){0,3}?(?:\w*(?:error|erreur|exception)\s?:|(?:40[123]|429|5\d\d) \w)", re.IGNORECASE
@@ -50,9 +48,8 @@ def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.L
     if ending.kind == "silent":
         # It has named no error. Its tool is left out, since an outage also silences a tool that asks the model.
         return FailureSignature(ending.kind, ())
-    after_command = _normalize_output(ending.output, job)[1:]
-    own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN_LINE))
-    return FailureSignature(ending.detail, own_lines[-_AGENT_ERROR_LINES:])
+    lines = _normalize_output(ending.printed, job)
+    return FailureSignature(ending.detail, tuple(lines[-_AGENT_ERROR_LINES:]))
 
 
 def may_be_outage(words: str, *, is_in_asked_form: bool) -> bool:

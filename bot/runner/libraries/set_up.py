@@ -17,6 +17,7 @@ async def run_set_up_command(
         label=job.format_for_people(command),
         detail=ending.detail,
         output=ending.output,
+        printed=ending.printed,
         is_link=command.words in job.link.commands,
         has_stand_ins=bool(job.link.commands),
         unreadable=surroundings.find_unreadable_dependency(ending.output),

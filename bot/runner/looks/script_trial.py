@@ -7,7 +7,7 @@ from bot.record.looks import Sighting
 from bot.record.proof import UnpublishedReason
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.log import list_printed_lines
+from bot.runner.agents.log import list_filled_lines
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.folder import IssueFiles
 from bot.runner.git.intent import WorkIntent
@@ -51,7 +51,7 @@ class ScriptTrials:
         self._runs.append(progress)
         ending = await supervise.run_agent(job, "", progress)
         if ending.kind != "exited":
-            raise TrialFailed(_add_output(ending.detail, ending.output))
+            raise TrialFailed(_add_output(ending.detail, ending.printed))
         sighting = await trial.collect_change(self._intent.add_words("\n".join(summary.read_with_names(0))))
         if not sighting.change:
             await _refuse_ignored_work(trial, installed)
@@ -81,7 +81,7 @@ class ScriptTrials:
         job = surroundings.add_to_job(job)
         (await trial.open_tree()).write_dependency_files(surroundings.served_copies, job.link.files)
         if failure := (await run_set_up(job, surroundings)).failure:
-            raise TrialFailed(_add_output(failure.detail + failure.cause, failure.output))
+            raise TrialFailed(_add_output(failure.detail + failure.cause, failure.printed))
         tree = await trial.open_tree()
         await tree.check_out(clone.commit, clean=False)
         tree.ignore_paths(await tree.list_untracked())
@@ -97,5 +97,5 @@ async def _refuse_ignored_work(trial: TrialTree, installed: Collection[str]) -> 
 
 
 def _add_output(detail: str, output: str) -> str:
-    printed = "\n".join(list_printed_lines(output))
+    printed = "\n".join(list_filled_lines(output))
     return f"{detail}: {printed[-_MAX_OUTPUT_CHARS:]}" if printed else detail

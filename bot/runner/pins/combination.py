@@ -68,7 +68,7 @@ class CombinationBuilder:
             failure = await check_library_sources(self.tester, self.head, self.surroundings, moving)
         if failure:
             self.current_repository = self.head.base.repository
-            raise PinCommandFailed(failure.label, failure.output)
+            raise PinCommandFailed(failure.label, failure.printed)
 
     async def _move_pins(self, head: CheckoutTarget, stood_in: Sequence[int], lock_patch: str = "") -> Combination:
         parts = self.tester.parts

@@ -160,7 +160,7 @@ class PinMover:
             return False
         if ending.kind != "exited":
             raise PinCommandFailed(
-                job.format_for_people(ending.command), ending.output, is_timed_out=ending.kind == "limit"
+                job.format_for_people(ending.command), ending.printed, is_timed_out=ending.kind == "limit"
             )
         return True
 

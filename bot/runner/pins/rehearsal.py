@@ -131,7 +131,7 @@ class PinRehearsalRun:
                 raise RehearsalInterrupted(f"the pins of {builder.current_repository} must be repaired first") from None
             raise self._blame_command(failure.command, failure.output) from None
         except BuildFailed as error:
-            raise self._blame_command(error.failure.label, error.failure.output) from None
+            raise self._blame_command(error.failure.label, error.failure.printed) from None
         return combination
 
     async def _test(self, commit: str, surroundings: Surroundings) -> None:
@@ -144,7 +144,7 @@ class PinRehearsalRun:
             other_baselines=(*judge.other_baselines, self._prepare_work_with_stand_ins),
         ).judge()
         if failure := judgement.run.set_up_failure:
-            raise self._blame_command(failure.label, failure.output)
+            raise self._blame_command(failure.label, failure.printed)
         if new_failures := judgement.comparison.new_failures:
             raise RehearsalFailed(
                 judgement.name_new_failures(),

@@ -46,7 +46,7 @@ class CommandRun:
             failure.label,
             has_passed=False,
             detail=failure.detail + failure.cause,
-            output=failure.output,
+            output=failure.printed,
             is_unproven=True,
             is_set_up=True,
         )

@@ -61,4 +61,5 @@ async def _try_unproven_command(
         return await run_set_up_command(job, surroundings, command)
     except CannotStart as error:
         output = job.secrets.mask(str(error))
-        return SetUpFailure(command, job.format_for_people(command), "the set-up command cannot start", output)
+        label = job.format_for_people(command)
+        return SetUpFailure(command, label, "the set-up command cannot start", output, printed=output)

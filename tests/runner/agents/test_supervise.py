@@ -278,6 +278,8 @@ async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_a
     ending = await run_agent(job, prompt, progress)
 
     assert ending.kind == kind, ending.output
+    # goose ends its turn as usual after an outage, so that line must not make two failures look alike.
+    assert ("turn ended: end_turn" in ending.output, "end_turn" in ending.printed) == (kind == "exited", False)
     if how == "works":
         assert (job.workspace / "prompt.txt").read_text("utf-8") == prompt
         assert ("\nI write a file.\n" in ending.output, progress.dollars) == (True, 0.25)

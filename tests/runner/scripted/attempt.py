@@ -172,7 +172,7 @@ class ScriptedAttempt:
         if work != "-":
             self.workspace.record.commit = work
         self.repository.parts.get_agent_summary(self.job).save_message(summary)
-        return supervise.ProgramEnding(kind or "exited", f"the agent has {kind}", self.output)
+        return supervise.ProgramEnding(kind or "exited", f"the agent has {kind}", self.output, printed=self.output)
 
     async def review(self, agent):
         words = self.reviews.pop(0)

@@ -170,7 +170,7 @@ async def test_runner_that_restarts_right_after_a_finished_agent_does_not_call_t
 )
 async def test_agent_that_exits_normally_in_an_outage_has_not_finished_the_work(attempt, words, output, broke_off):
     await attempt.run("work crashed")
-    attempt.output = f"--- the agent: coder\n{output}"
+    attempt.output = output
     assert (await attempt.run(f"- exited {words}", token=11)).delivered.proof.broke_off is broke_off
 
 
@@ -179,7 +179,7 @@ async def test_agent_whose_profile_is_blamed_has_not_finished_the_work(attempt, 
     with monkeypatch.context() as outage:
         outage.setattr(failure_judge, "run_probe", returning(FailureSignature("the agent has exited", ())))
         blamed = await attempt.run("- exited Sorry, nobody is at home.", token=11, is_last=True)
-    attempt.output = "--- the agent: coder\nBad Gateway"
+    attempt.output = "Bad Gateway"
 
     result = await attempt.run("-", token=12)
 
