@@ -7,8 +7,9 @@ from bot.dashboard.cache import PageCache
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import may_see_cost
-from bot.features.oversight.awareness.stage.description import StageDescription, describe_plan_stage
-from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
+from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import PlanUsage, sum_plan_usage
 
 
@@ -23,7 +24,7 @@ class StageCard:
 async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> StageCard:
     def compute(reader: Viewer) -> tuple[StageDescription, PlanUsage] | None:
         audience = reader.audience
-        finder = StageFinder(audience, reader.live)
+        finder = StepFinder(audience, reader.live)
         stage = describe_plan_stage(plan, finder, audience.state.policy.language)
         return (stage, sum_plan_usage(plan, audience.work)) if stage else None
 

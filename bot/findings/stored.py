@@ -69,6 +69,18 @@ def list_issue_findings(
     ]
 
 
+def drop_outdated_objections(findings: Sequence[Finding], pull: IssueId, head: str, state: State) -> list[Finding]:
+    """Return the ``findings`` about ``pull`` without the reviewer's objections to work that has changed since."""
+    outdated_issues = {finding.issue for finding in findings if finding.kind is FindingKind.REVIEW_OUTDATED}
+    # A person's push makes a review outdated in that list only once it is tested.
+    has_later_push = has_untested_commits(pull, head, state)
+    return [
+        finding
+        for finding in findings
+        if not (finding.kind is FindingKind.REVIEWER_OBJECTS and (has_later_push or finding.issue in outdated_issues))
+    ]
+
+
 def _add_state_of_test(finding: Finding, pull: IssueId, head: str, state: State) -> Finding:
     if finding.kind in KINDS_WITHOUT_TEST:
         return replace(finding, test_outlook=find_test_outlook(pull, head, state))

@@ -77,7 +77,7 @@ def test_home_page_lists_a_pull_request_only_while_awaiting_review_or_merge() ->
     assert listed() == [False]
     harness.act(acts.Review("anna", WAZAA, 32, "Fine", verdict="approved"))
     assert listed() == [True]
-    assert ">Merge<" in Visitor(harness).html("/")
+    assert 'href="/review/gerivdb/WAZAA/32">Review<' in Visitor(harness, "anna").html("/")
     harness.act(acts.Review("anna", WAZAA, 32, "But", verdict="changes_requested"))
     assert listed() == []
     harness.act(acts.Push("tom", WAZAA, 32, {"a": "b"}))

@@ -56,7 +56,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert "no checks from CI" in screen
     night.comment_and_settle("anna", night.pulls[API], "/ecos repair Round it.")
     page = Visitor(night, "anna").html(night.path)
-    assert "Wait for them before you merge." in page
+    assert "a merge now would go without them." in page
     assert page.count("not of the earlier ones that fail") == 1
 
 

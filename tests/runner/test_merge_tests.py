@@ -9,7 +9,6 @@ from msgspec.structs import replace
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
-from bot.cli.plans.merge import _report_merge_result
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.agents.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
 from bot.features.pulls.merging.operations import LIST_OPERATION
@@ -58,7 +57,7 @@ async def test_plan_in_which_nothing_has_moved_is_merged_without_a_test_or_a_run
 
 @pytest.mark.long
 @pytest.mark.parametrize("moved", ["library's base", "library's branch", "base", "branch"])
-async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(morning, moved, capsys):
+async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repaired_it(morning, moved):
     await morning.run_once()
     repository, pull = ("api", LIBRARY_PULL) if "library" in moved else ("web", APP_PULL)
     branch = "main" if "base" in moved else morning.get_branch(pull).ref.name
@@ -72,8 +71,8 @@ async def test_commit_that_breaks_the_app_stops_the_plan_until_an_agent_has_repa
     assert "not found" in morning.machine.parts.folder.get_issue_files(APP_PULL).log.read_text()
     listed = await morning.machine.parts.bot.call(LIST_OPERATION, ListMerge(PLAN, only_request=True))
     assert any("Newly failing: `sh -ec" in row.note for row in listed.request)
-    _report_merge_result(listed, listed)
-    assert f"Wait for the repair of {APP_PULL}, and then" in capsys.readouterr().out
+    assert "Next: " in morning.lab.comments(PLAN)[-1]
+    assert "waits for the repair" in morning.lab.comments(PLAN)[-1]
     morning.lab.scripts.set(APP_ISSUE, Step(write={"show.sh": ". ../api/a.sh; level\n"}))
     assert await morning.run_once() == ["pull-request"]
     assert "not found" in morning.read_prompts()[-1]

@@ -14,7 +14,6 @@ from bot.dashboard.graphs.drawing import EdgeStyle
 from bot.dashboard.home.needs import NEED_GROUPS
 from bot.dashboard.home.rows import PlanRisk
 from bot.dashboard.review.diff_data import DiffScope, FoldReason, Omission
-from bot.dashboard.review.outlook import MergeAnswer
 from bot.dashboard.review.remarks.rows import RemarkRow
 from bot.dashboard.runs.rows import RunState
 from bot.dashboard.runs.transcript import Completeness
@@ -29,6 +28,8 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.sessions.messages import SessionRefusalReason, SessionReplyKind
 from bot.features.agents.split.choice.selectors import LeftOutReason
 from bot.features.oversight.awareness.needs import NeedKind
+from bot.features.oversight.awareness.next_step.rule import REPAIRABLE_DOUBTS
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.preflight.in_proposal.texts import _GITHUB_PROBLEMS
@@ -127,8 +128,10 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/sessions:row:kind": NoteKind,
     "features/agents/sessions:told:news": SessionReplyKind,
     "features/agents/split/wishes:outcome:stage": without(WishStage, WishStage.WAITING, WishStage.FAILED),
+    "features/oversight/awareness/next_step:button:kind": StepKind,
+    "features/oversight/awareness/next_step:flaw:doubt": ("", *REPAIRABLE_DOUBTS),
+    "features/oversight/awareness/next_step:step:kind": StepKind,
     "features/oversight/awareness/stage:label:condition": PlanCondition,
-    "features/oversight/awareness/stage:next_button:condition": PlanCondition,
     "features/oversight/preflight/in_proposal:base_test:outcome": _BASE_TESTS,
     "features/oversight/preflight/in_proposal:finding:problem": without(Problem, *_GITHUB_PROBLEMS),
     "features/oversight/review:plan_wait:state": ("", *_DEPENDENCY_STATES),
@@ -241,7 +244,6 @@ WALKS: dict[str, Iterable[str]] = {
     "review/diff.html:file_badges:file.folded": get_args(FoldReason),
     "review/diff.html:file_diff:file.omitted": get_args(Omission),
     "review/diff_page.html::diff.scope": get_args(DiffScope),
-    "review/overview.html:sentence:merge.answer": MergeAnswer,
     "review/pull.html:facts:wait.state": ("unknown", *_DEPENDENCY_STATES),
     "review/remarks.html:entry:row.kind": list_literals(RemarkRow, "kind"),
     "review/story.html:cause:request.reason": RepairReason,
@@ -296,7 +298,6 @@ TRUE_FOR_ALL: dict[str, str] = {
     "runner/attempt:script_cause:cause": "it quotes the English words",
     "activity.html::event.type": "it prints the value",
     "activity.html:details:type": "it prints who has acted",
-    "home/needs.html:review:pull.merge.stage": "a pull request that is not being merged can be reviewed",
     "macros.html:merge_stage:stage": "any other stage means that it is not merged",
     "related.html::issue.reason": "a plan that is not linked is only likely",
     "replicas.html::group.engine": "each member is a replica",

@@ -10,11 +10,6 @@ from bot.text.templates import TemplateMacros
 from tests.text.switch_values import OPEN_WALKS, TRUE_FOR_ALL, WALKS
 from tests.text.switches import UNKNOWN_VALUE, Switch, find_all_switches, find_switches
 
-STILL_GUESSING = (
-    "features/oversight/awareness/stage:label:condition",
-    "features/oversight/awareness/stage:next_button:condition",
-    "review/overview.html:sentence:merge.answer",
-)
 CHAIN = '{% if why == "a" %}A{% elif why in ("b", "c") %}B'
 
 
@@ -40,7 +35,7 @@ def test_switch_has_words_for_each_value_in_both_languages(name: str) -> None:
         assert [value for value in WALKS[name] if switch.can_fail(value)] == [], language
 
 
-@pytest.mark.parametrize("name", [name for name in WALKS if name not in STILL_GUESSING])
+@pytest.mark.parametrize("name", WALKS)
 def test_switch_fails_for_an_unknown_value(name: str) -> None:
     """Name the last case too, and end the chain with ``{% else %}{{ unknown_case(value) }}``."""
     assert [language for language, switch in list_switches(name) if not switch.can_fail(UNKNOWN_VALUE)] == []

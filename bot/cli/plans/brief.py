@@ -21,9 +21,11 @@ from bot.features.oversight.awareness.needs import (
     Entry,
     collect_needs,
     describe_entry,
+    find_entry_step,
     list_advice,
     select_brief_entries,
 )
+from bot.features.oversight.awareness.next_step.wording import StepDescription, describe_step
 from bot.features.oversight.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.oversight.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
@@ -135,12 +137,15 @@ class ReminderJson(TypedDict):
     """The number of similar reminders that have no line."""
     silence: str | None
     """The command that hides it."""
+    next_step: StepDescription | None
+    """The next step of a plan or pull request that is to be reviewed or merged."""
 
 
 def _build_json_entry(entry: Entry, more: int, audience: Audience) -> ReminderJson:
     state = audience.state
     signal = entry.signal
     evidence = signal.evidence if signal else entry.pulls or [turn.item for turn in entry.turns[1:]]
+    step = find_entry_step(entry, audience)
     return {
         "rule": entry.rule,
         "item": get_issue_ref(state, entry.item) if entry.item else None,
@@ -151,4 +156,5 @@ def _build_json_entry(entry: Entry, more: int, audience: Audience) -> ReminderJs
         "text": describe_entry(entry, audience),
         "more": more,
         "silence": format_silence_command(signal, audience) if signal else None,
+        "next_step": describe_step(step, audience, audience.language) if step else None,
     }

@@ -25,6 +25,7 @@ from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.summary import build_all_option, is_read_by_person, quote_command
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.head_test import ask_for_test
+from bot.cli.plans.next_step import describe_step_of
 from bot.cli.plans.proposal_summary import read_open_proposals
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
@@ -177,6 +178,8 @@ def _show_answer(environment: Mapping[str, str], reply: CommandReply) -> None:
     show_reply(environment, reply)
     if "review" in reply:
         show_review(reply["review"])
+    if not wants_json() and (words := reply.get("next_step", {}).get("words")):
+        print_safe_text(f"\n{words}")
 
 
 def _answer_from_ledger(
@@ -200,6 +203,7 @@ def _answer_from_ledger(
         assert message is not None, "what only answers says something"
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
         review = None
+        next_step = None
         if isinstance(message, PlanShown):
             if may_ask_for_test and ask_for_test(message.item, ledger.state, environment):
                 return _answer_from_ledger(environment, words, may_ask_for_test=False, may_await=False)
@@ -211,6 +215,7 @@ def _answer_from_ledger(
 
                 PlanSummary(message, review, ledger, report).show(environment)
                 return None
+            next_step = describe_step_of(message.item, ledger, report, prediction)
             if not wants_json():
                 for draft, text in read_open_proposals(message.item, audience):
                     show_draft(f"{text}\n\n{quote_command('approve', draft)} accepts this proposal.")
@@ -219,6 +224,8 @@ def _answer_from_ledger(
             reply["reason"] = message.kind.value
         if review:
             reply["review"] = to_plain(review)
+        if next_step:
+            reply["next_step"] = to_plain(next_step)
         if not ledger.state.applied_index:
             print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
         return reply

@@ -70,6 +70,8 @@ class CommandReply(Outcome, total=False):
     """True if the draft is not written yet."""
     review: dict[str, Any]
     """The review of a plan's pull requests, which ``ecos plan`` prints."""
+    next_step: dict[str, Any]
+    """The next step of the item of ``ecos plan``."""
 
 
 def send_to_running_bot(environment: Mapping[str, str], words: Sequence[str]) -> CommandReply:

@@ -29,10 +29,12 @@ from bot.cli.plans.merge_summary import (
     format_pin_finding,
     offer_to_close_plan,
 )
+from bot.cli.plans.next_step import read_next_step
 from bot.cli.plans.remarks import format_remarks
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
+from bot.features.oversight.awareness.next_step.wording import StepDescription
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.features.pulls.merging.request.arguments import (
@@ -187,8 +189,8 @@ def merge_command(
     )
     print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
-        final_state = _follow_merge(environment, item, merge_list, sleep_guard, do_due_jobs)
-    exit_code = _report_merge_result(merge_list, final_state)
+        final_state = _follow_merge(environment, item, sleep_guard, do_due_jobs)
+    exit_code = _report_merge_result(merge_list, final_state, _find_next_step(environment, final_state))
     offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
     return exit_code
 
@@ -343,12 +345,10 @@ def _confirm_merge(merge_list: MergeList, asked: ListMerge) -> bool:
 def _follow_merge(
     environment: Mapping[str, str],
     item: str,
-    shown: MergeList,
     sleep_guard: SleepGuard,
     do_due_jobs: Callable[[], None],
 ) -> MergeList:
     """Poll the bot and print each change of the merge until it ends or lacks a runner. Return the last state."""
-    announcements = {row.item: row.test for row in shown.pulls}
     printed = set[tuple[str, str]]()
     while True:
         progress = call_as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
@@ -357,7 +357,7 @@ def _follow_merge(
         held = {row.item for row in news if any(step.state == MergeStepState.HELD for step in row.steps)}
         printed = {(name, note) for name, note in printed if name not in held}
         printed.update((row.item, row.note) for row in news)
-        for line in _describe_notes(drop_announced_gap(row, announcements.get(row.item, "")) for row in news):
+        for line in _describe_notes(replace(row, note=row.short_note or row.note) for row in news):
             print_safe_text(line, err=wants_json())
         if not progress.is_running or progress.waits_for_runner:
             return progress
@@ -366,12 +366,6 @@ def _follow_merge(
             sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
         do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
-
-
-def drop_announced_gap(row: MergeListRow, announcement: str) -> MergeListRow:
-    """Return ``row`` without the sentence on what its test has not checked, if the list has said the same."""
-    outcome, _, gap = row.note.partition(" In its test, ")
-    return replace(row, note=outcome) if gap and gap in announcement else row
 
 
 def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> AbstractContextManager[Callable[[], None]]:
@@ -383,22 +377,27 @@ def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> Abst
     return do_own_jobs(environment, partial(print_safe_text, err=True), (row.item for row in merge_list.pulls))
 
 
-def _report_merge_result(merge_list: MergeList, final_state: MergeList) -> int:
+def _find_next_step(environment: Mapping[str, str], final_state: MergeList) -> StepDescription | None:
+    """Describe the next step after a merge that has left something unmerged."""
+    if all(row.stage == MergeStage.MERGED for row in final_state.request):
+        return None
+    return read_next_step(environment, final_state.item)
+
+
+def _report_merge_result(merge_list: MergeList, final_state: MergeList, next_step: StepDescription | None) -> int:
     """Print how many of the requested pull requests were merged, and return the exit code."""
     merged = [row for row in final_state.request if row.stage == MergeStage.MERGED]
     message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
     if final_state.waits_for_runner:
         message += " The rest waits for a runner. Your request stands for a day, and ecos goes on once one is there."
-    elif in_repair := [row.item for row in final_state.request if row.awaits_repair]:
-        message += f" Wait for the repair of {', '.join(in_repair)}, and then run this command again."
-    elif final_state.to_fix:
-        message += f" Push a fix to {format_item_names(final_state.to_fix)} before you ask for the merge again."
-    elif len(merged) < len(final_state.request):
-        message += " To go on, run this command again."
-    return _show_outcome(merge_list, final_state, message)
+    elif next_step:
+        message += f" {next_step.words}"
+    return _show_outcome(merge_list, final_state, message.strip(), next_step)
 
 
-def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -> int:
+def _show_outcome(
+    merge_list: MergeList, final_state: MergeList, message: str, next_step: StepDescription | None = None
+) -> int:
     """Print the result of the command, and return exit code 0 if all requested pull requests are merged, else 1."""
     requested = final_state.request
     has_unreadable = any(row.stage == UNREADABLE_STAGE for row in merge_list.left_out)
@@ -412,6 +411,7 @@ def _show_outcome(merge_list: MergeList, final_state: MergeList, message: str) -
         "waits_for_runner": final_state.waits_for_runner,
         "message": message,
         "summary": asdict(final_state.summary) if final_state.summary else None,
+        "next_step": asdict(next_step) if next_step else None,
     }
     lines = [message, *describe_summary(final_state)]
     if has_unreadable or len(requested) > MAX_DETAILED_PULLS:

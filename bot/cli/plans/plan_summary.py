@@ -7,6 +7,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace, format_count, strip_github_markup
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
+from bot.cli.plans.next_step import build_step_finder, describe_next_step
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, read_open_proposals, show_proposal_summary
 from bot.cli.plans.review import (
@@ -18,9 +19,7 @@ from bot.cli.plans.review import (
     show_review,
 )
 from bot.cli.plans.stage import find_stage, format_headline
-from bot.cli.plans.turns import describe_turns, list_turn_rows
-from bot.features.agents.runs.turn import Mover, TurnCause
-from bot.features.oversight.awareness.stage.position import PlanCondition
+from bot.features.agents.runs.turn import Mover
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import MissingIssue, PullReview, Review
 from bot.features.oversight.review.groups import keep_doubts
@@ -34,17 +33,17 @@ from bot.features.oversight.review.plan_command import (
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.predicting.prediction_texts import explain_order
-from bot.findings.kinds import FindingKind, Verdict
-from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedVerdict
+from bot.features.pulls.merging.request.prediction_data import HaltedPull
+from bot.findings.kinds import Verdict
+from bot.findings.wording import MAX_NAMES_PER_REMARK
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
-from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.merges import MergeStage, find_request_to_show
+from bot.state.model import State
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
-from bot.work.status import is_open_in_served_repo
 
-_CAUSES_SHOWN_ELSEWHERE = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.MERGING, TurnCause.NO_CHANGE)
 _STATUSES_WITH_REASONS = (WorkStatus.BLOCKED.value, WorkStatus.ON_HOLD.value)
 
 
@@ -58,8 +57,9 @@ class PlanSummary:
         self._review = review
         self._audience = ledger.build_audience()
         self._stage = find_stage(ledger, report, self._item)
-        self._turns = list_turn_rows(ledger, report, self._item)
         prediction = message.prediction or predict_from_state(self._item, self._audience)
+        self._step = build_step_finder(ledger, report).find_step(self._item, prediction)
+        self._halts = prediction.halted
         self._has_asked_github = prediction.asked_github
         self._explained = explain_order(self._item, prediction, self._audience, self._audience.language)
         self._ending = strip_github_markup(describe_pull_ending(self._item, self._audience))
@@ -72,7 +72,9 @@ class PlanSummary:
             return
         title = f"{self._name} {collapse_whitespace(self._review.item.title)}"
         print_wrapped([f"\n{title}" if has_proposal else title], bold=True)
-        print_wrapped([*self._describe_answer(), *self._describe_next_steps()])
+        print_wrapped(
+            [*self._describe_answer(), *describe_next_step(self._step, self._audience, with_reason=self._step.is_harm)]
+        )
         if wants_all():
             print_wrapped([""])
             show_markdown(replies.render_reply((self._message,), self._audience))
@@ -86,7 +88,7 @@ class PlanSummary:
         print_wrapped([*doubts, *self._describe_pulls()])
         closed_on_agents_word = [issue for issue in self._review.needed_no_change if issue.agent_reason]
         print_wrapped(describe_no_change_reasons(closed_on_agents_word))
-        if self._explained.order.free and not self._has_asked_github:
+        if self._step.can_merge and not self._has_asked_github:
             print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
             print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
@@ -106,63 +108,20 @@ class PlanSummary:
             yield self._ending
         if self._stage:
             yield format_headline(self._stage, sum_plan_usage(self._item, self._audience.work))
-        if total := len(self._review.pull_requests):
+        if self._review.pull_requests:
             doubts = strip_github_markup(PlanEvidence(self._item, self._audience).summarize_doubts())
-            free = len(self._explained.order.free)
-            count = len(self._explained.merged)
-            merged = f", and {count} {'was' if count == 1 else 'were'} just merged" if count else ""
-            yield collapse_whitespace(f"{free} of {format_count(total, 'pull request')} can merge{merged}. {doubts}")
+            yield collapse_whitespace(f"{self._describe_prospect()} {doubts}")
         elif not (self._stage or self._ending):
             yield "It has no open pull request."
 
-    def _describe_next_steps(self) -> Iterator[str]:
-        """Yield the turns of a person, or else what moves next. Once the work is handed in, say how to merge it."""
-        condition = self._stage.condition if self._stage else None
-        merge = quote_command("merge", self._name)
-        turns = [row for row in self._turns if row["cause"] not in _CAUSES_SHOWN_ELSEWHERE]
-        if condition is PlanCondition.MERGED:
-            yield from describe_turns([row for row in turns if row["cause"] is not TurnCause.NOT_CLOSED])
-            if is_open_in_served_repo(self._item, self._audience.state):
-                yield f"Next: {merge} offers to close the plan."
-            return
-        own_turns = [row for row in turns if row["who"] is Mover.PERSON]
-        yield from describe_turns(own_turns)
-        if any(pull.merge and pull.merge.stage == MergeStage.WAITING for pull in self._review.pull_requests):
-            yield f"The merge is requested. {quote_command('merge', self._name, '--cancel')} stops it."
-        elif condition in (None, PlanCondition.REVIEW) and (repaired := self._name_pulls_in_repair()):
-            yield f"Next: wait for the repair of {repaired}, then run {quote_command('plan', self._name)} again."
-        elif self._explained.order.free and condition in (None, PlanCondition.REVIEW):
-            yield from self._describe_review_steps(merge)
-        elif self._stage and self._stage.is_held and not own_turns:
-            yield f"Next: {quote_command('brief')} says what needs you."
-        elif not (own_turns or self._ending):
-            yield next(describe_turns(turns), None) or self._describe_step_without_turn()
-
-    def _name_pulls_in_repair(self) -> str:
-        """Name the pull requests whose repair runs, or was asked for and is still to come."""
-        return ", ".join(pull.item.name for pull in self._review.pull_requests if pull.is_in_repair)
-
-    def _describe_step_without_turn(self) -> str:
-        """Say what to mend, or if nothing is held, where to watch the work."""
-        held = [pull for pull in self._review.pull_requests if pull.stopped]
-        failing = (pull.item.name for pull in held if any(map(_has_new_failures, pull.list_verdicts())))
-        if name := next(failing, None):
-            return _describe_repair_step(name)
-        is_under_way = self._stage and self._stage.condition is not PlanCondition.REVIEW
-        if held and not is_under_way:
-            return f"Next: mend what holds {held[0].item.name}, or wait for it. The reason is below."
-        return f"Next: {quote_command('status', self._name)} shows how far it is."
-
-    def _describe_review_steps(self, merge: str) -> Iterator[str]:
-        doubtful = [row for row in self._review.verdicts if row.verdict.result is Verdict.WORTH_A_LOOK]
-        failing = (row for row in doubtful if _has_new_failures(row.verdict))
-        if row := next(failing, None):
-            yield _describe_repair_step(row.pull_request.name)
-        elif doubtful:
-            yield f"Next: ask for a change with {quote_command('repair', doubtful[0].item.name, 'TEXT')},"
-            yield f"      or accept the work with {merge}"
-        else:
-            yield f"Next: review the work, then run {merge}"
+    def _describe_prospect(self) -> str:
+        prospect = self._step.merge
+        if prospect.has_stopped:
+            return "The last merge stopped."
+        count = len(self._explained.merged)
+        merged = f", and {count} {'was' if count == 1 else 'were'} just merged" if count else ""
+        total = format_count(len(prospect.pulls) + count, "pull request")
+        return f"{len(prospect.mergeable)} of {total} can merge{merged}."
 
     def _list_open_rows(self) -> Iterator[tuple[str, str, str, str]]:
         """Yield a row for each open issue: those with a pull request first, in merge order."""
@@ -190,8 +149,13 @@ class PlanSummary:
         """Yield what holds each pull request or changes with its merge, once for all that share it."""
         audience = self._audience
         remarks = {name_item(pull, audience): words for pull, words in self._explained.remarks.items()}
+        repeated = {
+            name_item(halted.pull, audience) for halted in self._halts if _repeats_request(halted, audience.state)
+        }
         notes = {
-            pull.item.name: tuple(_describe_pull(pull, strip_github_markup(remarks.get(pull.item, ""))))
+            pull.item.name: tuple(
+                _describe_pull(pull, strip_github_markup(remarks.get(pull.item, "")), is_repeated=pull.item in repeated)
+            )
             for pull in self._review.pull_requests
         }
         for names in group_equal(filter(notes.get, notes), notes.get):
@@ -209,21 +173,21 @@ class PlanSummary:
             yield from (f"  {format_diff_address(pull)}" for pull in others)
 
 
-def _has_new_failures(verdict: WordedVerdict) -> bool:
-    return verdict.result is Verdict.WORTH_A_LOOK and verdict.reasons[0].cause is FindingKind.NEW_FAILURES
+def _repeats_request(halted: HaltedPull, state: State) -> bool:
+    """Return whether the last request to merge a pull request has stopped just where a new one would."""
+    found = find_request_to_show(halted.pull, state)
+    return found is not None and halted.is_stage_of(found[1])
 
 
-def _describe_repair_step(pull: str) -> str:
-    return f"Next: mend what fails, or have that done with {quote_command('repair', pull)}"
+def _describe_pull(pull: PullReview, remark: str, *, is_repeated: bool) -> Iterator[str]:
+    """Yield the lines about ``pull``, which are none if it simply merges.
 
-
-def _describe_pull(pull: PullReview, remark: str) -> Iterator[str]:
-    """Yield the lines about ``pull``, which are none if it simply merges. ``remark`` says what holds it."""
-    hold = remark or pull.left_out or ""
+    ``remark`` says what would stop it. If that ``is_repeated``, the line about its last request says it.
+    """
+    obstacle = remark or pull.left_out or ""
     is_requested = pull.merge and pull.merge.stage == MergeStage.WAITING
-    is_said_by_stop = pull.merge and pull.merge.words.replace("`", "") == hold.replace("`", "")
-    if hold and not (is_requested or is_said_by_stop):
-        yield f"  It {hold}"
+    if obstacle and not (is_requested or is_repeated):
+        yield f"  It {obstacle}"
     if pull.stopped and pull.waits_for:
         yield f"  It waits for {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."
     if pull.unknown_dependencies:

@@ -1,20 +1,19 @@
 """Words where a plan is for ``ecos status``."""
 
 from collections.abc import Iterator
-from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
-from bot.cli.client.service import read_live_facts
 from bot.cli.output.summary import quote_command
 from bot.cli.output.times import format_duration
-from bot.features.oversight.awareness.stage.description import StageDescription, describe_plan_stage
-from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.cli.plans.next_step import build_step_finder
+from bot.features.agents.runs.turn import Mover
+from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
+from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.awareness.stage.usage import PlanUsage
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.views import get_issue_ref
-from bot.system.clock import wall_clock
 
 _CONDITIONS_NAMED_BY_HEADLINE = (
     PlanCondition.PLANNING,
@@ -22,31 +21,25 @@ _CONDITIONS_NAMED_BY_HEADLINE = (
     PlanCondition.REVIEW,
     PlanCondition.MERGED,
 )
-_CONDITIONS_OF_A_DECISION = (PlanCondition.PROPOSED, PlanCondition.REVIEW)
 
 
 def find_stage(ledger: LedgerView, report: BotReport | None, plan: IssueId) -> StageDescription | None:
     """Describe the stage of ``plan``. A view of the past has no ``report``, no turns, and so no stage."""
     if report is None or plan not in ledger.state.items:
         return None
-    finder = _build_stage_finder(ledger, report)
+    finder = build_step_finder(ledger, report)
     return describe_plan_stage(plan, finder, finder.audience.language)
 
 
 def describe_plans_awaiting_person(ledger: LedgerView, report: BotReport) -> Iterator[str]:
     """Yield a line for each open plan that goes on only once a person has decided or removed an obstacle."""
-    finder = _build_stage_finder(ledger, report)
+    finder = build_step_finder(ledger, report)
     audience = finder.audience
     for plan in sorted(plan for plan in audience.work.masters if plan in ledger.state.items and audience.is_open(plan)):
         stage = describe_plan_stage(plan, finder, audience.language)
-        if stage and (stage.is_held or stage.condition in _CONDITIONS_OF_A_DECISION):
+        if stage and finder.find_step(plan).mover is Mover.PERSON:
             name = str(get_issue_ref(ledger.state, plan))
             yield f"Your turn in {name}: {_label_headline(stage)}. {quote_command('plan', name)} says what to do."
-
-
-def _build_stage_finder(ledger: LedgerView, report: BotReport) -> StageFinder:
-    audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
-    return StageFinder(audience, read_live_facts(report))
 
 
 def _label_headline(stage: StageDescription) -> str:

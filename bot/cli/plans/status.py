@@ -30,8 +30,9 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
 from bot.cli.output.summary import print_wrapped, quote_command
 from bot.cli.output.times import localize_times
+from bot.cli.plans.next_step import build_step_finder, describe_next_step, describe_step_of
 from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
-from bot.cli.plans.turns import list_turn_rows, print_turns
+from bot.cli.plans.turns import list_turn_rows
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
@@ -88,19 +89,8 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
     """
     with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         report = None if at else fetch_bot_report(environment)
-        staleness = find_staleness(report, ledger.state)
         if item is not None:
-            turns = list_turn_rows(ledger, report, ledger.resolve_item(item))
-            stage = find_stage(ledger, report, ledger.resolve_item(item))
-            if wants_json():
-                show_result(
-                    _build_item_json(ledger, ledger.resolve_item(item))
-                    | {"stale": staleness, "turns": turns, "stage": to_json_value(stage)}
-                )
-            else:
-                _show_item(ledger, ledger.resolve_item(item), stage, everything)
-                print_turns(turns)
-                warn_if_stale(staleness)
+            _report_item(ledger, report, ledger.resolve_item(item), everything)
             return
         if wants_json():
             show_result(
@@ -108,7 +98,30 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
             )
             return
         _show_overview(ledger, report, everything)
-        warn_if_stale(staleness)
+        warn_if_stale(find_staleness(report, ledger.state))
+
+
+def _report_item(ledger: LedgerView, report: BotReport | None, item: IssueId, everything: bool) -> None:
+    """Print ``item`` and its next step. A view of the past has no ``report``, and so no next step."""
+    staleness = find_staleness(report, ledger.state)
+    stage = find_stage(ledger, report, item)
+    if wants_json():
+        added = {
+            "stale": staleness,
+            "turns": list_turn_rows(ledger, report, item),
+            "stage": to_json_value(stage),
+            "next_step": to_json_value(describe_step_of(item, ledger, report)),
+        }
+        show_result(_build_item_json(ledger, item) | added)
+        return
+    _show_item(ledger, item, stage, everything)
+    if report is not None and item in ledger.state.items:
+        finder = build_step_finder(ledger, report)
+        step = finder.find_step(item)
+        # The roll-up above names the harm.
+        for line in describe_next_step(step, finder.audience, with_reason=not step.is_harm):
+            print_safe_text(line)
+    warn_if_stale(staleness)
 
 
 def _show_overview(ledger: LedgerView, report: BotReport | None, everything: bool) -> None:

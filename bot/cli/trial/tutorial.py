@@ -20,7 +20,7 @@ from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.features.agents.tools.operations import ANSWER
-from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition
 from bot.features.oversight.preflight.operations import CHECK
 from bot.features.oversight.review.builder import describe_review
@@ -184,8 +184,8 @@ class Tutorial:
         ports = self._bot.calls.ports
         return Audience(self._bot.state, ports.history.get_text, self._bot.settings.github_url, now=ports.now())
 
-    def _build_finder(self) -> StageFinder:
-        return StageFinder(self._build_audience(), self._bot.runs.collect_live_facts())
+    def _build_finder(self) -> StepFinder:
+        return StepFinder(self._build_audience(), self._bot.runs.collect_live_facts())
 
     def _find_plan(self) -> IssueId | None:
         state = self._bot.state
@@ -193,7 +193,7 @@ class Tutorial:
 
     def _find_position(self) -> PlanPosition | None:
         plan = self._find_plan()
-        return self._build_finder().find_position(plan) if plan else None
+        return self._build_finder().stages.find_position(plan) if plan else None
 
     def _find_proposal(self) -> DraftId | None:
         position = self._find_position()
@@ -201,7 +201,7 @@ class Tutorial:
 
     def _list_turns(self) -> list[Turn]:
         plan = self._find_plan()
-        return self._build_finder().list_turns_with_proposal(plan) if plan else []
+        return self._build_finder().list_turns(plan) if plan else []
 
     def _find_review(self) -> Review | None:
         """Return the plan's review once all its work is there, and ecos has read each push."""

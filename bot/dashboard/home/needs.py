@@ -13,6 +13,8 @@ from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
 from bot.dashboard.signals import build_draft_row, build_entry_row
 from bot.dashboard.submitting import format_item_path
 from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
+from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.wording import StepDescription, describe_step
 from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId
@@ -127,12 +129,21 @@ def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:
     shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
     order = compute_merge_order(shown_pulls, viewer.audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
-    rows = [_build_review_row(steps[pull], viewer, in_plan=pull in pulls_in_plans) for pull in shown_pulls]
+    finder = StepFinder(viewer.audience, viewer.live)
+
+    def describe_next_step(item: IssueId) -> StepDescription:
+        return describe_step(finder.find_step(item), viewer.audience, viewer.audience.state.policy.language)
+
+    rows = [
+        _build_review_row(steps[pull], describe_next_step(pull), viewer, in_plan=pull in pulls_in_plans)
+        for pull in shown_pulls
+    ]
     plans = [
         PlanToReview(
             item=name_item(entry.item, viewer.audience),
             pull_requests=len(entry.pulls),
             worth_a_look=count_doubtful_issues(entry.pulls, viewer.audience),
+            next_step=describe_next_step(entry.item),
         )
         for entry in entries
         if entry.item and entry.pulls
@@ -145,7 +156,7 @@ def list_pulls_to_review(entries: Sequence[Entry]) -> list[IssueId]:
     return [pull for entry in reviews for pull in entry.pulls or [entry.item] if pull]
 
 
-def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> ReviewRow:
+def _build_review_row(step: MergeStep, next_step: StepDescription, viewer: Viewer, *, in_plan: bool) -> ReviewRow:
     state = viewer.audience.state
     pull = step.item
     issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
@@ -163,6 +174,7 @@ def _build_review_row(step: MergeStep, viewer: Viewer, *, in_plan: bool) -> Revi
         merge=_describe_merge_request(pull, viewer),
         in_plan=in_plan,
         worth_a_look=count_doubtful_issues([pull], viewer.audience),
+        next_step=next_step,
     )
 
 

@@ -12,10 +12,11 @@ from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.signals import build_draft_rows
 from bot.features.oversight.awareness.needs import Entry
+from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
+from bot.features.oversight.awareness.next_step.wording import describe_step
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
-from bot.features.oversight.awareness.stage.description import describe_plan_stage
-from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.wording import format_day
@@ -46,7 +47,7 @@ def summarize_plans(viewer: Viewer, *, as_json: bool) -> Iterator[SummarizedPlan
         yield SummarizedPlan(plan, activities[master], plan.build_summary(prediction))
 
 
-def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal], stages: StageFinder) -> PlanRow:
+def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSignal], steps: StepFinder) -> PlanRow:
     plan = summarized.plan
     progressed_at = summarized.activity.progressed_at
     drafts = OPEN_DRAFTS.of(plan.audience.state).values()
@@ -57,11 +58,13 @@ def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSi
         last_progress=format_day(progressed_at) if progressed_at else None,
         risk=_assess_plan_risk(plan, summarized.summary, all_signals),
         drafts=len(build_draft_rows(plan.master, plan.viewer)) if has_draft else 0,
-        stage=describe_plan_stage(plan.master, stages, plan.language),
+        stage=describe_plan_stage(plan.master, steps, plan.language),
     )
 
 
-def list_plans_to_review(plans: Iterable[PlanPresenter], entries: Sequence[Entry]) -> list[PlanToReview]:
+def list_plans_to_review(
+    plans: Iterable[PlanPresenter], entries: Sequence[Entry], steps: StepFinder
+) -> list[PlanToReview]:
     """List the plans with pull requests whose review is among the needs."""
     waiting = {*list_pulls_to_review(entries)}
     pulls_by_plan = {plan: waiting & find_open_pulls(plan) for plan in plans if waiting}
@@ -70,6 +73,7 @@ def list_plans_to_review(plans: Iterable[PlanPresenter], entries: Sequence[Entry
             item=name_item(plan.master, plan.audience),
             pull_requests=len(pulls),
             worth_a_look=count_doubtful_issues(pulls, plan.audience),
+            next_step=describe_step(steps.find_step(plan.master), plan.audience, plan.language),
             is_being_merged=pulls <= _find_pulls_being_merged(plan),
         )
         for plan, pulls in pulls_by_plan.items()

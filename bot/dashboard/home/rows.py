@@ -12,6 +12,7 @@ from bot.dashboard.runs.rows import ProfileRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileList
 from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.features.oversight.awareness.next_step.wording import StepDescription
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem
 
@@ -64,6 +65,7 @@ class ReviewRow:
     in_plan: bool
     """Whether pages show its plan in its place."""
     worth_a_look: int
+    next_step: StepDescription
 
 
 @dataclass(frozen=True)
@@ -73,6 +75,7 @@ class PlanToReview:
     item: NamedItem
     pull_requests: int
     worth_a_look: int
+    next_step: StepDescription
     is_being_merged: bool = False
     """Whether the plan's request to merge waits for each of those pull requests."""
 

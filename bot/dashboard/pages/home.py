@@ -27,9 +27,9 @@ from bot.features.oversight.awareness.needs import (
     list_advice,
     select_brief_entries,
 )
+from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.ranking import list_signals, select_brief_lines
 from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS
-from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -75,7 +75,7 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:
     others = select_brief_lines([signal for signal in all_signals if signal.rule not in NEED_GROUPS])
     entries = collect_needs(all_signals, audience, viewer.live)
     lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(all_signals))
-    stages = StageFinder(audience, viewer.live)
+    steps = StepFinder(audience, viewer.live)
     overview = Overview(
         attention=[build_entry_row(entry, viewer, more) for entry, more in lines],
         stands_back=_describe_wait(NeedKind.STANDS_BACK, entries, viewer),
@@ -83,8 +83,8 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:
         advice=[build_signal_row(line.signal, viewer, line.more) for line in advice],
         signals=[build_signal_row(line.signal, viewer, line.more) for line in others],
         claims=_list_external_agent_claims(viewer),
-        plans_to_review=list_plans_to_review((summarized.plan for summarized in plans), entries),
-        masters=[build_plan_row(plan, all_signals, stages) for plan in plans],
+        plans_to_review=list_plans_to_review((summarized.plan for summarized in plans), entries, steps),
+        masters=[build_plan_row(plan, all_signals, steps) for plan in plans],
     )
     return {
         "overview": overview,

@@ -1,9 +1,8 @@
-"""Sums up the prediction of a merge as the answer to "can I merge?"."""
+"""Lays out for the review page what a merge would come to, with its obstacles and warnings."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
-from enum import StrEnum
+from dataclasses import dataclass, replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
@@ -11,18 +10,16 @@ from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
+from bot.features.oversight.awareness.next_step.step import MergeProspect
 from bot.features.oversight.review.data import NamedItem, ReviewWarning
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.pulls.merging.predicting.listing import MergeListing, judge_completion
-from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import explain_omission
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.findings.kinds import FindingKind
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeStage, find_merge_request
-from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
 
@@ -31,23 +28,6 @@ LISTING_TIMEOUT_SECONDS = 5.0
 _NO_DIFF_TEXT = message(
     "is shown without its diff, which GitHub did not give. Load this page again, or read it there and run `ecos merge`."
 )
-
-
-class MergeAnswer(StrEnum):
-    """The answer to "can I merge?"."""
-
-    MERGED = "merged"
-    MERGING = "merging"
-    INCOMPLETE = "incomplete"
-    """A merge would take a pull request or a commit that the review does not show."""
-    NO_PULL = "no-pull"
-    NO = "no"
-    STOPPED = "stopped"
-    """The last request stopped at these commits, for a cause that may remain, such as a failed test."""
-    IN_PART = "in-part"
-    WITH_WARNINGS = "with-warnings"
-    AFTER_CHECKS = "after-checks"
-    YES = "yes"
 
 
 @dataclass(frozen=True)
@@ -65,7 +45,15 @@ class MergeNotice:
 class MergeOutlook:
     """What would come of a request to merge now."""
 
-    answer: MergeAnswer
+    answer: str
+    """The answer to "can I merge?" in one word, which programs read. See ``_name_answer``."""
+    is_incomplete: bool
+    """Whether a merge would take a pull request or a commit that the review does not show."""
+    is_merged: bool
+    is_under_way: bool
+    has_stopped: bool
+    """Whether the last request stopped at these commits, for a cause that may remain."""
+    awaits_checks: bool
     taken: list[NamedItem]
     """The pull requests that would be merged, in order."""
     can_be_requested: bool
@@ -97,34 +85,28 @@ async def try_fetch_listing(item: IssueId, viewer: Viewer, parts: BotParts) -> J
 
 
 def describe_outlook(
-    item: IssueId,
+    prospect: MergeProspect,
+    prediction: MergePrediction,
     rows: Mapping[IssueId, PullRow],
-    judged: JudgedListing | None,
     audience: Audience,
     *,
     warnings: Sequence[ReviewWarning],
-    has_unread_pull: bool,
+    is_incomplete: bool,
 ) -> MergeOutlook:
-    """Sum up a merge of ``item``, whose review has ``rows``. Without GitHub's answer, use what ecos has read."""
-    if judged:
-        listing, prediction = judged
-        is_merged = listing.is_merged
-    else:
-        prediction = predict_from_state(item, audience)
-        _, is_merged = judge_completion(item, prediction.listed, prediction.left_out, audience)
+    """Describe ``prospect`` for a review that has ``rows``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]
     notices = [MergeNotice(row.item, row.words, row.is_in_verdict) for row in warnings] if listed else []
     notices += (MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff)
-    if has_unread_pull or (judged and _has_unshown_head(listing, rows)):
-        answer = MergeAnswer.INCOMPLETE
-    elif is_merged:
-        answer = MergeAnswer.MERGED
-    else:
-        answer = _choose_answer(prediction, listed, audience.state, has_warnings=bool(notices))
-    return MergeOutlook(
-        answer=answer,
-        taken=[row.item for pull, row in listed.items() if not prediction.will_stop(pull)],
+    is_waiting = any(halted.pull in listed for halted in prediction.halted)
+    outlook = MergeOutlook(
+        answer="",
+        is_incomplete=is_incomplete,
+        is_merged=prospect.is_merged,
+        is_under_way=prospect.requested is not None,
+        has_stopped=prospect.has_stopped,
+        awaits_checks=is_waiting or any(map(_awaits_checks, listed.values())),
+        taken=[row.item for pull, row in listed.items() if pull in prospect.mergeable],
         can_be_requested=bool(listed),
         obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
         warnings=notices,
@@ -132,6 +114,24 @@ def describe_outlook(
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
+    return replace(outlook, answer=_name_answer(outlook))
+
+
+def _name_answer(outlook: MergeOutlook) -> str:
+    """Return the word that sums up ``outlook``: the first of these that applies."""
+    answers = {
+        "incomplete": outlook.is_incomplete,
+        "merged": outlook.is_merged,
+        "merging": outlook.is_under_way,
+        "stopped": outlook.has_stopped,
+        "no": not outlook.taken and bool(outlook.obstacles),
+        "no-pull": not outlook.taken,
+        "in-part": bool(outlook.obstacles),
+        "with-warnings": bool(outlook.warnings),
+        "after-checks": outlook.awaits_checks,
+        "yes": True,
+    }
+    return next(answer for answer, applies in answers.items() if applies)
 
 
 def _count_missing_issues(warnings: Sequence[ReviewWarning], listed: Mapping[IssueId, PullRow]) -> int:
@@ -142,34 +142,8 @@ def _count_missing_issues(warnings: Sequence[ReviewWarning], listed: Mapping[Iss
     return sum(warning.kind in kinds and warning.item not in taken for warning in warnings)
 
 
-def _choose_answer(
-    prediction: MergePrediction, listed: Mapping[IssueId, PullRow], state: State, *, has_warnings: bool
-) -> MergeAnswer:
-    taken = [pull for pull in listed if not prediction.will_stop(pull)]
-    if listed and all(row.is_being_merged for row in listed.values()):
-        return MergeAnswer.MERGING
-    if not taken:
-        return MergeAnswer.NO if listed or prediction.left_out else MergeAnswer.NO_PULL
-    if _has_stopped_at_same_heads(taken, listed, state):
-        return MergeAnswer.STOPPED
-    if prediction.left_out or len(taken) < len(listed):
-        return MergeAnswer.IN_PART
-    if has_warnings:
-        return MergeAnswer.WITH_WARNINGS
-    is_waiting = any(halted.pull in listed for halted in prediction.halted) or any(map(_awaits_checks, listed.values()))
-    return MergeAnswer.AFTER_CHECKS if is_waiting else MergeAnswer.YES
-
-
-def _has_unshown_head(listing: MergeListing, rows: Mapping[IssueId, PullRow]) -> bool:
+def has_unshown_head(listing: MergeListing, rows: Mapping[IssueId, PullRow]) -> bool:
     return any(pull not in rows or rows[pull].head != remote.head_commit for pull, remote in listing.pulls.items())
-
-
-def _has_stopped_at_same_heads(taken: Sequence[IssueId], rows: Mapping[IssueId, PullRow], state: State) -> bool:
-    requests = (find_merge_request(pull, state) for pull in taken)
-    stopped = [pinned for _, pinned in filter(None, requests) if pinned.has_stopped and not pinned.is_mended]
-    return bool(stopped) and all(
-        pinned.head == rows[pinned.pull].head and pinned.stage is not MergeStage.CANCELLED for pinned in stopped
-    )
 
 
 def _awaits_checks(row: PullRow) -> bool:

@@ -5,16 +5,18 @@ from collections.abc import Iterator
 from markdown_it import MarkdownIt
 
 
-def strip_markdown(markdown: str) -> str:
+def strip_markdown(markdown: str, *, keeps_backticks: bool = False) -> str:
     """Convert Markdown to plain text. Links keep their words and lose their URL, and each paragraph becomes a line."""
-    return "".join(_list_plain_text_fragments(markdown)).strip()
+    return "".join(_list_plain_text_fragments(markdown, "`" if keeps_backticks else "")).strip()
 
 
-def _list_plain_text_fragments(markdown: str) -> Iterator[str]:
+def _list_plain_text_fragments(markdown: str, code_mark: str) -> Iterator[str]:
     for block in MarkdownIt().parse(markdown):
         yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
         for token in block.children or ():
-            if token.type != "html_inline":
+            if token.type == "code_inline":
+                yield f"{code_mark}{token.content}{code_mark}"
+            elif token.type != "html_inline":
                 yield "\n" if token.tag == "br" else token.content
         if block.children:
             yield "\n"

@@ -21,7 +21,7 @@ from tests.dashboard.night_harness import WEAKENED, Work, play_night
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.agents.runs.run_harness import PROFILE
-from tests.features.pulls.merging.desk import FIRST, MergeHarness
+from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
 from tests.features.pulls.merging.many_harness import build_wide_store
 from tests.replica.harness import parse_issue_name
 
@@ -86,7 +86,7 @@ def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(run_p
     assert "what ecos has read so far" in summary
     assert "Tests passed" not in summary
     assert "Tests passed" in run_plan(night, "--all")
-    assert json.loads(run_plan(night, "--json")).keys() == {"ok", "message", "review"}
+    assert json.loads(run_plan(night, "--json")).keys() == {"ok", "message", "review", "next_step"}
 
     night.end_checks("failure")
     assert "tests failed" in run_plan(night)
@@ -131,8 +131,9 @@ def test_plan_calls_a_pull_request_merged_before_it_has_read_the_result(has_aske
     while not ((merge := find_merge_request(pull, desk.state)) and merge[1].stage is MergeStage.MERGED):
         desk.step()
     if has_asked_github:  # GitHub no longer lists it.
+        others = tuple(desk.get_item_id(other) for other in PULLS if other != FIRST)
         for module in ("cli.plans.plan_summary", "features.oversight.review.plan_command"):
-            monkeypatch.setattr(f"bot.{module}.predict_from_state", lambda *_: MergePrediction((), (), ()))
+            monkeypatch.setattr(f"bot.{module}.predict_from_state", lambda *_: MergePrediction(others, (), ()))
 
     printed = run_plan(desk, "--all")
 

@@ -35,5 +35,6 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
         "    Verdict: not checked (see above)\n"
         "    Criterion: A part\n\n"
         "Still missing:\n"
-        f"  {later} A part: blocked (waits for {harness.issue})\n"
+        f"  {later} A part: blocked (waits for {harness.issue})\n\n"
+        f"Next: review the work, then run `ecos merge '{harness.plan}'`\n"
     )

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.findings.listing import MergeScope, PlanObjectio
 from bot.features.pulls.merging.predicting.prediction import pin_stored_pull
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
-from bot.findings.stored import has_untested_commits
+from bot.findings.stored import drop_outdated_objections
 from bot.findings.wording import word_finding, word_unshown_names
 from bot.github.evidence.job_log import clean_output
 from bot.orchestrator.say.audience import Audience
@@ -60,20 +60,15 @@ def _select_findings(item: IssueId, pull: IssueId, audience: Audience) -> Iterat
     """Yield the current findings about ``pull`` that concern a repair for ``item``."""
     state = audience.state
     pinned = pin_stored_pull(pull, audience)
-    findings = list_findings(MergeScope([pinned]), audience)
+    findings = drop_outdated_objections(list_findings(MergeScope([pinned]), audience), pull, pinned.head, state)
     is_for_whole_pull = item == pull or has_remark_for_whole_pull(pull, item, state)
-    outdated_issues = {finding.issue for finding in findings if finding.kind is FindingKind.REVIEW_OUTDATED}
-    # A person's push makes a review outdated in that list only once it is tested.
-    has_later_push = has_untested_commits(pull, pinned.head, state)
     for finding in findings:
         if isinstance(finding, PlanObjection):
             narrowed = _narrow_to_repository(finding, pull.repo, state)
             if narrowed.objections and not finding.is_outdated:
                 yield narrowed
         elif finding.kind in _ORIGIN_BY_KIND and (is_for_whole_pull or finding.issue == item):
-            is_before_commit = has_later_push or finding.issue in outdated_issues
-            if not (finding.kind is FindingKind.REVIEWER_OBJECTS and is_before_commit):
-                yield finding
+            yield finding
 
 
 def _narrow_to_repository(finding: PlanObjection, repo: RepoId, state: State) -> PlanObjection:

@@ -6,11 +6,13 @@ from bot.features.oversight.awareness.facts import FOLDS
 from bot.features.oversight.awareness.news import facts as news_facts
 from bot.features.oversight.awareness.news import texts as news_texts
 from bot.features.oversight.awareness.news.worker import TurnAnnouncer
+from bot.features.oversight.awareness.next_step.thread import render_step_in_thread
 from bot.features.oversight.awareness.old_pins import facts as pin_facts
 from bot.features.oversight.awareness.old_pins.worker import OldPinWatcher
 from bot.features.oversight.awareness.signal import SILENCED_RULES
 from bot.features.oversight.awareness.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
-from bot.orchestrator.feature import Feature
+from bot.features.pulls.merging.replies import NEXT_STEP_RENDERERS
+from bot.orchestrator.feature import Extension, Feature
 from bot.state.feature_tables.activity import FREEING_TIMES, IDLE_PERIODS
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
@@ -30,4 +32,5 @@ AWARENESS = Feature(
     log_descriptions=(*LOG_DESCRIPTIONS, *pin_facts.LOG_DESCRIPTIONS, *news_facts.LOG_DESCRIPTIONS),
     rules=(decide_digest, pin_facts.decide_old_pins, news_facts.decide_turns),
     workers=(DigestWriter, OldPinWatcher, TurnAnnouncer),
+    extensions=(Extension(NEXT_STEP_RENDERERS, render_step_in_thread),),
 )

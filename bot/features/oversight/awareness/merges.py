@@ -43,7 +43,7 @@ def find_half_merges(audience: Audience, within: Collection[IssueId] | None) -> 
             yield HalfMerge(plan, tuple(landings), stopped, since)
 
 
-def describe_half_merge(half: HalfMerge, audience: Audience, language: Language) -> Markdown:
+def describe_half_merge(half: HalfMerge, next_step: Markdown, audience: Audience, language: Language) -> Markdown:
     """Say what of a plan is merged, why the rest is not, and how to go on."""
     texts = TEXTS[language]
     landings = LANDINGS.of(audience.state)
@@ -58,8 +58,7 @@ def describe_half_merge(half: HalfMerge, audience: Audience, language: Language)
         stopped.append(texts.not_merged(item=audience.render_item_link(pull), words=words))
     return texts.half_merged(
         item=audience.render_item_link(half.plan) + audience.render_title(half.plan),
-        name=str(audience.render_short_name(half.plan)),
         merged=Markdown(", ").join(merged),
         stopped=Markdown(" ").join(stopped),
-        in_thread=audience.where is not None,
+        step=next_step,
     )

@@ -16,8 +16,11 @@ from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
+from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
+from bot.features.oversight.awareness.next_step.step import NextStep, StepKind
+from bot.features.oversight.awareness.next_step.wording import explain_obstacle, render_step, render_step_reason
 from bot.features.oversight.awareness.open_work import OpenWork
-from bot.features.oversight.awareness.own_pulls import describe_flaw
+from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.ranking import (
     MAX_NAMED_ITEMS,
     TEXTS,
@@ -33,15 +36,13 @@ from bot.features.oversight.awareness.reviews import (
 )
 from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.oversight.awareness.stalls import group_stalls
-from bot.features.plans.drafts.session_quotes import are_quotes_outdated
-from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.harms import find_harmful_landings
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues, list_pulls_with_dropped_work
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
-from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.branches import BRANCHES
@@ -300,6 +301,13 @@ def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: La
     return str(texts.with_more(text=text, more=more))
 
 
+def find_entry_step(entry: Entry, audience: Audience) -> NextStep | None:
+    """Return the next step of the item that ``entry`` wants reviewed or merged. Any other entry is its own step."""
+    if entry.item is None or entry.rule not in (NeedKind.REVIEW, NeedKind.HALF_MERGED):
+        return None
+    return find_step_without_runners(entry.item, audience)
+
+
 def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
     """Render an entry that is about an item, and is no signal."""
     assert entry.item is not None
@@ -311,23 +319,12 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     number = entry.item.number
     in_thread = audience.where is not None
     if entry.half_merge:
-        text = describe_half_merge(entry.half_merge, audience, language)
+        step = render_step(find_step_without_runners(entry.item, audience), audience, language)
+        text = describe_half_merge(entry.half_merge, step, audience, language)
     elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
         text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
-    elif entry.pulls:
-        text = texts.plan_review(
-            item=item,
-            name=str(audience.render_short_name(entry.item)),
-            pulls=_name_items(entry.pulls, audience, language),
-            unfinished=entry.unfinished_count,
-            left_out=Markdown("; ").join(describe_left_out_repositories(entry.item, audience, language)),
-            doubtful=count_doubtful_issues(entry.pulls, audience),
-            address=Markdown(entry.page_url),
-            in_thread=in_thread,
-        )
     elif entry.rule is NeedKind.REVIEW:
-        address = Markdown(entry.page_url or f"{pages}/pull/{number}")
-        text = _describe_review(entry.item, address, audience, language)
+        text = _describe_review_entry(entry, audience, language)
     elif entry.rule is NeedKind.PIN:
         words = describe_pin_stage(entry.item, state.head_commits[entry.item], audience, language)
         text = texts.pin(item=item, words=words or "")
@@ -370,14 +367,58 @@ def _find_run_target(issue: IssueId, audience: Audience) -> IssueId:
     return member.plan if member and audience.can_see_item(member.plan) else issue
 
 
+def _describe_review_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
+    """Render the line for a plan or pull request in review, and its next step if that comes before the merge."""
+    assert entry.item is not None
+    item = entry.item
+    step = find_step_without_runners(item, audience)
+    is_obstructed = step.kind in (StepKind.REPAIR, StepKind.MEND) and not step.omission
+    if entry.pulls:
+        text = _describe_plan_review(item, entry, audience, language)
+    else:
+        repository = audience.state.repositories[item.repo].snapshot.name
+        address = Markdown(entry.page_url or f"{audience.pages}/{repository}/pull/{item.number}")
+        if is_obstructed and step.item == item and (obstacle := explain_obstacle(step, audience, language)):
+            words = Markdown(" ").join((obstacle, render_step(step, audience, language)))
+            return _describe_obstructed_pull(item, words, address, audience, language)
+        text = _describe_review(item, address, audience, language)
+    if not is_obstructed:
+        return text
+    sentences = (text, render_step_reason(step, audience, language), render_step(step, audience, language))
+    return Markdown(" ").join(filter(None, sentences))
+
+
+def _describe_plan_review(plan: IssueId, entry: Entry, audience: Audience, language: Language) -> Markdown:
+    return TEXTS[language].plan_review(
+        item=audience.render_item_link(plan) + audience.render_title(plan),
+        name=str(audience.render_short_name(plan)),
+        pulls=_name_items(entry.pulls, audience, language),
+        unfinished=entry.unfinished_count,
+        left_out=Markdown("; ").join(describe_left_out_repositories(plan, audience, language)),
+        doubtful=count_doubtful_issues(entry.pulls, audience),
+        address=Markdown(entry.page_url),
+        in_thread=audience.where is not None,
+    )
+
+
+def _describe_obstructed_pull(
+    pull: IssueId, words: Markdown, address: Markdown, audience: Audience, language: Language
+) -> Markdown:
+    """Render the line for a pull request that cannot merge. ``words`` follow its name, and say why and what to do."""
+    texts = TEXTS[language]
+    item = audience.render_item_link(pull) + audience.render_title(pull)
+    if merge := find_request_to_show(pull, audience.state):
+        request, pinned = merge
+        return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=words, address=address)
+    return texts.pull_line(item=item, words=words, address=address)
+
+
 def _describe_review(pull: IssueId, address: Markdown, audience: Audience, language: Language) -> Markdown:
     """Render the line which says that ``pull`` waits for a review, or what has become of the request to merge it."""
     texts = TEXTS[language]
     item = audience.render_item_link(pull) + audience.render_title(pull)
     merge = find_request_to_show(pull, audience.state)
     if merge is None:
-        if flaw := describe_flaw(pull, audience, language):
-            return texts.flawed_pull(item=item, words=flaw, address=address)
         approved = bool(get_repair_state(pull, audience.state).approvers)
         doubtful = count_doubtful_issues([pull], audience)
         has_issue = bool(list_issues_worked_on(pull, audience.state, with_inferred=True))
@@ -385,7 +426,7 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
     request, pinned = merge
     stage_text = describe_stage(pinned, audience, language)
     if pinned.is_mended:
-        return texts.mended_merge(item=item, words=stage_text, address=address)
+        return texts.pull_line(item=item, words=stage_text, address=address)
     return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=stage_text, address=address)
 
 
@@ -399,25 +440,6 @@ def _build_review_key(pull: IssueId, state: State) -> str:
             return _build_entry_key(NeedKind.REVIEW, pull, request.entry, pinned.stage)
         case _:
             return _build_entry_key(NeedKind.REVIEW, pull)
-
-
-def find_proposals(audience: Audience, within: Collection[IssueId] | None = None) -> Iterator[tuple[DraftId, Draft]]:
-    """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first.
-
-    A closed plan needs no issues, so its split is left out until the plan is reopened.
-    """
-    state = audience.state
-    for name, draft in sorted(OPEN_DRAFTS.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
-        if draft.item not in state.items or (within is not None and draft.item not in within):
-            continue
-        if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
-            continue  # it is closed once ecos has caught up
-        if draft.purpose is DraftPurpose.SPLIT and not audience.is_open(draft.item):
-            continue
-        is_shown = draft.comment and draft.body and audience.words(draft.body)
-        is_readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
-        if is_shown and is_readable and not are_quotes_outdated(draft, state, audience.words):
-            yield name, draft
 
 
 def is_stopped(item: IssueId, state: State) -> bool:

@@ -1,10 +1,11 @@
 """The replies about merging, and the list of a merge as GitHub shows it."""
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import StrEnum
 from typing import ClassVar
 
 from bot.basics.frozen import replace
+from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
@@ -15,6 +16,7 @@ from bot.features.pulls.merging.findings.shown import (
     render_warning_mark,
 )
 from bot.features.pulls.merging.guards.outages import is_landing_overdue
+from bot.features.pulls.merging.harms import is_visible
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
 from bot.features.pulls.merging.pins.pin_texts import announce_pins
 from bot.features.pulls.merging.pins.rehearsal_texts import (
@@ -26,7 +28,8 @@ from bot.features.pulls.merging.pins.rehearsal_texts import (
 )
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.request.arguments import MAX_DETAILED_PULLS
-from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut
+from bot.features.pulls.merging.request.check_waivers import find_requested_item
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.testing.tested_texts import (
     announce_test,
@@ -66,6 +69,10 @@ class MergeRefusalReason(StrEnum):
     CHANGED = "changed"
     MERGED = "merged"
     NOT_LISTED = "not-listed"
+
+
+NEXT_STEP_RENDERERS = Registry[Callable[[IssueId, Audience, MergePrediction | None], str]]()
+"""The functions that say what comes next at a plan or a pull request. A higher feature knows that."""
 
 
 @kind("merge-release-refused")
@@ -286,9 +293,25 @@ def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> st
     return str(TEXTS[audience.language].tests_announced()) if are_plain else ""
 
 
+def _say_how_to_go_on(
+    pulls: Sequence[PinnedPull], audience: Audience, prediction: MergePrediction | None = None
+) -> str:
+    """Render the next step of the plan or pull request whose request has stopped at ``pulls``."""
+    visible = [pinned.pull for pinned in pulls if is_visible(pinned.pull, audience)]
+    if not visible:
+        return ""
+    item = find_requested_item(visible[0], audience)
+    return " ".join(render(item, audience, prediction) for render in NEXT_STEP_RENDERERS.rows)
+
+
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    ending = say.how_to_go_on() if all(pinned.is_ruled_out for pinned in message.pulls) else say.how_to_cancel()
+    ending: str = say.how_to_cancel()
+    if all(pinned.is_ruled_out for pinned in message.pulls):
+        # No request is recorded then, so only this message knows what GitHub has shown.
+        halted = tuple(HaltedPull(pinned.pull, pinned.stage, pinned.note) for pinned in message.pulls)
+        prediction = MergePrediction(tuple(row.pull for row in halted), message.left_out, halted)
+        ending = _say_how_to_go_on(message.pulls, audience, prediction)
     title = say.accepted(without_ci=_is_without_ci(message.pulls))
     return f"{render_merge_list(title, message, audience)}{ending}"
 
@@ -362,7 +385,7 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
         keys = list_stop_warning_keys((pinned for pinned in pulls if pinned.has_stopped), audience)
         report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(keys))
         keys |= _list_shown_check_keys(pulls)
-        report += f"{say.how_to_go_on()}\n\n{render_warning_mark(keys)}"
+        report += f"{_say_how_to_go_on(pulls, audience)}\n\n{render_warning_mark(keys)}"
     return report.strip()
 
 

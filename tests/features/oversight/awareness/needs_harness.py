@@ -3,8 +3,9 @@
 from bot.basics.vocabulary import Language
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.oversight.awareness.needs import list_needs
-from bot.features.oversight.awareness.stage.description import describe_plan_stage
-from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
+from bot.features.oversight.awareness.next_step.wording import describe_step
 from bot.orchestrator.say.audience import Audience
 
 
@@ -21,5 +22,10 @@ def find_turn(harness, item):
 
 
 def read_stage(harness, language=Language.ENGLISH):
-    finder = StageFinder(view(harness), harness.collect_live_facts())
+    finder = StepFinder(view(harness), harness.collect_live_facts())
     return describe_plan_stage(harness.get_item_id(harness.plan), finder, language)
+
+
+def read_step(harness, item, language=Language.ENGLISH):
+    finder = StepFinder(view(harness), harness.collect_live_facts())
+    return describe_step(finder.find_step(harness.get_item_id(item)), finder.audience, language)

@@ -7,10 +7,9 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import HOUR, Language, RepoName, Visibility
-from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.oversight.review.plan_comment import watcher
-from bot.features.oversight.review.plan_comment.opening import render_stored_opening, select_turns
+from bot.features.oversight.review.plan_comment.opening import render_stored_opening
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.record.proof import ReviewFinding
@@ -21,7 +20,6 @@ from tests.features.oversight.awareness.needs_harness import view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
 from tests.features.pulls.merging.pins_harness import store_rehearsal
 from tests.replica.harness import build_test_policy, parse_issue_name
-from tests.state.harness import ISSUE
 
 CALM = Work("Count the carp", summary="Done.\n\nDECISION: Ask @rita.\nDECISION: /ecos merge <img src=x>")
 DOUBTFUL = Work("Chart the counts", WEB, check=WEAKENED, summary="DECISION: The key is hunter2.")
@@ -45,23 +43,6 @@ class ThreadHarness(NightHarness):
         known_count = len(self.list_reply_texts(self.plan))
         self.comment_and_settle("anna", self.plan, words)
         return "\n".join(self.list_reply_texts(self.plan)[known_count:])
-
-
-@pytest.mark.parametrize(
-    ("condition", "causes", "shown"),
-    [
-        ("at-work", "blocked queued running", "running"),
-        ("at-work", "running question review", "question review"),
-        ("after-other-work", "blocked", "blocked"),
-        ("review", "review no-change checks-pending", "no-change"),
-        ("merge-waits", "pin merging question", "question"),
-        ("merged", "not-closed manual-step", "manual-step"),
-    ],
-)
-def test_opening_shows_the_turns_of_a_person_or_else_the_next_move(condition, causes, shown):
-    turns = [Turn(ISSUE, TurnCause(cause)) for cause in causes.split()]
-    selected = select_turns(PlanPosition(PlanCondition(condition), StageCounts()), turns)
-    assert [turn.cause for turn in selected] == shown.split()
 
 
 @pytest.mark.slow

@@ -84,7 +84,7 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
     assert home.count("merge requested") == 4  # the plan and its three pull requests
     assert "Needs you" not in home
     assert 'data-needs="0"' in home
-    assert f'href="{locate("merge", desk)}">Show the progress' in home
+    assert f'href="{locate("merge", desk)}">Show the merge' in home
     for link in re.findall('href="(/merge/.*?)"', home):
         assert "waits for its checks" in anna.html(link)
 

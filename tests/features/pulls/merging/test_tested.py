@@ -8,7 +8,6 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans import merge as cli
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.pulls.merging.guards.base_queue import MAX_TURN
@@ -206,8 +205,7 @@ def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_
     [row] = desk.ask(ListMerge(FIRST)).request
     assert (row.stage, row.steps[0].state) == ("merged", "skipped")
     assert words in row.note
-    assert cli.drop_announced_gap(row, announcement).note == "is merged."
-    assert cli.drop_announced_gap(row, "") == row
+    assert row.short_note == "is merged."
 
 
 @pytest.mark.parametrize(("outcome", "unchecked"), [("passed", ("lint", "build")), ("base-fails", ())])

@@ -1,9 +1,8 @@
-"""Words the position of a plan for pages and the terminal: its stage, its headline, and the next step."""
+"""Words the position of a plan for pages and the terminal: its stage and its headline."""
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
-from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.position import (
     OBSTRUCTED_CONDITIONS,
     STAGE_BY_CONDITION,
@@ -39,16 +38,10 @@ class StageDescription:
     details: tuple[str, ...]
     """What the headline leaves out, such as "1 dropped"."""
     counts: StageCounts
-    next_text: str
-    """The words on the next button. They are empty if there is nothing to press."""
-    next_path: str
+    next_text: str = ""
+    """The words on the button of the next step, which ``describe_plan_stage`` adds. Without any, there is none."""
+    next_path: str = ""
     """The page of the dashboard to which that button leads."""
-
-
-def describe_plan_stage(plan: IssueId, finder: StageFinder, language: Language) -> StageDescription | None:
-    """Describe where ``plan`` is, or return None if it has no stage, as when only people work on it."""
-    position = finder.find_position(plan)
-    return describe_position(plan, position, finder.audience, language) if position else None
 
 
 def describe_position(
@@ -58,7 +51,6 @@ def describe_position(
     condition = position.condition
     stage = STAGE_BY_CONDITION[condition]
     counts = position.counts
-    next_path = _find_next_path(plan, position, audience)
     awaited = audience.render_short_name(position.awaited) if position.awaited else ""
     plan_count = count_plan(plan, audience.work)
     has_work_left = stage is PlanStage.MERGED and _has_work_left(counts, plan_count)
@@ -86,31 +78,9 @@ def describe_position(
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts, has_total=has_total)),
         details=tuple(details),
         counts=counts,
-        next_text=str(texts.next_button(condition=condition.value, has_work_left=has_work_left)) if next_path else "",
-        next_path=next_path,
     )
 
 
 def _has_work_left(counts: StageCounts, plan_count: PlanCount) -> bool:
     """Return whether anything is open in a plan whose issues are all merged."""
     return bool(counts.unclosed or plan_count.also_open or counts.manual_steps or counts.tasks)
-
-
-def _find_next_path(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
-    item = position.merge or position.awaited or plan
-    target = f"{audience.state.repositories[item.repo].snapshot.name}/{item.number}"
-    match position.condition:
-        case PlanCondition.PLANNING | PlanCondition.FILING:
-            return ""
-        case PlanCondition.PROPOSED:
-            return f"/drafts/{position.proposal}"
-        case PlanCondition.AT_WORK | PlanCondition.WAITING:
-            return "/runs"
-        case PlanCondition.STANDS_STILL | PlanCondition.BRANCH_HARMED:
-            return f"/masters/{target}#needs" if plan in audience.work.masters else "/"
-        case PlanCondition.AFTER_OTHER_WORK:
-            return f"/issues/{target}"
-        case PlanCondition.REVIEW | PlanCondition.WORKFLOWS:
-            return f"/review/{target}"
-        case _:
-            return f"/merge/{target}" if audience.is_open(plan) else ""

@@ -7,7 +7,7 @@ from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.progress import can_merge_go_on
-from bot.features.oversight.awareness.needs import find_proposals
+from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.request.selection import find_parts
@@ -54,16 +54,16 @@ class StageFinder:
         self.audience = audience
         self._work = audience.work
         self._state = audience.state
-        self._turns = TurnFinder(audience.work, live)
+        self.turns = TurnFinder(audience.work, live)
 
     def find_position(self, plan: IssueId) -> PlanPosition | None:
         """Return where ``plan`` is, or None if people work on it, or it was closed unfinished."""
         is_open = self._work.is_open(plan)
-        if is_open and plan in self._turns.items_being_filed:
+        if is_open and plan in self.turns.items_being_filed:
             return PlanPosition(PlanCondition.FILING, StageCounts())
         if not compute_progress(plan, self._work).items:
             return self._find_proposal_position(plan, StageCounts()) if is_open else None
-        if is_open and plan not in self._turns.asked_work:
+        if is_open and plan not in self.turns.asked_work:
             return None
         issues = self._list_issues(plan)
         if not is_open:
@@ -75,15 +75,14 @@ class StageFinder:
         counts = self._count_issues(plan, issues, turns)
         return self._find_open_position(plan, unmerged, counts) if counts.total else None
 
-    def list_turns_with_proposal(self, plan: IssueId) -> list[Turn]:
-        """List the turns in ``plan``. The first is its own, if further issues await an approval."""
-        position = self._find_proposal_position(plan, StageCounts())
-        own = [Turn(plan, TurnCause.PROPOSAL)] if position and position.proposal else []
-        return [*own, *self._list_turns(plan)]
+    def list_proposal_turns(self, plan: IssueId) -> list[Turn]:
+        """List the turn at ``plan`` itself, if further issues await an approval."""
+        position = self._find_proposal_position(plan, StageCounts()) if self._work.is_open(plan) else None
+        return [Turn(plan, TurnCause.PROPOSAL)] if position and position.proposal else []
 
     def _list_turns(self, plan: IssueId) -> list[Turn]:
         """List the turn at each open item of ``plan``."""
-        return [*map(self._turns.find_turn, sorted(find_remaining_items(plan, self._work)))]
+        return [*map(self.turns.find_turn, sorted(find_remaining_items(plan, self._work)))]
 
     def _list_issues(self, plan: IssueId) -> set[IssueId]:
         """List the pieces of ``plan``, with those of each sub-plan in its place."""
@@ -167,7 +166,7 @@ class StageFinder:
             return merge
         if awaited := self._find_awaited_item(contained, turns):
             return proposal or PlanPosition(PlanCondition.AFTER_OTHER_WORK, counts, awaited=awaited)
-        movers = {turn.mover for turn in turns if not counts.ready or self._turns.puts_off_review(turn)}
+        movers = {turn.mover for turn in turns if not counts.ready or self.turns.puts_off_review(turn)}
         if movers & {Mover.AGENT, Mover.RUNNER}:
             return PlanPosition(PlanCondition.AT_WORK, counts)
         if any(turn.cause is TurnCause.WORKFLOWS and turn.item in contained for turn in turns):
@@ -177,7 +176,7 @@ class StageFinder:
         if merge:
             return merge
         is_repair_held = any(turn.pull in own_pulls and not _is_handed_in(turn) and turn.profile for turn in turns)
-        if counts.ready and not is_repair_held and plan not in self._turns.growing_plans:
+        if counts.ready and not is_repair_held and plan not in self.turns.growing_plans:
             return PlanPosition(PlanCondition.REVIEW, counts)
         return proposal or PlanPosition(PlanCondition.STANDS_STILL, counts)
 

@@ -7,6 +7,9 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_equal_turns
+from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
+from bot.features.oversight.awareness.next_step.step import NextStep, StepKind
+from bot.features.oversight.awareness.next_step.wording import render_step
 from bot.features.oversight.awareness.stage.description import describe_position
 from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
@@ -34,24 +37,17 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, drop_outdated_stop
 MAX_TURNS = 50
 MAX_NEXT_TURNS = 3
 MAX_MERGE_LIST_CHARS = 25_000
-_CAUSES_SHOWN_BY_MERGE = (TurnCause.REVIEW, TurnCause.PIN, TurnCause.UNTAKEN_JOB, TurnCause.MERGE_STOPPED)
 _STAGES_BEFORE_REVIEW = (PlanStage.PROPOSED, PlanStage.WORK)
 _KINDS_SHOWN_AS_WORK = (FindingKind.MISSING, FindingKind.MANUAL_STEP)
 _KINDS_SHOWN_AS_TURN = (FindingKind.QUESTION, FindingKind.NO_CHANGE)
 
 
-def select_turns(position: PlanPosition, turns: Sequence[Turn]) -> tuple[Turn, ...]:
-    """Select the turns of a person that the rest of the opening does not show, or else what moves next."""
-    stage = STAGE_BY_CONDITION[position.condition]
-    own = [turn for turn in turns if turn.mover is Mover.PERSON]
-    if stage is PlanStage.REVIEW:
-        own = [turn for turn in own if turn.cause is not TurnCause.REVIEW]
-    elif stage in (PlanStage.MERGING, PlanStage.MERGED):
-        own = [turn for turn in own if turn.cause not in (*_CAUSES_SHOWN_BY_MERGE, TurnCause.NOT_CLOSED)]
-    if own or stage is not PlanStage.WORK:
-        return tuple(own[:MAX_TURNS])
-    mover = min((turn.mover for turn in turns), key=[*Mover].index, default=None)
-    return tuple(turn for turn in turns if turn.mover is mover)[:MAX_NEXT_TURNS]
+def select_turns(step: NextStep) -> tuple[Turn, ...]:
+    """Select the turns that an outlook stores. The same ``step`` follows from them, and the comment shows them."""
+    own_turns = step.turns[: MAX_TURNS if step.mover is Mover.PERSON else MAX_NEXT_TURNS]
+    # The list of a merge says what that waits for.
+    shown_turns = () if step.merge.requested else own_turns
+    return (*shown_turns, *step.other_turns)[:MAX_TURNS]
 
 
 def find_shown_outlook(plan: IssueId, audience: Audience) -> PlanOutlook | None:
@@ -82,17 +78,24 @@ def render_stored_opening(plan: IssueId, audience: Audience) -> str:
 
 def render_opening(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> str:
     """Render the stage of ``plan`` and whose turn it is, and its review once it is ready."""
+    step = find_step_without_runners(plan, audience, outlook.position, outlook.turns)
     status = (_render_turns(outlook.turns, audience), _render_merges(plan, outlook.position, audience))
     if outlook.has_review:
-        summary, *review = _render_review(plan, outlook, audience)
+        summary, *review = _render_review(plan, outlook, step, audience)
         blocks = [summary, *status, *review]
-    elif outlook.position.condition is PlanCondition.MERGED:
+    elif step.kind is StepKind.CLOSE:
         blocks = [say_how_to_close(plan, audience), *status]
     elif STAGE_BY_CONDITION[outlook.position.condition] in _STAGES_BEFORE_REVIEW:
-        blocks = [*status, _render_early_warnings(plan, outlook, audience)]
+        blocks = [_render_own_step(step, audience), *status, _render_early_warnings(plan, outlook, audience)]
     else:
-        blocks = [*status]
+        blocks = [_render_own_step(step, audience), *status]
     return join_blocks((_render_heading(plan, outlook.position, audience), *blocks))
+
+
+def _render_own_step(step: NextStep, audience: Audience) -> str:
+    """Render the words of ``step``, unless it consists of turns or of the wait for a merge, which have sections."""
+    is_in_section = step.kind in (StepKind.APPROVE, StepKind.UNBLOCK, StepKind.WAIT)
+    return "" if is_in_section else render_step(step, audience, audience.language)
 
 
 def render_stage(plan: IssueId, audience: Audience) -> str:
@@ -157,7 +160,7 @@ def _render_early_warnings(plan: IssueId, outlook: PlanOutlook, audience: Audien
     return render_warnings(warnings, audience)
 
 
-def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> Iterator[str]:
+def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience: Audience) -> Iterator[str]:
     """Yield the summary of the review, and then its sections."""
     say = TEXTS[audience.language]
     prediction = predict_from_state(plan, audience)
@@ -170,15 +173,16 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
         for finding in list_warnings(MergeScope(pulls, observed), audience)
         if finding.kind.weight is Weight.UNFINISHED
     ]
-    taken_count = sum(not pinned.has_stopped for pinned in pulls)
     evidence = PlanEvidence(plan, audience)
     is_on = audience.state.policy.merge
     yield say.summary(
         doubts=evidence.summarize_doubts(),
         warnings=len(warnings),
-        taken=taken_count,
-        total=len(pulls) + len(prediction.left_out),
-        is_on=is_on,
+        taken=len(step.merge.mergeable),
+        total=len(step.merge.pulls),
+        has_stopped=step.merge.has_stopped,
+        offers_merge=is_on and step.kind is StepKind.MERGE,
+        step="" if step.kind is StepKind.MERGE else _render_own_step(step, audience),
     )
     yield from evidence.render_sections()
     merge = MergeAccepted(pulls, prediction.left_out, observed)
@@ -188,4 +192,4 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> I
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
     with_old_pins = [pinned.pull for pinned in pulls if pinned.pins]
     names = render_item_names(with_old_pins, audience) if with_old_pins else ""
-    yield say.commands(can_merge=bool(taken_count), is_on=is_on, with_old_pins=names)
+    yield say.commands(can_merge=step.can_merge, is_on=is_on, with_old_pins=names)

@@ -9,7 +9,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, RepoId
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts, get_live_facts
-from bot.features.oversight.awareness.stage.finder import StageFinder
+from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
 from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanStage
 from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
@@ -201,18 +201,18 @@ def _find_outlooks(
     """Find the position and the turns of each plan that has an outlook, or should get one."""
     stored = PLAN_OUTLOOKS.of(state)
     masters = find_master_issues(state)
-    get_finder = cache(lambda repo: StageFinder(make_audience(words, repo), live))
+    get_finder = cache(lambda repo: StepFinder(make_audience(words, repo), live))
     outlooks: dict[IssueId, PlanOutlook | None] = {}
     for plan in sorted({*masters, *stored}):
         if plan not in state.items or not is_adopted(plan.repo, state) or state.is_out_of_reach(plan.repo):
             continue
         finder = get_finder(plan.repo)
-        position = finder.find_position(plan) if plan in masters and finder.audience.is_open(plan) else None
+        position = finder.stages.find_position(plan) if plan in masters and finder.audience.is_open(plan) else None
         if position is None or not position.counts.total:
             outlooks[plan] = None
         # An upgrade edits no roll-up of a plan that was merged before it.
         elif plan in stored or STAGE_BY_CONDITION[position.condition] is not PlanStage.MERGED:
-            turns = select_turns(position, finder.list_turns_with_proposal(plan))
+            turns = select_turns(finder.find_step(plan))
             # Soon after a start, the runners may just not have called yet.
             if not (live.is_starting and any(turn.cause is TurnCause.CATCHING_UP for turn in turns)):
                 outlooks[plan] = PlanOutlook(position, turns)

@@ -110,7 +110,7 @@ def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
     asking = {finding.item for finding in questions}
     findings = [
         *(finding for pull in pulls for finding in _list_work_findings(pulls[pull], issues[pull], audience)),
-        *_list_plan_objections(pulls, audience),
+        *list_plan_objections(pulls, audience),
         *questions,
         *filter(None, (find_pending_change(pull, audience.state) for pull in pulls)),
         *_list_open_wishes(pulls, audience.state),
@@ -163,7 +163,7 @@ def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience:
         yield from list_issue_findings(issue, pinned.pull, audience.state, audience.words, pinned.head)
 
 
-def _list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
+def list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
     """Yield the objections to each plan whose review covers one of ``pulls``, also outdated ones."""
     for plan, review in sorted(PLAN_REVIEWS.of(audience.state).items(), key=lambda row: row[0]):
         if not review.findings or all(pull not in pulls for pull, _ in review.heads):

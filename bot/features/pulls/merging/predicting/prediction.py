@@ -31,7 +31,7 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merge_tests import find_known_failure
+from bot.state.feature_tables.merge_tests import MergeTestOutcome, find_known_failure, list_tests_of_head
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
@@ -53,7 +53,16 @@ def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | Non
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, waivers)
+    _add_tested_conflicts(merge, state)
     return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge, state))
+
+
+def _add_tested_conflicts(merge: MergeFacts, state: State) -> None:
+    """Let a conflict that the last test has met stand in for GitHub's word on whether a pull request can merge."""
+    for pull, facts in merge.pulls.items():
+        test = next(iter(list_tests_of_head(pull, facts.pinned.head, state)), None)
+        if test and test.outcome is MergeTestOutcome.CONFLICT:
+            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
 
 
 async def fetch_prediction(

@@ -169,6 +169,8 @@ class MergeListRow:
     """The sentences that name the checks which its merge does without."""
     is_tested_again: bool = False
     """Whether the stop that it ``will_stop`` at rests on a failed test, which a request runs again."""
+    short_note: str = ""
+    """What to say in place of ``note`` to somebody who has just read the list, if ``note`` repeats that."""
 
 
 MAX_PAUSE_SECONDS = 1_800

@@ -45,6 +45,32 @@ _UNPREDICTABLE_CAUSES = (
 )
 _WAITS_FOR_OTHERS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING)
 _STAGES_ABOUT_CHECKS = (MergeStage.CHECKS_FAILED, MergeStage.PROTECTED, MergeStage.EXPIRED)
+_STAGES_ENDED_BY_ASKING = (
+    MergeStage.NEW_COMMIT,
+    MergeStage.RETARGETED,
+    MergeStage.CLOSED,
+    MergeStage.DRAFT,
+    MergeStage.CHANGES_REQUESTED,
+    MergeStage.MOVED,
+    MergeStage.TURNED_OFF,
+)
+_CAUSES_ENDED_BY_ASKING = (
+    # The next list shows what the last one did not.
+    MergeCause.PINS_CHANGED,
+    MergeCause.BRANCH_UNTESTED,
+    # A prediction shows these if they still hold.
+    MergeCause.TEST_FAILED,
+    MergeCause.DEPENDENCY_STOPPED,
+    MergeCause.DEPENDENT_STOPPED,
+)
+
+
+def ends_by_asking_again(pinned: PinnedPull) -> bool:
+    """Return whether a new request gets past the stop of ``pinned``, unless a prediction shows otherwise."""
+    note = pinned.note
+    if note is None or pinned.stage in _STAGES_ENDED_BY_ASKING:
+        return pinned.stage in _STAGES_ENDED_BY_ASKING
+    return not note.users and (note.cause in _CAUSES_ENDED_BY_ASKING or note.gap is not None or note.has_doubts)
 
 
 def can_recheck(pinned: PinnedPull) -> bool:

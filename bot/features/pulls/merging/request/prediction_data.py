@@ -47,6 +47,11 @@ class HaltedPull:
         """Whether the halt is more than a wait for its turn, which the order shows."""
         return self.note is None or self.note.cause is not MergeCause.TURN
 
+    def is_stage_of(self, pinned: PinnedPull) -> bool:
+        """Return whether a request has stopped or waits at ``pinned`` for just this reason."""
+        note = replace(self.note, is_tested_again=False) if self.note else None
+        return (self.pull, self.stage, note) == (pinned.pull, pinned.stage, pinned.note)
+
 
 @dataclass(frozen=True, slots=True)
 class MergePrediction:

@@ -3,7 +3,14 @@
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.request.selection import is_by_outsider
 from bot.orchestrator.decide.writer_trust import is_known_untrusted
-from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, UntestedReason, find_merge_request
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    PinnedPull,
+    UntestedReason,
+    find_merge_request,
+)
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     is_open_same_repo_pull,
@@ -18,15 +25,17 @@ from bot.work.repairs import is_by_script, will_be_repaired, would_request_start
 from bot.work.status import WorkModel, build_work_for_readers
 
 
-def needs_fix(pinned: PinnedPull) -> bool:
-    """Return whether a conflict, a failed test or a failed check has stopped the merge of ``pinned``."""
-    note = pinned.note
-    if pinned.is_mended:
-        return False
-    if pinned.stage is not MergeStage.CHECKS_FAILED or note is None:
-        return pinned.stage is MergeStage.CONFLICT
+def is_fixable_stop(stage: MergeStage, note: MergeNote | None) -> bool:
+    """Return whether a merge stops for a conflict, a failed test or a failed check, which a new commit can remove."""
+    if stage is not MergeStage.CHECKS_FAILED or note is None:
+        return stage is MergeStage.CONFLICT
     has_failed_check = note.cause is MergeCause.CHECKS_FAILED and bool(note.started_names)
     return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
+
+
+def needs_fix(pinned: PinnedPull) -> bool:
+    """Return whether the merge of ``pinned`` has stopped for something that a new commit can remove."""
+    return not pinned.is_mended and is_fixable_stop(pinned.stage, pinned.note)
 
 
 def is_in_repair(pull: IssueId, state: State) -> bool:

@@ -8,6 +8,7 @@ from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
 from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
+from bot.state.model import State
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -80,12 +81,16 @@ def explain_doubts(pull: IssueId, head: str, audience: Audience, language: Langu
     return _TEXTS[language].doubts_unannounced(doubts=Markdown(" ").join(sentences))
 
 
-def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
-    """Say what the test of a merged pull request has not compared, in the words after its name."""
-    tests = list_finished_tests(pinned.pull, audience.state)
+def find_merged_gap(pinned: PinnedPull, state: State) -> MergeTestGap | None:
+    """Return what the test of a merged pull request has not compared."""
+    tests = list_finished_tests(pinned.pull, state)
     if pinned.stage is not MergeStage.MERGED or not tests:
         return None
     is_current = tests[-1].files[0].commits[0] == pinned.judged_base
-    if is_current and (gap := tests[-1].gap):
-        return _TEXTS[language].merged_with_gap(gap=describe_gap(gap, audience, language))
-    return None
+    return tests[-1].gap if is_current else None
+
+
+def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+    """Say what the test of a merged pull request has not compared, in the words after its name."""
+    gap = find_merged_gap(pinned, audience.state)
+    return _TEXTS[language].merged_with_gap(gap=describe_gap(gap, audience, language)) if gap else None

@@ -62,7 +62,7 @@ from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.request.repair_advice import needs_fix
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.rules import list_cancellations
-from bot.features.pulls.merging.testing.tested_texts import announce_test, announce_update
+from bot.features.pulls.merging.testing.tested_texts import announce_test, announce_update, find_merged_gap
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
@@ -84,7 +84,7 @@ from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
-from bot.state.feature_tables.landings import has_unread_landing, is_held_by_library_branch
+from bot.state.feature_tables.landings import LANDINGS, has_unread_landing, is_held_by_library_branch
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
@@ -285,11 +285,22 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
         row = replace(
             _make_row(pinned, audience, pinned.stage.value),
             note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
+            short_note=_shorten_note(current, state, language),
             steps=list_merge_steps(current, request, state, language),
             awaits_repair=pinned.has_stopped and _awaits_repair(pinned.pull, audience),
         )
         rows.append(row)
     return tuple(rows)
+
+
+def _shorten_note(pinned: PinnedPull, state: State, language: Language) -> str:
+    """Return the bare words of a merge whose test has had just the gap that its list announced, or else nothing."""
+    gap = find_merged_gap(pinned, state)
+    announced = pinned.test_plan.gap
+    is_harmful = pinned.pull in LANDINGS.of(state) and LANDINGS.of(state)[pinned.pull].is_harmful
+    if gap is None or announced is None or is_harmful or set(gap.keys) != set(announced.keys):
+        return ""
+    return str(TEXTS[language].stage(stage=MergeStage.MERGED.value))
 
 
 async def request_merge(

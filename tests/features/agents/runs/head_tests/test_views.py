@@ -6,7 +6,6 @@ import pytest
 
 from bot.cli.client.ledger import LedgerView
 from bot.cli.main import main
-from bot.cli.plans import merge as cli
 from bot.cli.plans.review import describe_checks
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
@@ -15,7 +14,7 @@ from bot.lab.sandbox.model.check_records import NEVER_STARTED
 from bot.record.proof import CommitProof, FileCheck, NewFailures
 from tests.features.agents.runs.head_tests.harness import FAILING, NUMBER, PULL, SOUND, OwnPullHarness, report, take_job
 from tests.features.agents.runs.run_harness import WAZAA
-from tests.features.oversight.awareness.needs_harness import read_needs, view
+from tests.features.oversight.awareness.needs_harness import read_needs, read_step, view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
 from tests.findings.surfaces import Surface, read_terminal
 
@@ -44,12 +43,12 @@ def read_brief(harness):
 @pytest.mark.parametrize(
     ("second_test", "ending"),
     [
-        ({"proof": FAILING}, f"Push a fix to gerivdb/{PULL} before"),
-        ({"outcome": "conflict"}, f"Push a fix to gerivdb/{PULL} before"),
-        ({"proof": SOUND}, "To go on, run this command again."),
+        ({"proof": FAILING}, f"Next: mend what fails in {PULL}"),
+        ({"outcome": "conflict"}, f"Next: resolve the conflict of {PULL}"),
+        ({"proof": SOUND}, f"Next: remove what stops the merge of {PULL}"),
     ],
 )
-def test_failed_test_comes_before_ci_that_never_started_and_the_request_tests_again(second_test, ending, monkeypatch):
+def test_failed_test_comes_before_ci_that_never_started_and_the_request_tests_again(second_test, ending):
     harness = open_pull_with_ci(NEVER_STARTED)
     report(harness, take_job(harness), FAILING)
 
@@ -60,9 +59,7 @@ def test_failed_test_comes_before_ci_that_never_started_and_the_request_tests_ag
     assert "--without-ci" not in row.note
     report(harness, harness.wait_with_runner(20), **second_test)
     harness.wait(20_000)
-    listed = harness.ask(ListMerge(PULL))
-    monkeypatch.setattr(cli, "_show_outcome", lambda merge_list, final_state, message: message)
-    assert ending in cli._report_merge_result(listed, listed)
+    assert read_step(harness, PULL).words.startswith(ending)
 
 
 def test_comment_names_the_failed_test_before_ci_and_has_it_run_again():
@@ -81,9 +78,9 @@ def test_comment_names_the_failed_test_before_ci_and_has_it_run_again():
     ("ci", "result", "words"),
     [
         (NEVER_STARTED, {"outcome": "conflict"}, "has a conflict"),
-        (NEVER_STARTED, {"proof": FAILING}, "fails its tests (`test_vat`): "),
-        (NEVER_STARTED, {}, "has a check that never started (`build`)"),
-        ("failure", {}, "has a failed check (`build`): "),
+        (NEVER_STARTED, {"proof": FAILING}, "fails its tests (`test_vat`). Next: mend what fails"),
+        (NEVER_STARTED, {}, "has a check that never started: `build`"),
+        ("failure", {}, "has a failed check (`build`). Next: mend what fails"),
         ("success", {}, "` waits for your review: "),
     ],
 )
@@ -165,7 +162,7 @@ def test_summary_names_only_the_first_of_many_failed_tests():
     assert "test_vat_39 and 55 more" in " ".join(terminal[Surface.WHOLE_PLAN].replace("`", "").split())
 
 
-@pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: mend what fails"), (SOUND, "Next: mend what holds")])
+@pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: mend what fails"), (SOUND, "Next: remove what stops")])
 def test_next_step_of_a_held_pull_request_is_not_to_watch_it(proof, step, capfd, monkeypatch):
     harness = open_pull_with_ci(NEVER_STARTED)
     report(harness, take_job(harness), proof)
@@ -209,7 +206,7 @@ def test_plan_does_not_offer_the_repair_that_was_asked_for(has_begun):
 
     terminal = read_terminal(harness)
 
-    assert f"Next: wait for the repair of {PULL}" in terminal[Surface.PLAN_SUMMARY]
+    assert ("works on" if has_begun else "no runner is there") in terminal[Surface.PLAN_SUMMARY]
     for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN):
         assert "mend what fails" not in terminal[surface]
 

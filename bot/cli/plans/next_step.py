@@ -1,0 +1,67 @@
+"""Words the next step of an item for ``ecos plan``, ``ecos status`` and the end of ``ecos merge``."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+
+from bot.basics.vocabulary import IssueId
+from bot.cli.client.ledger import LedgerView, open_ledger_view
+from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.cli.output.formatting import collapse_whitespace, strip_github_markup
+from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.step import NextStep
+from bot.features.oversight.awareness.next_step.wording import (
+    StepDescription,
+    describe_step,
+    render_alike_turns,
+    render_step,
+    render_step_reason,
+)
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.why.bot_report import BotReport
+from bot.system.clock import wall_clock
+from bot.system.terminal import get_program_name, shell_join
+from bot.text.equal_diffs import group_equal
+
+
+def build_step_finder(ledger: LedgerView, report: BotReport) -> StepFinder:
+    # Some waits end, or become too long, without a new entry.
+    audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
+    return StepFinder(audience, read_live_facts(report))
+
+
+def describe_step_of(
+    item: IssueId, ledger: LedgerView, report: BotReport | None, prediction: MergePrediction | None = None
+) -> StepDescription | None:
+    """Describe the next step of ``item``. A view of the past has no ``report``, and so no next step."""
+    if report is None or item not in ledger.state.items:
+        return None
+    finder = build_step_finder(ledger, report)
+    return describe_step(finder.find_step(item, prediction), finder.audience, finder.audience.language, _format_command)
+
+
+def read_next_step(environment: Mapping[str, str], name: str) -> StepDescription | None:
+    """Describe the next step of the item ``name`` from the data folder."""
+    with open_ledger_view(environment) as ledger:
+        return describe_step_of(ledger.resolve_item(name), ledger, fetch_bot_report(environment))
+
+
+def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool) -> Iterator[str]:
+    """Yield the lines that say what comes next, and then one for each other thing that needs a person.
+
+    A view that shows the pull requests has the reason for the step already, unless that is at another.
+    """
+    language = audience.language
+    texts = (
+        render_step_reason(step, audience, language) if with_reason or step.is_elsewhere else "",
+        render_step(step, audience, language, _format_command),
+        *(
+            render_alike_turns(turns, audience, language)
+            for turns in group_equal(step.other_turns, lambda turn: turn.cause)
+        ),
+    )
+    yield from (collapse_whitespace(strip_github_markup(text)) for text in texts if text)
+
+
+def _format_command(words: Sequence[str]) -> str:
+    return shell_join((get_program_name(), *words))

@@ -1,0 +1,12 @@
+"""Gives the report of a merge its last sentence. Pure."""
+
+from bot.basics.vocabulary import IssueId
+from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
+from bot.features.oversight.awareness.next_step.wording import render_step
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.orchestrator.say.audience import Audience
+
+
+def render_step_in_thread(item: IssueId, audience: Audience, prediction: MergePrediction | None) -> str:
+    step = find_step_without_runners(item, audience, prediction=prediction)
+    return str(render_step(step, audience, audience.language))

@@ -1,0 +1,154 @@
+"""Words a next step for the terminal, the dashboard and GitHub. Pure."""
+
+from collections.abc import Callable, Sequence
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.head_tests.result import judge_head
+from bot.features.agents.runs.turn import Mover, Turn, TurnCause
+from bot.features.agents.runs.turns.texts import render_turn_with_mover
+from bot.features.oversight.awareness.next_step.step import NextStep, StepKind, find_step_page
+from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS
+from bot.features.pulls.merging.request.prediction_data import HaltedPull
+from bot.features.pulls.merging.texts import PLAN_COMMAND, describe_harm, describe_stage, explain_halt, explain_omission
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_ordering import is_pull
+from bot.state.feature_tables.merges import MergeCause, MergeStage, find_merge_request
+from bot.state.imports import is_filled_by_scan
+from bot.state.views import get_issue_ref
+from bot.text.markdown.strip import strip_markdown
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+
+FormatCommand = Callable[[Sequence[str]], str]
+"""Joins the words after ``ecos`` into a command that the reader can type."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StepDescription:
+    """A next step as JSON and the dashboard's pages have it."""
+
+    kind: StepKind
+    who: Mover | None
+    item: str
+    """The item to act on, or to wait for."""
+    url: str
+    """The address of ``item`` on GitHub."""
+    cause: TurnCause | None
+    can_merge: bool
+    words: str
+    """What to do, or who moves."""
+    reason: str
+    """What stops the merge. A view that shows the pull requests says that already."""
+    button: str
+    """The words on the button that leads to ``path``. Both are empty if there is nothing to press."""
+    path: str
+
+
+def describe_step(
+    step: NextStep, audience: Audience, language: Language, format_command: FormatCommand | None = None
+) -> StepDescription:
+    path = find_step_page(step, audience)
+    button = TEXTS[language].button(
+        kind=step.kind.value,
+        is_plan=not is_pull(step.scope, audience),
+        is_harm=step.is_harm,
+        has_workflows=step.cause is TurnCause.WORKFLOWS,
+        is_merging=step.merge.requested is not None,
+        awaits_other_work=step.mover is Mover.OTHER_WORK,
+    )
+    return StepDescription(
+        kind=step.kind,
+        who=step.mover,
+        item=str(get_issue_ref(audience.state, step.item)),
+        url=audience.format_item_url(step.item),
+        cause=step.cause,
+        can_merge=step.can_merge,
+        words=strip_markdown(render_step(step, audience, language, format_command), keeps_backticks=True),
+        reason=strip_markdown(render_step_reason(step, audience, language), keeps_backticks=True),
+        button=str(button) if path else "",
+        path=path,
+    )
+
+
+def render_step(
+    step: NextStep, audience: Audience, language: Language, format_command: FormatCommand | None = None
+) -> Markdown:
+    """Render the sentence that says what to do next, or who moves. A step that is none has no words."""
+
+    def render_command(verb: str, item: IssueId, *rest: str) -> str:
+        name = str(audience.render_short_name(item))
+        if audience.where:
+            return " ".join(("/ecos", verb, name, *rest))
+        return format_command((verb, name, *rest)) if format_command else " ".join(("ecos", verb, f"'{name}'", *rest))
+
+    doubt = step.doubt
+    requested = step.merge.requested
+    # A wish for a plan needs words, and so does a doubt that names no fault.
+    needs_words = step.kind is StepKind.MERGE or (doubt is not None and doubt.issue is None)
+    repaired = doubt.act_on[0] if doubt else step.item
+    return TEXTS[language].step(
+        kind=step.kind.value,
+        item=audience.render_item_link(step.item),
+        turn=render_alike_turns(step.turns, audience, language) if step.turns else "",
+        is_elsewhere=step.is_elsewhere,
+        doubt=doubt.kind.value if doubt else "",
+        has_conflict=step.halt is not None and step.halt.stage is MergeStage.CONFLICT,
+        is_harm=step.is_harm,
+        is_left_out=step.omission is not None,
+        can_merge=step.can_merge and doubt is not None,
+        merge=render_command("merge", step.scope) if _can_reader_merge(audience) else "",
+        cancel=render_command("merge", requested, "--cancel") if requested else "",
+        repair=render_command("repair", repaired, *(("TEXT",) if needs_words else ())),
+        in_thread=audience.where is not None,
+    )
+
+
+def _can_reader_merge(audience: Audience) -> bool:
+    """Return whether the reader's command to merge leads on. In a terminal, it says how to turn merging on."""
+    state = audience.state
+    return state.policy.merge or not (audience.where or is_filled_by_scan(state))
+
+
+def render_alike_turns(turns: Sequence[Turn], audience: Audience, language: Language) -> Markdown:
+    """Render the first of ``turns``, and count the others with its cause."""
+    first, *others = turns
+    more = sum(turn.cause is first.cause for turn in others)
+    return TEXTS[language].alike(text=render_turn_with_mover(first, audience, language), more=more)
+
+
+def render_step_reason(step: NextStep, audience: Audience, language: Language) -> Markdown:
+    """Render the sentence that says what stops or delays the merge at ``step.item``, if the step is about that."""
+    words = explain_obstacle(step, audience, language)
+    return TEXTS[language].reason(item=audience.render_item_link(step.item), words=words) if words else Markdown()
+
+
+def explain_obstacle(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
+    """Say what stops or delays the merge at ``step.item``, as the rest of a sentence that begins with its name."""
+    if step.is_harm:
+        return describe_harm(step.item, audience, language)
+    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, step.item)}"'
+    if step.omission:
+        return explain_omission(step.omission, audience, language, command)
+    if step.halt is None:
+        return None
+    if step.kind is StepKind.REPAIR:
+        return _name_flaw(step.halt, audience, language)
+    _, pinned = find_merge_request(step.item, audience.state) or (None, None)
+    if pinned and step.halt.is_stage_of(pinned):
+        return describe_stage(pinned, audience, language, command)
+    return explain_halt(step.halt, step.scope, audience, language)
+
+
+def _name_flaw(stop: HaltedPull, audience: Audience, language: Language) -> Markdown:
+    """Name what a repair would mend. The words of the halt itself have further advice, which the step replaces."""
+    texts = TEXTS[language]
+    if stop.note is None or stop.stage is MergeStage.CONFLICT:
+        return texts.has_conflict()
+    if stop.note.cause is MergeCause.CHECKS_FAILED:
+        return texts.has_failed_check(name=stop.note.started_names[0])
+    state = audience.state
+    result = judge_head(stop.pull, state.head_commits.get(stop.pull, ""), state, audience.words)
+    names = result.names[:MAX_NAMED_ITEMS] if audience.may_read_code(stop.pull.repo) else ()
+    return texts.fails_tests(names=names, has_more=result.count > len(names))
