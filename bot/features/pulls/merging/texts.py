@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
-from bot.features.pulls.merging.observed.dropped_work import build_drop_note
+from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
 from bot.features.pulls.merging.outside.texts import explain_user_stop
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.request import facts
@@ -240,6 +240,8 @@ def explain_note(
         is_foreseen=item is not None,
         is_comment=audience.where is not None,
     )
+    if note.cause is MergeCause.DROPPED_WORK and visible and not can_drop_take_out(visible[0], pull, audience.state):
+        return say.dropped_work_mixed(note=values)
     if note.cause is MergeCause.TEST_CONFLICT and note.items:
         return explain_mutual_conflict(note, pull, audience, language)
     if note.cause is MergeCause.TEST_CONFLICT:

@@ -10,8 +10,9 @@ from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.pulls.merging.findings.listing import find_pending_change
+from bot.features.pulls.merging.observed.dropped_work import build_drop_note
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
-from bot.features.pulls.merging.texts import describe_stage
+from bot.features.pulls.merging.texts import describe_stage, explain_note
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from tests.features.agents.repairs.persons_harness import PULL, Desk
@@ -92,6 +93,23 @@ def test_agents_pull_request_of_a_closed_issue_is_a_persons_turn_until_it_is_clo
 
     harness.act_and_settle(acts.CloseIssue, "anna", PULL)
     assert f"#{NUMBER}" not in read_brief(harness)
+
+
+@pytest.mark.parametrize("has_other_work", [False, True])
+def test_drop_is_advised_for_an_issue_closed_as_not_planned_only_if_it_ends_the_pull_request(has_other_work):
+    harness = Conflict()
+    if has_other_work:
+        other = harness.get_item_id(harness.part()).number
+        harness.act(acts.EditIssue("anna", WAZAA, NUMBER, body=f"Closes #{harness.number}\nCloses #{other}"))
+    harness.act(acts.CloseIssue("anna", WAZAA, harness.number, completed=False))
+    harness.settle()
+
+    note = build_drop_note([harness.get_item_id(harness.issue)])
+    words = explain_note(note, harness.pull, view(harness), Language.ENGLISH)
+    turn = render_turn(find_turn(harness, PULL), view(harness), Language.ENGLISH)
+    harness.comment_and_settle("anna", harness.issue, "/ecos drop")
+    assert harness.is_open(PULL) == has_other_work
+    assert ("ecos drop" in words, "ecos drop" in turn) == (not has_other_work, not has_other_work)
 
 
 def test_persons_blocked_pull_request_is_not_in_repair_and_gets_no_offer():

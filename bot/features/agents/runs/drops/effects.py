@@ -7,10 +7,13 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import fetch_plan_effects, is_whole_plan
 from bot.features.agents.runs.joint_rules import find_open_pull
-from bot.features.pulls.merging.observed.dropped_work import fetch_issues_with_work, list_stated_issues
+from bot.features.pulls.merging.observed.dropped_work import (
+    fetch_issues_with_work,
+    has_no_other_work,
+    list_stated_issues,
+)
 from bot.features.pulls.merging.remote.issue_states import fetch_issue
 from bot.features.pulls.merging.remote.remote_repository import fetch_pull
-from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
@@ -70,19 +73,13 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
         elif pull in joint_pulls:
             if await _needs_revert_job(issue, pull, shown.head_commit, state, send):
                 effects = replace(effects, pull=pull)
-        elif pull.repo == issue.repo and has_no_other_work(pull, issue, work):
+        elif has_no_other_work(pull, issue, work):
             effects = replace(effects, pulls_to_close=(*effects.pulls_to_close, pull))
         else:
             return DropEffects(issue, DropRefusal.MIXED_PULL, pull)
     if merged_pull and not (effects.pull or effects.pulls_to_close):
         return DropEffects(issue, DropRefusal.MERGED, merged_pull)
     return effects
-
-
-def has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
-    """Return whether ``pull`` is only for ``issue``. To implement a plan of that issue is no other work."""
-    plans = set(work.find_ancestors(issue)) - list_issues_of_pull(pull, work.state)
-    return list_stated_issues(pull, work.state) <= {issue, *plans}
 
 
 async def _needs_revert_job(issue: IssueId, pull: IssueId, head: str, state: State, send: Send) -> bool:

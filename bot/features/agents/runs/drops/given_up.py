@@ -1,7 +1,7 @@
 """Decides when the closing of a script's issue ends its pull request too. Pure."""
 
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.features.agents.runs.drops.effects import has_no_other_work
+from bot.features.pulls.merging.observed.dropped_work import has_no_other_work
 from bot.findings.foreign_commits import has_foreign_commits
 from bot.state.feature_tables.batches import find_accepted_no_change, find_pull_of_script
 from bot.state.feature_tables.branch_inspections import is_head_unread

@@ -6,7 +6,7 @@ from typing import TypedDict
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
-from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, list_dropped_issues
 from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import COPY_PROFILE
@@ -39,10 +39,12 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
     work = audience.work
     reasons = work.explain_status(turn.item).reasons
+    named_item = _find_item_for_command(turn, audience)
+    is_dropped_work = turn.cause is TurnCause.DROPPED_WORK
     text = TEXTS[language].turn(
         cause=turn.cause.value,
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
-        name=str(audience.render_short_name(_find_item_for_command(turn, audience))),
+        name=str(audience.render_short_name(named_item)),
         repository=str(audience.state.repositories[turn.item.repo].snapshot.name),
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
@@ -54,6 +56,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,
+        can_drop=bool(is_dropped_work and turn.pull and can_drop_take_out(named_item, turn.pull, audience.state)),
         is_practice=audience.state.is_practice,
     )
     return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text

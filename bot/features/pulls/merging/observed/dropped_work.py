@@ -12,12 +12,13 @@ from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import get_branch_inspection, is_head_unread
 from bot.state.feature_tables.drops import DROPS, is_drop_pending, list_pending_drops
-from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.merges import MergeCause, MergeNote
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.table_index import TableIndex
 from bot.work.pulls import list_issues_worked_on
+from bot.work.status import WorkModel, build_work_for_readers
 
 _RUNS_BY_PULL = TableIndex(AGENT_RUNS, lambda _, run: run.pull)
 
@@ -82,6 +83,21 @@ def list_stated_issues(pull: IssueId, state: State) -> set[IssueId]:
     issues |= list_issues_of_pull(pull, state)
     issues |= list_issues_worked_on(pull, state, with_inferred=False)
     return {issue for issue in issues if not is_work_removed(issue, pull, state)}
+
+
+def has_no_other_work(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
+    """Return whether ``pull`` is only for ``issue``, and beside it. To implement its plan is no other work."""
+    if pull.repo != issue.repo:
+        return False
+    plans = set(work.find_ancestors(issue)) - list_issues_of_pull(pull, work.state)
+    return list_stated_issues(pull, work.state) <= {issue, *plans}
+
+
+def can_drop_take_out(issue: IssueId, pull: IssueId, state: State) -> bool:
+    """Return whether ``ecos drop`` ends the work of ``issue`` in ``pull``, by a revert or by closing it."""
+    if list_pull_members(pull, state) or issue in list_pending_drops(pull, state):
+        return True
+    return has_no_other_work(pull, issue, build_work_for_readers(state, issue.repo))
 
 
 def _list_issues_with_work(pull: IssueId, state: State) -> set[IssueId]:
