@@ -87,9 +87,9 @@ def test_pull_request_of_an_agent_stays_open():
 
 def test_pull_request_with_a_persons_commit_stays_open():
     harness = Script()
-    harness.ask_person()
     harness.push_as_person()
     harness.settle()
+    harness.find_conflict()
     harness.close_issue()
 
     assert harness.is_open(PULL)
