@@ -26,7 +26,12 @@ from tests.text.switch_values import OPEN_WALKS, WALKS
 ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
 UNSTARTED = UnstartedChecks((HOSTILE,), HOSTILE)
+REPAIRS = tuple(
+    {"is_promised": is_promised, "is_by_script": is_by_script, "other_way": HOSTILE}
+    for is_promised, is_by_script in ((True, True), (True, False), (False, False))
+)
 CHOSEN: dict[str, tuple[object, ...]] = {
+    **{f"{macro}.repair": REPAIRS for macro in ("stage", "who_resolves", "script_outdated")},
     "state": ("open",),
     "value": ("open",),
     "purpose": tuple(DraftPurpose),
@@ -56,12 +61,13 @@ MERGE_NOTE = {
     **dict.fromkeys(("names", "refs", "running_checks"), (HOSTILE,)),
     "unstarted": UNSTARTED,
     "is_by_agent": True,
-    "repair_offer": HOSTILE,
+    "repair": REPAIRS[-1],
     "is_foreseen": True,
     "is_comment": True,
 }
 MERGE_NOTE_PARTS = (
     "checks_await_pin",
+    "dropped_work_mixed",
     "who_repairs",
     "merge_anyway",
     "still_running",
