@@ -278,7 +278,7 @@ CONFIRMATIONS = {
     "/actions/adopt": message("ecos now keeps GitHub up to date."),
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
-    "/actions/send-comments": message("The agent gets the comments with its next attempt."),
+    "/actions/send-comments": message("The agent gets the open comments and findings with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The proposal is approved. ecos now applies it on GitHub."),

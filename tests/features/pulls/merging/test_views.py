@@ -53,7 +53,7 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
     assert "not merged" in shown
     for view in (brief, plan, shown):
         assert "has a failed check" in view
-    assert "Merge in this order" in shown
+    assert "Merge anyway" in shown
 
     desk.do(acts.Push, FIRST)
     desk.settle()
