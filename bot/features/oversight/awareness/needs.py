@@ -4,19 +4,19 @@ A need is something at which work stops until a person acts. The other signals a
 """
 
 from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, field
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Instant, IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.agents.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
-from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
-from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
+from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import NextStep, StepKind
 from bot.features.oversight.awareness.next_step.wording import explain_obstacle, render_step, render_step_reason
 from bot.features.oversight.awareness.open_work import OpenWork
@@ -109,6 +109,8 @@ class Entry:
     page_url: str = ""
     """The address of the page with the proposal or the review of agents' work, if a dashboard runs."""
     half_merge: HalfMerge | None = None
+    live: LiveFacts = field(default=NO_LIVE_FACTS, compare=False)
+    """What the next step of a review or a merge needs. That is costly, and so is found only for a shown entry."""
 
 
 def list_needs(audience: Audience, live: LiveFacts) -> list[Entry]:
@@ -132,7 +134,7 @@ def collect_needs(
     work = OpenWork(audience)
     state = audience.state
     need_signals = [signal for signal in ranked_signals if signal.rule in BLOCKING_CONCERNS]
-    entries = [*_list_merge_needs(audience, within)]
+    entries = [*_list_merge_needs(audience, live, within)]
     left_behind = {pull for entry in entries if entry.half_merge for pull in entry.half_merge.stopped}
     # Dropped work must first leave its pull request, which has an entry of its own.
     to_take_out = {
@@ -187,7 +189,7 @@ def _build_page_url(path: str, live: LiveFacts) -> str:
     return live.dashboard_url + path if live.dashboard_url else ""
 
 
-def _list_merge_needs(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:
+def _list_merge_needs(audience: Audience, live: LiveFacts, within: Collection[IssueId] | None) -> Iterator[Entry]:
     """Yield an entry for each default branch that a merge has harmed, and for each half-merged plan."""
     for pull, landing in find_harmful_landings(audience, within):
         is_red = landing.findings.health is BranchHealth.RED
@@ -195,7 +197,7 @@ def _list_merge_needs(audience: Audience, within: Collection[IssueId] | None) ->
         yield Entry(_build_entry_key(rule, pull), rule, pull, landing.at)
     for half in find_half_merges(audience, within):
         key = _build_entry_key(NeedKind.HALF_MERGED, half.plan)
-        yield Entry(key, NeedKind.HALF_MERGED, half.plan, half.since, half_merge=half)
+        yield Entry(key, NeedKind.HALF_MERGED, half.plan, half.since, half_merge=half, live=live)
 
 
 def _build_stall_entry(subject: tuple[object, ...], turns: Sequence[Turn], work: OpenWork) -> Entry:
@@ -218,7 +220,7 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
         page_url = _build_page_url(f"/review/{repository}/{item.number}", live)
         if item in own_pulls:
             page_url = page_url if is_agent_pull(item, state) else ""
-            yield Entry(_build_review_key(item, state), NeedKind.REVIEW, item, since, page_url=page_url)
+            yield Entry(_build_review_key(item, state), NeedKind.REVIEW, item, since, page_url=page_url, live=live)
             continue
         yield Entry(
             key=_build_entry_key(NeedKind.REVIEW, item),
@@ -228,6 +230,7 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
             pulls=tuple(own_pulls),
             unfinished_count=count_unfinished_issues(item, finder.work),
             page_url=page_url,
+            live=live,
         )
 
 
@@ -305,7 +308,7 @@ def find_entry_step(entry: Entry, audience: Audience) -> NextStep | None:
     """Return the next step of the item that ``entry`` wants reviewed or merged. Any other entry is its own step."""
     if entry.item is None or entry.rule not in (NeedKind.REVIEW, NeedKind.HALF_MERGED):
         return None
-    return find_step_without_runners(entry.item, audience)
+    return StepFinder(audience, entry.live).find_step(entry.item)
 
 
 def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
@@ -319,7 +322,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     number = entry.item.number
     in_thread = audience.where is not None
     if entry.half_merge:
-        step = render_step(find_step_without_runners(entry.item, audience), audience, language)
+        step = render_step(StepFinder(audience, entry.live).find_step(entry.item), audience, language)
         text = describe_half_merge(entry.half_merge, step, audience, language)
     elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
         text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
@@ -371,7 +374,7 @@ def _describe_review_entry(entry: Entry, audience: Audience, language: Language)
     """Render the line for a plan or pull request in review, and its next step if that comes before the merge."""
     assert entry.item is not None
     item = entry.item
-    step = find_step_without_runners(item, audience)
+    step = StepFinder(audience, entry.live).find_step(item)
     is_obstructed = step.kind in (StepKind.REPAIR, StepKind.MEND) and not step.omission
     if entry.pulls:
         text = _describe_plan_review(item, entry, audience, language)

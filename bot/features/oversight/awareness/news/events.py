@@ -74,7 +74,7 @@ def _split_half_merges(needs: Iterable[Entry]) -> Iterator[Entry]:
             yield entry
             continue
         for pull in entry.half_merge.stopped:
-            yield Entry(entry.key, NeedKind.REVIEW, pull, entry.since)
+            yield Entry(entry.key, NeedKind.REVIEW, pull, entry.since, live=entry.live)
 
 
 def _convert_need(entry: Entry, work: OpenWork) -> Event | None:

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.basics import frozen
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry
 from bot.features.oversight.awareness.news.facts import TurnAnnounced
@@ -55,14 +54,14 @@ def _remove_hidden_items(entry: Entry, audience: Audience) -> Entry | None:
     signal = entry.signal
     if signal and not all(map(audience.can_see_item, signal.evidence)):
         seen = list_need_signals([*filter(audience.can_see_item, (signal.item, *signal.evidence))], audience)
-        alike = (frozen.replace(entry, signal=other) for other in seen if other.rule is signal.rule)
+        alike = (replace(entry, signal=other) for other in seen if other.rule is signal.rule)
         return next(alike, None)
     turns = tuple(
         turn
         for turn in entry.turns
         if audience.can_see_item(turn.item) and audience.can_see_item(turn.pull or turn.item)
     )
-    return frozen.replace(entry, turns=turns) if turns[:1] == entry.turns[:1] else None
+    return replace(entry, turns=turns) if turns[:1] == entry.turns[:1] else None
 
 
 def _render_announcement(message: TurnAnnounced, audience: Audience) -> str:

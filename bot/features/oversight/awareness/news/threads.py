@@ -4,7 +4,6 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from bot.basics import frozen
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.asked_work import find_asked_work
@@ -100,8 +99,9 @@ def _split_off_hidden_pulls(entry: Entry, state: State) -> Iterator[Entry]:
     plan = entry.item
     shown = tuple(pull for pull in entry.pulls if plan and may_readers_know(state, pull.repo, plan.repo))
     if shown or not entry.pulls:
-        yield frozen.replace(entry, pulls=shown)
-    yield from (Entry(entry.key, NeedKind.REVIEW, pull, entry.since) for pull in entry.pulls if pull not in shown)
+        yield replace(entry, pulls=shown)
+    hidden = (pull for pull in entry.pulls if pull not in shown)
+    yield from (Entry(entry.key, NeedKind.REVIEW, pull, entry.since, live=entry.live) for pull in hidden)
 
 
 def _split_stall_by_plan(entry: Entry, threads: Mapping[IssueId, IssueId]) -> Iterator[Entry]:
@@ -115,4 +115,4 @@ def _split_stall_by_plan(entry: Entry, threads: Mapping[IssueId, IssueId]) -> It
         turns_by_plan[None if thread == turn.item else thread].append(turn)
     for plan, turns in turns_by_plan.items():
         key = f"{entry.key}:{plan.repo}#{plan.number}" if plan else entry.key
-        yield frozen.replace(entry, key=key, item=turns[0].item, turns=tuple(turns))
+        yield replace(entry, key=key, item=turns[0].item, turns=tuple(turns))
