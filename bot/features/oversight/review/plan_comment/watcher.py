@@ -1,6 +1,6 @@
 """Logs each change of what the roll-up of a plan for agents opens with."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import cache, partial
 
@@ -69,6 +69,8 @@ class OutlookWatcher(FeatureWorker):
         self._is_looking = False
         self._cache: dict[IssueId, _CachedFindings] = {}
         self._commented: set[IssueId] = set()
+        self._followed_plans: set[IssueId] = set()
+        """The plans that have had an outlook. One has none for a moment if its last issue closes before its merge."""
 
     @property
     def busy(self) -> bool:
@@ -123,7 +125,8 @@ class OutlookWatcher(FeatureWorker):
         try:
             state = context.state
             make_audience = partial(_make_audience, state, context.pages, context.now)
-            find = partial(_find_outlooks, state, get_live_facts(context), make_audience)
+            self._followed_plans.update(PLAN_OUTLOOKS.of(state))
+            find = partial(_find_outlooks, state, get_live_facts(context), self._followed_plans, make_audience)
             is_large = len(state.links) >= MANY_LINKS
             outlooks = await context.render_in_thread(find) if is_large else find(context.words)
             for plan, outlook in outlooks.items():
@@ -196,7 +199,11 @@ def _make_audience(state: State, pages: str, now: Instant, words: TextLookup, re
 
 
 def _find_outlooks(
-    state: State, live: LiveFacts, make_audience: Callable[[TextLookup, RepoId], Audience], words: TextLookup
+    state: State,
+    live: LiveFacts,
+    followed_plans: Collection[IssueId],
+    make_audience: Callable[[TextLookup, RepoId], Audience],
+    words: TextLookup,
 ) -> dict[IssueId, PlanOutlook | None]:
     """Find the position and the turns of each plan that has an outlook, or should get one."""
     stored = PLAN_OUTLOOKS.of(state)
@@ -211,7 +218,7 @@ def _find_outlooks(
         if position is None or not position.counts.total:
             outlooks[plan] = None
         # An upgrade edits no roll-up of a plan that was merged before it.
-        elif plan in stored or STAGE_BY_CONDITION[position.condition] is not PlanStage.MERGED:
+        elif plan in followed_plans or STAGE_BY_CONDITION[position.condition] is not PlanStage.MERGED:
             turns = select_turns(finder.find_step(plan))
             # Soon after a start, the runners may just not have called yet.
             if not (live.is_starting and any(turn.cause is TurnCause.CATCHING_UP for turn in turns)):
