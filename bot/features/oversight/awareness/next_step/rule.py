@@ -26,6 +26,7 @@ _CAUSES_LEFT_TO_JUDGE = (
     TurnCause.MERGE_STOPPED,
 )
 """The causes at a pull request whose work is handed in. From then on, the judge of its merge says more."""
+_STAGES_ABOUT_RIGHTS = (MergeStage.FORBIDDEN, MergeStage.NO_RIGHT, MergeStage.PUSHERS_UNKNOWN)
 REPAIRABLE_DOUBTS = (
     FindingKind.NEW_FAILURES,
     FindingKind.BROKEN_FILES,
@@ -155,9 +156,9 @@ class _StepChooser:
         waits = {row.pull: row.wait for row in self._facts.pulls if row.wait}
         for turn in self._facts.turns:
             if turn.pull in waits and turn.cause is TurnCause.PIN:
-                return self._build_step(kind=StepKind.MEND, item=turn.pull, halt=waits[turn.pull])
+                return self._build_step(kind=StepKind.MEND, item=turn.pull, turns=(turn,), halt=waits[turn.pull])
             if turn.pull in waits and turn.cause in (TurnCause.UNTAKEN_JOB, TurnCause.DROPPED_WORK):
-                return self._build_step(kind=StepKind.UNBLOCK, item=turn.item, turns=(turn,))
+                return self._unblock(turn, self._facts.turns)
         pull, wait = next(iter(waits.items()))
         return self._build_step(kind=StepKind.WAIT, item=pull, turns=(Turn(pull, TurnCause.MERGING, pull),), halt=wait)
 
@@ -183,12 +184,16 @@ class _StepChooser:
             step = self._find_other_step(turn.pull)
             # A pull request that waits for other work is no step yet.
             return replace(step, turns=(turn,)) if step and step.mover is Mover.PERSON and not step.omission else None
-        alike = tuple(other for other in turns if other.cause is turn.cause)
-        return self._build_step(kind=StepKind.UNBLOCK, item=turn.item, turns=alike)
+        return self._unblock(turn, turns)
+
+    def _unblock(self, turn: Turn, turns: Sequence[Turn]) -> NextStep:
+        """Return the step at ``turn``, with those of ``turns`` that have the same remedy."""
+        alike = tuple(other for other in turns if other.cause is turn.cause and other != turn)
+        return self._build_step(kind=StepKind.UNBLOCK, item=turn.item, turns=(turn, *alike))
 
     def _remove_stop(self) -> NextStep | None:
         """Return the step at the first pull request that stops for a cause of its own."""
-        stops = [stop for row in self._facts.pulls if not row.omission and (stop := row.stop or row.last_stop)]
+        stops = [stop for row in self._facts.pulls if not row.omission and (stop := _choose_stop(row))]
         stop = min(stops, key=_is_caused_by_other_pull, default=None)
         if stop is None:
             return None
@@ -230,6 +235,12 @@ class _StepChooser:
     def _follow_pulls(self, pulls: Sequence[IssueId]) -> NextStep | None:
         steps = filter(None, map(self._find_other_step, pulls))
         return next((step for step in steps if step.kind is not StepKind.NONE), None)
+
+
+def _choose_stop(row: PullStanding) -> HaltedPull | None:
+    """Return the stop to name. A missing right comes first, as for the judge, and only a request shows it to all."""
+    lacks_right = row.last_stop is not None and row.last_stop.stage in _STAGES_ABOUT_RIGHTS
+    return row.last_stop if lacks_right else row.stop or row.last_stop
 
 
 def _is_caused_by_other_pull(stop: HaltedPull) -> bool:

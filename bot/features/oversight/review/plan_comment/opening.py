@@ -46,7 +46,7 @@ def select_turns(step: NextStep) -> tuple[Turn, ...]:
     """Select the turns that an outlook stores. The same ``step`` follows from them, and the comment shows them."""
     own_turns = step.turns[: MAX_TURNS if step.mover is Mover.PERSON else MAX_NEXT_TURNS]
     # The list of a merge says what that waits for.
-    shown_turns = () if step.merge.requested else own_turns
+    shown_turns = () if step.merge.requested and step.kind is StepKind.WAIT else own_turns
     return (*shown_turns, *step.other_turns)[:MAX_TURNS]
 
 

@@ -72,6 +72,12 @@ CASES = {
         APP,
         False,
     ),
+    "missing right beside a failed test": (
+        make_facts(PullStanding(APP, stop=FAILED_TEST, last_stop=HaltedPull(APP, MergeStage.FORBIDDEN))),
+        "mend",
+        APP,
+        False,
+    ),
     "objection": (
         make_facts(PullStanding(APP, doubts=make_doubt(FindingKind.REVIEWER_OBJECTS))),
         "repair",
@@ -116,6 +122,16 @@ CASES = {
         ),
         "mend",
         APP,
+        True,
+    ),
+    "merge that waits for a runner": (
+        make_facts(
+            PullStanding(APP, wait=HaltedPull(APP, MergeStage.WAITING)),
+            requested=PLAN,
+            turns=(Turn(ISSUE, TurnCause.UNTAKEN_JOB, APP),),
+        ),
+        "unblock",
+        ISSUE,
         True,
     ),
     "dependency on a pull request outside": (
@@ -206,7 +222,7 @@ def test_turn_of_a_person_that_the_merge_does_not_end_is_named_beside_it():
     assert (step.mover, step.other_turns) == (Mover.PERSON, (QUESTION,))
 
 
-@pytest.mark.parametrize("name", [name for name in CASES if name != "merge that waits for a release"])
+@pytest.mark.parametrize("name", CASES)
 def test_same_step_follows_from_the_turns_that_a_plans_comment_stores(name):
     facts = CASES[name][0]
     step = choose(facts)
