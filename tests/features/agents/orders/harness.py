@@ -38,7 +38,9 @@ class OrderHarness(RunHarness):
     ``changes`` has the digest of what would change in each repository. The copies in ``edited`` have local changes.
     """
 
-    def __init__(self, option=COPY, *, changes=(), edited=(), home="WAZAA", text="Use the shared hook.", polls=False):
+    def __init__(
+        self, option=COPY, *, changes=(), edited=(), home="WAZAA", text="Use the shared hook.", polls=False, **more
+    ):
         store = build_wide_store(f"shop-{number}" for number in range(3))
         course = SimulationSettings()
         self.patience = 3 * MINUTE if polls else MINUTE
@@ -46,7 +48,7 @@ class OrderHarness(RunHarness):
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             store = replace(store, user_tokens=store.user_tokens.update(tokens))
             course = SimulationSettings(limits=ReplicaLimits(polling=PollingSettings()), token="ghp_anna")
-        super().__init__(store=store, course=course, needs_label=True)
+        super().__init__(store=store, course=course, needs_label=True, **more)
         self.changes, self.edited, self.faults = dict(changes), set(edited), {}
         self.source_commit = "a" * 40
         self.looks = []
