@@ -14,8 +14,6 @@ from bot.text.templates import Markdown
 _MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a proposal, together with its caption."""
 _ISSUE_BLOCK = re.compile(r"^(`{3,})text\n(?P<content>.*?)\n\1$", re.MULTILINE | re.DOTALL)
-_REPEATED_FIELD = re.compile(r"(?:repository|dépôt):[^,]*$|(?:needs|dépend de|lines|lignes):|[^:]*:$")
-"""Matches a field of an issue's block that is in the table, that its passages include, or that is empty."""
 _ISSUE_CHECKLIST = re.compile(r"(?:^- \[[ x]\] N[0-9]+ .*\n)+", re.MULTILINE)
 
 
@@ -62,17 +60,30 @@ def _strip_repetitions(details: str) -> str:
 
 def _strip_repeated_fields(block: re.Match[str]) -> str:
     fields, _, body = block["content"].partition("\n\n")
-    language = Language.FRENCH if fields.startswith("dépôt:") else Language.ENGLISH
-    other_fields = (_explain_field(field, language) for field in fields.split("\n") if not _REPEATED_FIELD.match(field))
+    language = comment.find_block_language(fields)
+    other_fields = (_explain_field(field, language) for field in fields.split("\n") if not _is_repeated(field))
     return format_code_block("\n".join((*other_fields, "", body)).strip())
+
+
+def _is_repeated(field: str) -> bool:
+    """Return whether a field of an issue's block is in the table, is included in its passages, or is empty."""
+    name, colon, value = field.partition(":")
+    match comment.identify_field(name):
+        case "repository":
+            return "," not in value  # The table abridges several.
+        case "needs" | "lines":
+            return True
+        case _:
+            return bool(colon) and not value
 
 
 def _explain_field(field: str, language: Language) -> str:
     """Return a sentence in place of a field whose name says too little, and any other field as it is."""
-    match field.split(": ", 1):
-        case ["passages", value]:
+    name, _, value = field.partition(": ")
+    match comment.identify_field(name):
+        case "passages":
             return TEXTS[language].field_passages(lines=Markdown(value))
-        case ["overwrite" | "écraser", value]:
+        case "overwrite":
             return TEXTS[language].field_overwrite(version=Markdown(value))
         case _:
             return field

@@ -144,6 +144,18 @@ def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: La
     return "\n\n".join((f"### {issue.key}", *remarks, format_code_block(content)))
 
 
+def identify_field(name: str) -> str:
+    """Return the English name of the field that a block calls ``name`` in any language, or nothing if it is none."""
+    position = _FIELD_POSITIONS.get(name.strip().casefold())
+    return "" if position is None else _FIELD_NAMES[Language.ENGLISH][position]
+
+
+def find_block_language(content: str) -> Language:
+    """Return the language of an issue's block, by the name of its first field."""
+    name = content.partition(":")[0].strip().casefold()
+    return next((language for language, names in _FIELD_NAMES.items() if name in names), Language.ENGLISH)
+
+
 def join_field_names(language: Language) -> str:
     """Return the names of the fields of an issue's block in ``language``, separated by commas."""
     return ", ".join(_FIELD_NAMES[language])
