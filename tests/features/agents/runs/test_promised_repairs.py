@@ -7,14 +7,18 @@ import pytest
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
+from bot.features.agents.runs.head_tests.check import render_tests_check
+from bot.features.agents.runs.head_tests.result import HeadOutcome, HeadResult
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.pulls.merging.findings.listing import find_pending_change
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
 from bot.features.pulls.merging.texts import describe_stage, explain_note
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from tests.features.agents.orders.harness import SCRIPT, OrderHarness
 from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.agents.runs.waits_harness import read_brief
@@ -133,3 +137,23 @@ def test_turn_in_a_practice_names_no_command_that_starts_the_real_installation(c
     audience = view(harness)
     audience.state.app = replace(audience.state.app, is_practice=True)
     assert not STARTS_REAL_ECOS.search(render_turn(turn, audience, language))
+
+
+@pytest.mark.parametrize(("change", "is_advised"), [("nothing", True), ("issue closed", False)])
+def test_failed_check_advises_a_repair_only_if_an_agent_would_take_it(change, is_advised):
+    harness = Conflict()
+    CHANGES[change](harness)
+    harness.settle()
+
+    check = render_tests_check(harness.pull, "head", HeadResult(HeadOutcome.FAILED), view(harness))
+    assert ("/ecos repair" in check.summary, "push a fix" in check.summary) == (is_advised, not is_advised)
+
+
+def test_unanswered_comment_on_a_scripts_pull_request_is_not_to_be_sent_to_an_agent():
+    harness = OrderHarness(SCRIPT, changes={"shop-0": "first"})
+    harness.pass_weeks()
+    pull = harness.open_pull()
+    harness.comment_and_settle("anna", pull, "Use metres.")
+
+    (warning,) = (row for row in harness.ask(ListMerge(pull)).warnings if row.quote)
+    assert "Send it to an agent" not in str(warning)

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.result import HeadOutcome, HeadResult, judge_head
 from bot.features.pulls.checks.check_run_builder import skip_unneeded_write
 from bot.features.pulls.checks.facts import TESTS_CHECK
+from bot.features.pulls.merging.request.repair_advice import may_ask_agent
 from bot.findings.markdown import render_remarks
 from bot.findings.remark import Remark
 from bot.github.writes.check_run import TESTS_CHECK_NAME, CheckRun, Conclusion, settle_check_run, write_check_run
@@ -92,7 +93,12 @@ def render_tests_check(pull: IssueId, commit: str, result: HeadResult, audience:
     title = f"{words} {', '.join(named)}".strip()
     remark = Remark(words, result.names, name_count=result.count if result.names else 0)
     name = get_issue_ref(audience.state, pull)
-    step = say.next_step(outcome=result.outcome.value, name=str(name))
+    step = say.next_step(
+        outcome=result.outcome.value,
+        name=str(name),
+        has_agent=may_ask_agent(pull, audience.state),
+        is_practice=audience.state.is_practice,
+    )
     is_pending = result.outcome is HeadOutcome.PENDING
     run = CheckRun(
         name=TESTS_CHECK_NAME,

@@ -21,9 +21,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
 from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses
+from bot.work.repairs import is_by_script
 
 MAX_SHOWN_CHARS = 2_000
 
@@ -121,12 +123,18 @@ def _wait_for_any(recipients: Sequence[Recipient], comment: ThreadComment) -> _W
     )
 
 
+def _is_work_of_script(item: IssueId, state: State) -> bool:
+    """Return whether the issue or pull request ``item`` is done by a script, which reads no comment."""
+    return bool(find_script(item, state)) or is_by_script(item, state)
+
+
 def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: State) -> Iterator[JudgedComment]:
     deliveries = [map_delivered_versions(recipient.issue, state) for recipient in thread.recipients]
     for comment in comments:
         waits = [*_list_waits(comment, thread, state)]
         is_sent = bool(waits) and all(wait.is_sent for wait in waits)
-        send_to = tuple(dict.fromkeys(item for wait in waits for item in wait.send_to))
+        addresses = dict.fromkeys(item for wait in waits for item in wait.send_to)
+        send_to = tuple(item for item in addresses if not _is_work_of_script(item, state))
         version = comment.version
         tokens = sorted(delivered[version][0].token for delivered in deliveries if version in delivered)
         text = strip_hidden_text(comment.body).strip()
