@@ -23,7 +23,7 @@ from bot.dashboard.starting.buttons import (
     may_start_agents,
     record_together_choice,
 )
-from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, find_file
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
@@ -142,7 +142,8 @@ async def _handle_split_file(viewer: Viewer, request: Request) -> str:
     try:
         item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
     except FileRefused as refusal:
-        raise UserMistake(SPLIT_REFUSAL_TEXTS[refusal.reason]) from None
+        text = SPLIT_REFUSAL_TEXTS[refusal.reason]
+        raise UserMistake(adapt_refusal_to_practice(text, refusal.reason, viewer)) from None
     return f"/issues/{format_item_path(viewer, item)}"
 
 

@@ -18,6 +18,7 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text, want
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
 from bot.commands.parser import parse_terminal_command
+from bot.config.variables import is_in_practice
 from bot.features.agents.proposals.comment import WrittenIssue, parse_proposal
 from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
 from bot.features.agents.runs.operations import TOGETHER
@@ -93,7 +94,7 @@ def approve_draft(
     for wait in split.waits if shows_checks else ():
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
-        why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value)
+        why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value, is_practice=is_in_practice(environment))
         _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
         raise UserMistake(_NOT_APPROVED)

@@ -27,7 +27,7 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
-from bot.config.variables import NO_AGENT
+from bot.config.variables import NO_AGENT, is_in_practice
 from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.proposals.texts import EmptyPlanClosed
 from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
@@ -159,7 +159,7 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
             address = describe_proposal_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply = _add_model_failure(report[0], reply)
+        reply = _add_model_failure(report[0], reply, is_practice=is_in_practice(environment))
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
@@ -170,7 +170,7 @@ def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
     return draft.agent if draft and draft.agent != NO_AGENT else ""
 
 
-def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandReply:
+def _add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice: bool = False) -> CommandReply:
     """Return ``reply`` with why the model was not used, unless it already says so, and with the error itself.
 
     Only the operator may read that error.
@@ -178,7 +178,9 @@ def _add_model_failure(report: CrewReported, reply: CommandReply) -> CommandRepl
     if report.trouble and report.fault is CrewFault.ABSENT:
         return _add_install_command(report.trouble, reply)
     paragraphs = []
-    reason = explain_crew_fault(report.fault, report.flaws) if report.body and report.fault else ""
+    reason = (
+        explain_crew_fault(report.fault, report.flaws, is_practice=is_practice) if report.body and report.fault else ""
+    )
     if reason not in reply.get("text", ""):
         paragraphs.append(f"This proposal was made without the model, because {reason}.")
     if report.trouble:

@@ -6,7 +6,7 @@ import httpx
 
 from bot.basics.errors import Misconfigured
 from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, READS_CODE_VARIABLE, read_crew_settings
-from bot.config.variables import read_variables_with_defaults
+from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import EXTRACTIVE, ModelSettings
 from bot.system.network.clients import create_client
@@ -85,16 +85,20 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
         return None
     address = str(resolve_model_route(model).base_url).rstrip("/")
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
+    address_hint = key_hint = _CHANGE_MODEL_HINT
+    if is_in_practice(environment):
+        address_hint = "ECOS_LLM_BASE_URL before you start the practice"
+        key_hint = f"{KEY_VARIABLE} before you start the practice"
     try:
         async with create_client(address, timeout=TIMEOUT_SECONDS) as client:
             response = await client.get(f"{address}/models", headers=headers)
     except (ConnectionBlocked, Misconfigured) as blocked:
         return f"The model at {address} cannot be reached: {blocked}."
     except (httpx.HTTPError, httpx.InvalidURL, UnicodeError):
-        return f"The model does not answer at {address}: start it, or correct the address with {_CHANGE_MODEL_HINT}."
+        return f"The model does not answer at {address}: start it, or correct the address with {address_hint}."
     if response.status_code in (401, 403):
-        return f"The model at {address} refuses the key: correct it, or name its variable with {_CHANGE_MODEL_HINT}."
+        return f"The model at {address} refuses the key: correct it, or name its variable with {key_hint}."
     is_page = response.headers.get("content-type", "").startswith("text/html")
     if response.status_code == 404 or is_page:
-        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {_CHANGE_MODEL_HINT}."
+        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {address_hint}."
     return None

@@ -14,7 +14,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.dashboard.page import BotParts, Forbidden, FormPage, Request, Viewer
 from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
 from bot.dashboard.starting.command_rows import restore_edited_commands
-from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice
 from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.translation import message
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanPreview
@@ -104,7 +104,8 @@ async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
         async with request.parts.get_shared(_create_lock):
             return await _preview_or_split(viewer, request, typed)
     except FileRefused as refusal:
-        error = _REFUSAL_TEXTS.get(refusal.reason, _NOT_WRITTEN_TEXT)
+        text = _REFUSAL_TEXTS.get(refusal.reason, _NOT_WRITTEN_TEXT)
+        error = adapt_refusal_to_practice(text, refusal.reason, viewer)
         status = 403 if refusal.reason is FileRefusalReason.NO_RIGHT else 400
         return _show_box(viewer, typed, status=status, error=error, subject=refusal.subject)
     except UserMistake as mistake:

@@ -98,7 +98,9 @@ def render_proposal(
         flaws = rendered.flaws
     if brief.wish:  # only a model can meet it
         return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
-    failure_reason = fault and explain_crew_fault(fault, flaws, audience.language)
+    failure_reason = fault and explain_crew_fault(
+        fault, flaws, audience.language, is_practice=audience.state.is_practice
+    )
     has_details = fault not in (None, CrewFault.ABSENT)
     signature = say.by_lines(why=failure_reason or "", has_details=has_details)
     if finished.agent:

@@ -77,7 +77,8 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault_note = draft.fault and texts.template_used(
-        why=texts.why_failed(fault=draft.fault.value), has_details=draft.fault is not CrewFault.ABSENT
+        why=texts.why_failed(fault=draft.fault.value, is_practice=audience.state.is_practice),
+        has_details=draft.fault is not CrewFault.ABSENT,
     )
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault_note = None
@@ -234,10 +235,12 @@ def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
     return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
 
 
-def explain_crew_fault(fault: CrewFault, flaws: Sequence[str] = (), language: Language = Language.ENGLISH) -> Markdown:
+def explain_crew_fault(
+    fault: CrewFault, flaws: Sequence[str] = (), language: Language = Language.ENGLISH, *, is_practice: bool = False
+) -> Markdown:
     """Explain the cause of ``fault``, with the ``flaws`` of a refused answer. No word of a model is in it."""
     texts = TEXTS[language]
-    why = texts.why_failed(fault=fault.value)
+    why = texts.why_failed(fault=fault.value, is_practice=is_practice)
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
@@ -252,8 +255,13 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
             most=MAX_CHOSEN_REPOSITORIES,
             is_public=is_public,
             nearest=nearest,
+            is_practice=audience.state.is_practice,
         )
-    reason = explain_crew_fault(message.fault, message.flaws, audience.language) if message.fault else message.trouble
+    reason = message.trouble
+    if message.fault:
+        reason = explain_crew_fault(
+            message.fault, message.flaws, audience.language, is_practice=audience.state.is_practice
+        )
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
     return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)

@@ -141,7 +141,11 @@ def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[s
 def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) -> str:
     """Render the title and first paragraphs of a proposal that has no new issues."""
     say = TEXTS[audience.language]
-    failure_reason = explain_crew_fault(proposal.fault, proposal.flaws, audience.language) if proposal.fault else ""
+    failure_reason = (
+        explain_crew_fault(proposal.fault, proposal.flaws, audience.language, is_practice=audience.state.is_practice)
+        if proposal.fault
+        else ""
+    )
     paragraphs = (f"## {say.title()}", proposal.signature, say.only_dependencies(why=failure_reason))
     return "\n\n".join(filter(None, paragraphs))
 

@@ -21,7 +21,7 @@ _GITHUB_PROBLEMS = (
 """The problems that only the bot finds. Their usual sentences tell of no machine."""
 
 
-def render_preflight(preflight: Preflight, language: Language) -> str:
+def render_preflight(preflight: Preflight, language: Language, *, is_practice: bool = False) -> str:
     """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
     texts = TEXTS[language]
     names = preflight.repositories
@@ -47,6 +47,7 @@ def render_preflight(preflight: Preflight, language: Language) -> str:
         warnings=warnings[:MAX_WARNINGS],
         more=len(warnings[MAX_WARNINGS:]),
         results=[*dict.fromkeys(results)],
+        is_practice=is_practice,
     )
     return str(note).strip()
 

@@ -1,0 +1,56 @@
+"""In a practice, no advice names a command that would reach the real installation."""
+
+import re
+import socket
+from types import SimpleNamespace
+
+import pytest
+
+from bot.basics.vocabulary import Language
+from bot.cli.up.model import find_model_fault
+from bot.config.variables import DEMO_CONFIG_VARIABLE
+from bot.crews.settings import ModelSettings
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice
+from bot.features.agents.plan_files.refusal import FileRefusalReason
+from bot.features.agents.runs.head_tests.check import TEXTS as CHECK_TEXTS
+from bot.features.oversight.preflight.in_proposal.texts import TEXTS as PREFLIGHT_TEXTS
+from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
+from bot.findings.wording import TEXTS as FINDING_TEXTS
+
+REACHES_REAL_ECOS = re.compile(r"`ecos (up\b|run`|doctor)")
+ADVICE = [
+    (CHECK_TEXTS, "next_step", {"outcome": "no-runner", "name": "api#1", "has_agent": True}),
+    (FINDING_TEXTS, "test_outlook", {"why": "no-runner"}),
+    (FINDING_TEXTS, "test_outlook", {"why": "unasked"}),
+    (DRAFT_TEXTS, "why_failed", {"fault": "no-runner"}),
+    (DRAFT_TEXTS, "choice_refused", {"problem": "no-runner", "position": 0}),
+    (PREFLIGHT_TEXTS, "preflight", {"repositories": ["api"], "warnings": ["No tests."], "more": 0, "results": []}),
+]
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize(("texts", "macro", "values"), ADVICE)
+def test_text_names_the_real_installation_only_outside_a_practice(texts, macro, values, language):
+    say = getattr(texts[language], macro)
+
+    assert REACHES_REAL_ECOS.search(say(**values, is_practice=False))
+    assert not REACHES_REAL_ECOS.search(say(**values, is_practice=True))
+
+
+@pytest.mark.parametrize("is_practice", [False, True])
+def test_refusal_of_the_dashboard_names_the_real_installation_only_outside_a_practice(is_practice):
+    viewer = SimpleNamespace(audience=SimpleNamespace(state=SimpleNamespace(is_practice=is_practice)))
+    texts = (adapt_refusal_to_practice(text, reason, viewer) for reason, text in SPLIT_REFUSAL_TEXTS.items())
+
+    assert any(map(REACHES_REAL_ECOS.search, texts)) != is_practice
+    assert bool(adapt_refusal_to_practice("", FileRefusalReason.NOT_SEARCHED, viewer)) == is_practice
+
+
+@pytest.mark.anyio
+async def test_silent_model_in_a_practice_is_corrected_by_its_variable():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        model = ModelSettings("openai/small", base_url=f"http://127.0.0.1:{closed.getsockname()[1]}/v1")
+        fault = await find_model_fault(model, {DEMO_CONFIG_VARIABLE: "config"})
+
+    assert fault.endswith("correct the address with ECOS_LLM_BASE_URL before you start the practice.")
