@@ -126,7 +126,8 @@ def _gather_facts(
         requested=find_requested_item(waiting, audience) if waiting else None,
         harmful_merge=next((pull for pull, _ in find_harmful_landings(audience, {item})), None),
         is_merged=is_merged,
-        can_close=summary is not None and summary.can_close,
+        # What is left of a plan for agents has turns, which come first. A plan of people has none.
+        can_close=summary is not None and summary.can_close and not (summary.still_open and position is None),
     )
 
 
