@@ -92,10 +92,6 @@ def show_review(document: object) -> None:
     review = from_plain(Review, document)
     for text in describe_doubts(review):
         print_safe_text(text)
-    already_asked = {pull.item for pull in review.pull_requests if pull.is_in_repair or pull.changes_requested}
-    for failing in dict.fromkeys(row.item for row in review.warnings if row.kind is FindingKind.NEW_FAILURES):
-        if failing not in already_asked:
-            print_safe_text(f'\nTo have an agent mend what fails, run `ecos repair "{failing.name}"`.')
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
     for pull in pulls.values():

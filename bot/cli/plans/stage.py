@@ -9,7 +9,7 @@ from bot.cli.output.times import format_duration
 from bot.cli.plans.next_step import build_step_finder
 from bot.features.agents.runs.turn import Mover
 from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
-from bot.features.oversight.awareness.stage.description import StageDescription
+from bot.features.oversight.awareness.stage.description import StageDescription, describe_position
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.awareness.stage.usage import PlanUsage
 from bot.orchestrator.why.bot_report import BotReport
@@ -36,8 +36,9 @@ def describe_plans_awaiting_person(ledger: LedgerView, report: BotReport) -> Ite
     finder = build_step_finder(ledger, report)
     audience = finder.audience
     for plan in sorted(plan for plan in audience.work.masters if plan in ledger.state.items and audience.is_open(plan)):
-        stage = describe_plan_stage(plan, finder, audience.language)
-        if stage and finder.find_step(plan).mover is Mover.PERSON:
+        position = finder.stages.find_position(plan)
+        if position and finder.find_step(plan).mover is Mover.PERSON:
+            stage = describe_position(plan, position, audience, audience.language)
             name = str(get_issue_ref(ledger.state, plan))
             yield f"Your turn in {name}: {_label_headline(stage)}. {quote_command('plan', name)} says what to do."
 

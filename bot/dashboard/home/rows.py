@@ -36,7 +36,7 @@ class MergeRow:
     """What has become of the request to merge a pull request."""
 
     page: str | None
-    """The path of the merge page of the item at which the merge was requested."""
+    """The path of the merge page of the item at which the merge was requested. Only programs read it."""
     by: str
     stage: str
     words: str

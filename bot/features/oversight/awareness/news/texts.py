@@ -7,6 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry
 from bot.features.oversight.awareness.news.facts import TurnAnnounced
 from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues, count_unfinished_issues
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
@@ -39,7 +40,7 @@ def _describe_turn(entry: Entry, audience: Audience) -> str:
         visible = _remove_hidden_items(entry, audience)
         return describe_entry(visible, wordless) if visible else texts.unexplained()
     doubtful = count_doubtful_issues(filter(audience.can_see_item, entry.pulls or (entry.item,)), audience)
-    may_merge = audience.state.policy.merge and find_step_without_runners(entry.item, audience).can_merge
+    may_merge = audience.state.policy.merge and find_step_without_runners(entry.item, audience).kind is StepKind.MERGE
     if not entry.pulls:
         return texts.pull_ready(
             pull=audience.render_item_link(entry.item), is_doubtful=bool(doubtful), may_merge=may_merge

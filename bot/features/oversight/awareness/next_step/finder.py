@@ -4,6 +4,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.head_tests.result import is_result_pending
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
@@ -20,6 +21,7 @@ from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.ended_stops import ends_by_asking_again
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, MergePrediction
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_ask_agent
+from bot.features.pulls.merging.request.selection import list_unmet_dependencies
 from bot.findings.finding import Finding
 from bot.findings.kinds import Weight
 from bot.findings.stored import drop_outdated_objections, list_pull_findings
@@ -32,6 +34,7 @@ from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.work.plan import find_remaining_items
+from bot.work.reasons import WorkStatus
 from bot.work.wishes import takes_wishes
 
 ListTurns = Callable[[IssueId, Collection[IssueId]], Sequence[Turn]]
@@ -93,11 +96,23 @@ def _find_step(
     def find_other_step(pull: IssueId) -> NextStep | None:
         if pull in visited or not _is_unmerged_pull(pull, audience):
             return None
-        visited.add(pull)
-        return _find_step(pull, None, list_turns, audience, visited=visited)
+        return _find_step(_walk_to_first_pull(pull, audience, visited), None, list_turns, audience, visited=visited)
 
-    facts = _gather_facts(item, position, list_turns, audience, prediction or predict_from_state(item, audience))
+    facts = _gather_facts(
+        item, position, list_turns, audience, prediction or predict_from_state(item, audience, is_alone=True)
+    )
     return choose_next_step(facts, find_other_step)
+
+
+def _walk_to_first_pull(pull: IssueId, audience: Audience, visited: set[IssueId]) -> IssueId:
+    """Return the pull request that must merge first in the chain that ends at ``pull``, and mark all as ``visited``."""
+    while True:
+        visited.add(pull)
+        awaited = (other for other in list_unmet_dependencies(pull, [], audience) if other not in visited)
+        earlier = next((other for other in awaited if _is_unmerged_pull(other, audience)), None)
+        if earlier is None:
+            return pull
+        pull = earlier
 
 
 def _gather_facts(
@@ -125,6 +140,7 @@ def _gather_facts(
         repairable=frozenset(_iter_repairable_items(item, pulls, turns, audience)),
         requested=find_requested_item(waiting, audience) if waiting else None,
         harmful_merge=next((pull for pull, _ in find_harmful_landings(audience, {item})), None),
+        is_dropped=audience.work.get_final_status(item) is WorkStatus.DROPPED,
         is_merged=is_merged,
         # What is left of a plan for agents has turns, which come first. A plan of people has none.
         can_close=summary is not None and summary.can_close and not (summary.still_open and position is None),
@@ -180,6 +196,7 @@ def _judge_pull(
         last_stop=last if is_still_stopped else None,
         omission=next((row for row in prediction.left_out if row.pull == pull), None),
         wait=last if pinned and pinned.stage is MergeStage.WAITING else None,
+        is_being_tested=is_result_pending(pull, state),
         doubts=(*doubts, *plan_objections),
     )
 

@@ -27,6 +27,13 @@ _CAUSES_LEFT_TO_JUDGE = (
 )
 """The causes at a pull request whose work is handed in. From then on, the judge of its merge says more."""
 _STAGES_ABOUT_RIGHTS = (MergeStage.FORBIDDEN, MergeStage.NO_RIGHT, MergeStage.PUSHERS_UNKNOWN)
+_CAUSES_AT_OTHER_PULL = (
+    MergeCause.DEPENDENCY_STOPPED,
+    MergeCause.DEPENDENT_STOPPED,
+    MergeCause.DEPENDENT_BROKEN,
+    MergeCause.DEPENDENT_DROPPED,
+    MergeCause.PINS_FAILED,
+)
 REPAIRABLE_DOUBTS = (
     FindingKind.NEW_FAILURES,
     FindingKind.BROKEN_FILES,
@@ -48,6 +55,8 @@ class PullStanding:
     omission: LeftOut | None = None
     wait: HaltedPull | None = None
     """What the request that is under way waits for."""
+    is_being_tested: bool = False
+    """Whether a test of its head is due or runs, as after GitHub's Re-run."""
     doubts: tuple[Finding, ...] = ()
 
 
@@ -68,6 +77,7 @@ class StepFacts:
     """The plan or pull request whose request to merge is under way."""
     harmful_merge: IssueId | None = None
     """A pull request whose merge has left its default branch red or untested."""
+    is_dropped: bool = False
     is_merged: bool = False
     can_close: bool = False
 
@@ -80,7 +90,7 @@ def choose_next_step(facts: StepFacts, find_other_step: FindOtherStep) -> NextSt
     """Return the next step of ``facts.item``. If it waits for another pull request, that may be the other's step."""
     chooser = _StepChooser(facts, find_other_step)
     step = next(step for step in chooser.iter_steps() if step)
-    other_turns = tuple(turn for turn in chooser.list_own_turns() if turn not in step.turns)
+    other_turns = tuple(turn for turn in chooser.list_turns_of_people() if turn not in step.turns)
     return replace(step, merge=chooser.prospect, other_turns=other_turns, is_elsewhere=step.scope != facts.item)
 
 
@@ -118,12 +128,13 @@ class _StepChooser:
         yield self._repair_doubt()
         yield self._ask_for_merge()
         yield self._close_plan()
-        yield self._follow_turns([turn for turn in facts.turns if not self._is_left_to_judge(turn)], of_others=False)
+        remaining = [turn for turn in facts.turns if not self._is_left_to_judge(turn)]
+        yield self._follow_turns([turn for turn in remaining if turn.mover is not Mover.OTHER_WORK])
         yield self._remove_omission()
-        yield self._follow_turns([turn for turn in facts.turns if not self._is_left_to_judge(turn)])
+        yield self._follow_turns(remaining)
         yield self._build_step(kind=StepKind.NONE, item=facts.item)
 
-    def list_own_turns(self) -> list[Turn]:
+    def list_turns_of_people(self) -> list[Turn]:
         """List the turns of a person that neither a merge nor the closing of the plan ends."""
         return [
             turn
@@ -162,15 +173,12 @@ class _StepChooser:
         pull, wait = next(iter(waits.items()))
         return self._build_step(kind=StepKind.WAIT, item=pull, turns=(Turn(pull, TurnCause.MERGING, pull),), halt=wait)
 
-    def _follow_turns(self, turns: Sequence[Turn], *, of_others: bool = True) -> NextStep | None:
-        """Return the step at the first of ``turns`` that is a person's, or else the wait for whoever moves next.
-
-        Only with ``of_others`` can that be a wait for other work, which names nobody who moves.
-        """
+    def _follow_turns(self, turns: Sequence[Turn]) -> NextStep | None:
+        """Return the step at the first of ``turns`` that is a person's, or else the wait for whoever moves next."""
         for turn in turns:
             if turn.mover is Mover.PERSON and (step := self._take_turn(turn, turns)):
                 return step
-        movers = {turn.mover for turn in turns} - {Mover.PERSON, *(() if of_others else (Mover.OTHER_WORK,))}
+        movers = {turn.mover for turn in turns} - {Mover.PERSON}
         if not movers:
             return None
         mover = min(movers, key=list(Mover).index)
@@ -194,13 +202,26 @@ class _StepChooser:
     def _remove_stop(self) -> NextStep | None:
         """Return the step at the first pull request that stops for a cause of its own."""
         stops = [stop for row in self._facts.pulls if not row.omission and (stop := _choose_stop(row))]
-        stop = min(stops, key=_is_caused_by_other_pull, default=None)
-        if stop is None:
+        own_stops = [stop for stop in stops if not _is_caused_by_other_pull(stop)]
+        if not stops or (own_stops and all(map(self._awaits_merge_of_rival, own_stops))):
             return None
+        stop = next((stop for stop in own_stops if not self._awaits_merge_of_rival(stop)), stops[0])
+        if (
+            stop.note
+            and stop.note.is_tested_again
+            and any(row.is_being_tested for row in self._facts.pulls if row.pull == stop.pull)
+        ):
+            turn = Turn(stop.pull, TurnCause.CHECKS_PENDING, stop.pull)
+            return self._build_step(kind=StepKind.WAIT, item=stop.pull, turns=(turn,))
         if _is_caused_by_other_pull(stop) and stop.note and (step := self._follow_pulls(stop.note.items)):
             return step
         is_repairable = stop.pull in self._facts.repairable and is_fixable_stop(stop.stage, stop.note)
         return self._build_step(kind=StepKind.REPAIR if is_repairable else StepKind.MEND, item=stop.pull, halt=stop)
+
+    def _awaits_merge_of_rival(self, stop: HaltedPull) -> bool:
+        """Return whether ``stop`` is a conflict that can be resolved only once another pull request has merged."""
+        rivals = stop.note.items if stop.note and stop.note.cause is MergeCause.TEST_CONFLICT else ()
+        return any(rival in self.prospect.mergeable for rival in rivals)
 
     def _list_doubts(self) -> list[Finding]:
         return [doubt for row in self._facts.pulls if row.pull in self.prospect.mergeable for doubt in row.doubts]
@@ -212,14 +233,14 @@ class _StepChooser:
         return None
 
     def _ask_for_merge(self) -> NextStep | None:
-        if not self.prospect.mergeable:
+        if not self.prospect.mergeable or self._facts.is_dropped:
             return None
         doubt = next((doubt for doubt in self._list_doubts() if doubt.item in self._facts.repairable), None)
         return self._build_step(kind=StepKind.MERGE, item=self._facts.item, doubt=doubt)
 
     def _close_plan(self) -> NextStep | None:
         facts = self._facts
-        if facts.is_merged and facts.can_close and not self.list_own_turns():
+        if facts.is_merged and facts.can_close and not self.list_turns_of_people():
             return self._build_step(kind=StepKind.CLOSE, item=facts.item)
         return None
 
@@ -244,5 +265,4 @@ def _choose_stop(row: PullStanding) -> HaltedPull | None:
 
 
 def _is_caused_by_other_pull(stop: HaltedPull) -> bool:
-    causes = (MergeCause.DEPENDENCY_STOPPED, MergeCause.DEPENDENT_STOPPED, MergeCause.DEPENDENT_BROKEN)
-    return stop.stage is MergeStage.DEPENDENCY and stop.note is not None and stop.note.cause in causes
+    return stop.stage is MergeStage.DEPENDENCY and stop.note is not None and stop.note.cause in _CAUSES_AT_OTHER_PULL

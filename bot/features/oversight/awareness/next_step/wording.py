@@ -1,6 +1,7 @@
 """Words a next step for the terminal, the dashboard and GitHub. Pure."""
 
 from collections.abc import Callable, Sequence
+from functools import partial
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
@@ -76,13 +77,7 @@ def render_step(
     step: NextStep, audience: Audience, language: Language, format_command: FormatCommand | None = None
 ) -> Markdown:
     """Render the sentence that says what to do next, or who moves. A step that is none has no words."""
-
-    def render_command(verb: str, item: IssueId, *rest: str) -> str:
-        name = str(audience.render_short_name(item))
-        if audience.where:
-            return " ".join(("/ecos", verb, name, *rest))
-        return format_command((verb, name, *rest)) if format_command else " ".join(("ecos", verb, f"'{name}'", *rest))
-
+    render_command = partial(_render_command, audience=audience, language=language, format_command=format_command)
     doubt = step.doubt
     requested = step.merge.requested
     # A wish for a plan needs words, and so does a doubt that names no fault.
@@ -101,8 +96,23 @@ def render_step(
         merge=render_command("merge", step.scope) if _can_reader_merge(audience) else "",
         cancel=render_command("merge", requested, "--cancel") if requested else "",
         repair=render_command("repair", repaired, *(("TEXT",) if needs_words else ())),
+        close=render_command("close", step.scope) if audience.where else "",
         in_thread=audience.where is not None,
     )
+
+
+def _render_command(
+    verb: str, item: IssueId, *rest: str, audience: Audience, language: Language, format_command: FormatCommand | None
+) -> Markdown:
+    """Render the command ``verb`` for ``item``, as its reader types it."""
+    texts = TEXTS[language]
+    name = str(audience.render_short_name(item))
+    if audience.where is None:
+        typed = format_command((verb, name, *rest)) if format_command else " ".join(("ecos", verb, f"'{name}'", *rest))
+        return texts.command(typed=typed, thread="")
+    if verb == "merge":  # That comment names no item: it counts for its own thread.
+        return texts.command(typed=" ".join(("/ecos", verb, *rest)), thread=audience.render_item_link(item))
+    return texts.command(typed=" ".join(("/ecos", verb, name, *rest)), thread="")
 
 
 def _can_reader_merge(audience: Audience) -> bool:

@@ -31,15 +31,20 @@ from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_a
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merge_tests import MergeTestOutcome, find_known_failure, list_tests_of_head
+from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, find_known_failure, list_tests_of_head
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
 
 
-def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | None = None) -> MergePrediction:
-    """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure."""
+def predict_from_state(
+    item: IssueId, audience: Audience, waivers: Waivers | None = None, *, is_alone: bool = False
+) -> MergePrediction:
+    """Predict a merge of the plan or pull request ``item`` from what ecos has read. Pure.
+
+    Unless a pull request ``is_alone``, those around it are judged too, which takes long in a chain of many.
+    """
     state = audience.state
     pulls = sort_for_merging(find_open_pulls(item, audience), audience)
     outsiders = [pull for pull in pulls if pull != item and is_by_outsider(pull, state)]
@@ -52,17 +57,8 @@ def predict_from_state(item: IssueId, audience: Audience, waivers: Waivers | Non
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
-    merge = _imagine_request(item, pinned_pulls, audience, waivers)
-    _add_tested_conflicts(merge, state)
+    merge = _imagine_request(item, pinned_pulls, audience, waivers, is_alone=is_alone)
     return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge, state))
-
-
-def _add_tested_conflicts(merge: MergeFacts, state: State) -> None:
-    """Let a conflict that the last test has met stand in for GitHub's word on whether a pull request can merge."""
-    for pull, facts in merge.pulls.items():
-        test = next(iter(list_tests_of_head(pull, facts.pinned.head, state)), None)
-        if test and test.outcome is MergeTestOutcome.CONFLICT:
-            merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
 
 
 async def fetch_prediction(
@@ -143,12 +139,17 @@ async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: Re
 
 
 def _imagine_request(
-    item: IssueId, pinned_pulls: Sequence[PinnedPull], audience: Audience, waivers: Waivers | None
+    item: IssueId,
+    pinned_pulls: Sequence[PinnedPull],
+    audience: Audience,
+    waivers: Waivers | None,
+    *,
+    is_alone: bool = False,
 ) -> MergeFacts:
     """Return the stored facts of a new request. For a pull request, it also has those around it."""
     state = audience.state
     waivers = waivers or _find_waivers_in_force(item, state)
-    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) else ()
+    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) and not is_alone else ()
     pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
     pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
     request = MergeRequest(
@@ -238,12 +239,15 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
     lasting_failures: dict[IssueId, Halt | None] = {}
     for pinned in merge.request.waiting_pulls:
         failure = find_known_failure(pinned.pull, pinned.head, state, pinned.base_digest)
-        if failure is None or merge.request.skips_tests(pinned):
+        conflict = _find_tested_conflict(pinned, state)
+        if not (failure or conflict) or merge.request.skips_tests(pinned):
             continue
-        failures[pinned.pull] = judge_outcome(failure)
         # Only a pull request that GitHub has listed has a base and a plan.
         plan = pinned.test_plan if pinned.base else preview_merge_test(pinned.pull, pinned.head, state)
-        if not plan.profile:
+        # Without a new test, only GitHub's word on a conflict counts.
+        if known := (conflict or failure) if plan.profile else failure:
+            failures[pinned.pull] = judge_outcome(known)
+        if failure and not plan.profile:
             lasting_failures[pinned.pull] = failures[pinned.pull]
     halts = _judge_with_tests(merge, failures)
     after_passes = halts if failures == lasting_failures else _judge_with_tests(merge, lasting_failures)
@@ -251,6 +255,16 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
         if halt and halt.note and not halt.is_wait and halt != after_passes[pull]:
             halts[pull] = replace(halt, note=replace(halt.note, is_tested_again=True))
     return halts
+
+
+def _find_tested_conflict(pinned: PinnedPull, state: State) -> MergeTest | None:
+    """Return the last test of a pull request if it has met a conflict between just its head and its base."""
+    test = next(iter(list_tests_of_head(pinned.pull, pinned.head, state, pinned.base_digest)), None)
+    if test is None or test.outcome is not MergeTestOutcome.CONFLICT or test.is_script_outdated:
+        return None
+    own_files, *siblings = test.files
+    has_other_work = len(own_files.commits) > 2 or any(len(files.commits) > 1 for files in siblings)
+    return None if has_other_work else test
 
 
 def _judge_with_tests(merge: MergeFacts, stops: Mapping[IssueId, Halt | None]) -> dict[IssueId, Halt | None]:

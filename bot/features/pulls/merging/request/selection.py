@@ -51,7 +51,7 @@ def select_pulls(
         }.difference(just_closed)
         all_obstacles |= obstacles
         if obstacles:
-            awaited = _list_unmet_dependencies(pull, ahead, audience)
+            awaited = list_unmet_dependencies(pull, ahead, audience)
             left_out.append(LeftOut(pull, OmissionReason.WAITS, awaited))
         else:
             taken.append(pull)
@@ -85,7 +85,7 @@ def list_pulls_in_cycle(pull: IssueId, order: MergeOrder, audience: Audience) ->
     return sorted(item for item in members - {pull} if is_pull(item, audience))
 
 
-def _list_unmet_dependencies(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tuple[IssueId, ...]:
+def list_unmet_dependencies(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tuple[IssueId, ...]:
     """List what ``pull`` still needs once ``ahead`` are merged. An issue is replaced by its open pull
     requests, if any.
     """

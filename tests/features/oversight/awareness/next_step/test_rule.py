@@ -17,6 +17,9 @@ from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 PLAN, ISSUE, OTHER_ISSUE, LIBRARY, APP, FOREIGN = (IssueId(1, number) for number in range(1, 7))
 FAILED_TEST = HaltedPull(APP, MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAILED))
 STOPPED_BY_APP = HaltedPull(LIBRARY, MergeStage.DEPENDENCY, MergeNote(MergeCause.DEPENDENT_STOPPED, items=(APP,)))
+RIVALRY = HaltedPull(APP, MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT, items=(LIBRARY,)))
+RETESTED = replace(FAILED_TEST, note=MergeNote(MergeCause.TEST_FAILED, is_tested_again=True))
+STOPPED_BY_PINS = HaltedPull(LIBRARY, MergeStage.DEPENDENCY, MergeNote(MergeCause.PINS_FAILED, items=(FOREIGN,)))
 IN_REVIEW = Turn(ISSUE, TurnCause.REVIEW, APP)
 QUESTION = Turn(OTHER_ISSUE, TurnCause.QUESTION)
 
@@ -60,6 +63,31 @@ CASES = {
         APP,
         False,
     ),
+    "library whose user outside fails with its new version": (
+        make_facts(PullStanding(LIBRARY, stop=STOPPED_BY_PINS)),
+        "merge",
+        FOREIGN,
+        False,
+    ),
+    "failed test that runs again": (
+        make_facts(PullStanding(APP, stop=RETESTED, is_being_tested=True)),
+        "wait",
+        APP,
+        False,
+    ),
+    "conflict with a pull request that merges first": (
+        make_facts(PullStanding(LIBRARY), PullStanding(APP, stop=RIVALRY)),
+        "merge",
+        PLAN,
+        True,
+    ),
+    "conflict with a pull request that is merged": (
+        make_facts(PullStanding(APP, last_stop=RIVALRY)),
+        "repair",
+        APP,
+        False,
+    ),
+    "dropped plan": (make_facts(PullStanding(APP), is_dropped=True), "none", PLAN, True),
     "stop that no commit removes": (
         make_facts(PullStanding(APP, stop=HaltedPull(APP, MergeStage.PROTECTED))),
         "mend",

@@ -1,0 +1,52 @@
+"""The command that a step names can be typed as it stands, and is found quickly."""
+
+import re
+
+import pytest
+
+from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.lab.sandbox import acts
+from tests.features.agents.runs.head_tests.harness import PULL, WAZAA, OwnPullHarness, report, take_job
+from tests.features.oversight.awareness.needs_harness import read_step
+from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
+
+pytestmark = pytest.mark.slow
+
+
+def test_comment_that_the_report_of_a_stopped_merge_names_merges_the_plan():
+    desk = MergeHarness()
+    desk.start_checks()
+    desk.comment_and_settle("anna", desk.plan, "/ecos merge")
+    desk.do(acts.Push, FIRST, {"a.py": "2"})
+    desk.settle()
+    [command] = re.findall(r"Next: .*`(/ecos .*?)`", desk.read_last_comment())
+    desk.end_status()
+    desk.settle()
+
+    desk.comment_and_settle("anna", desk.plan, command)
+    desk.wait(300_000)
+
+    assert len(desk.list_merged()) == len(PULLS)
+
+
+def test_list_of_a_merge_names_the_conflict_that_the_step_names():
+    harness = OwnPullHarness()
+    harness.open_pull()
+
+    report(harness, take_job(harness), outcome="conflict")
+
+    [row] = harness.ask(ListMerge(PULL)).pulls
+    assert (read_step(harness, PULL).can_merge, row.will_stop, row.is_tested_again) == (False, True, True)
+
+
+def test_step_at_the_end_of_a_long_chain_of_pull_requests_is_to_merge_the_first():
+    desk = MergeHarness()
+    numbers = range(1_000, 1_200)
+    for number in numbers:
+        body = f"Depends on #{number - 1}" if number > numbers[0] else ""
+        desk.act(acts.OpenPull("anna", WAZAA, "Work", body, number, {f"{number}.py": "pass"}))
+    desk.settle()
+
+    step = read_step(desk, f"WAZAA#{numbers[-1]}")
+
+    assert (step.kind, step.item) == ("merge", f"gerivdb/WAZAA#{numbers[0]}")
