@@ -111,6 +111,8 @@ class OutlookWatcher(FeatureWorker):
                 seen = live
                 due_at = Instant(context.now + IDLE_INTERVAL)
                 await self._look_at_plans()
+                if _is_catching_up(context.state):  # That may end with time, and so without news.
+                    due_at = Instant(context.now + RUNNER_CHECK_INTERVAL)
                 issue_count = sum(outlook.position.counts.total for outlook in PLAN_OUTLOOKS.of(context.state).values())
                 pause = compute_pause(issue_count, context.limits.roll_up_gap)
                 await context.scheduler.sleep_until(Instant(context.now + pause))
@@ -187,6 +189,11 @@ def _needs_comments(plan: IssueId, outlook: PlanOutlook, audience: Audience) -> 
     """Return whether ``plan`` has pull requests and waits for a person, who might merge them now."""
     is_held = outlook.position.condition in (PlanCondition.STANDS_STILL, PlanCondition.WORKFLOWS)
     return outlook.has_review or (is_held and bool(find_open_pulls(plan, audience)))
+
+
+def _is_catching_up(state: State) -> bool:
+    turns = (turn for outlook in PLAN_OUTLOOKS.of(state).values() for turn in outlook.turns)
+    return any(turn.cause is TurnCause.CATCHING_UP for turn in turns)
 
 
 def _may_have_agents(state: State) -> bool:
