@@ -21,7 +21,7 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
@@ -69,6 +69,8 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
     if find_merge_request(pull, work.state):
         return True
     cause = find_pull_cause(pull, work.model)
+    if cause is TurnCause.CI:  # The signals about CI are at an open issue.
+        return find_issue_for_repair(pull, work.state) is None
     return cause is TurnCause.REVIEW or (cause is TurnCause.CHECKS_PENDING and is_agent_pull(pull, work.state))
 
 

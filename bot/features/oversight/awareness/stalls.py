@@ -9,6 +9,7 @@ from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.work.endings import is_done
 
 _CAUSES_WITH_OWN_ENTRY = frozenset(
     {
@@ -83,6 +84,8 @@ def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str
     if turn.cause is TurnCause.NOT_CLOSED and work.get_plan_items(item):
         # A finished plan that holds up nothing is only a reminder, as `closable`.
         model = work.model
+        if not any(is_done(part, work.state) for part in work.get_plan_items(item)):
+            return False  # One whose work is all dropped gets no such reminder.
         return not (model.list_items_blocked_by(item) or model.list_open_containing_items(item))
     return turn.cause in _CAUSES_WITH_OWN_ENTRY
 

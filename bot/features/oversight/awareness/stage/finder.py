@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import FOREVER, IssueId, ItemState
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
@@ -10,7 +11,8 @@ from bot.features.agents.runs.turns.progress import can_merge_go_on
 from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
-from bot.features.pulls.merging.request.selection import find_parts
+from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
+from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -29,6 +31,7 @@ from bot.work.plan import (
     has_own_work_items,
     list_unticked_tasks_by_plan,
 )
+from bot.work.pulls import list_issues_worked_on
 from bot.work.reasons import WorkStatus
 
 _REVIEWABLE_CAUSES = (TurnCause.REVIEW, TurnCause.JOINED, TurnCause.CHECKS_PENDING, TurnCause.CI, TurnCause.NO_CHANGE)
@@ -158,7 +161,7 @@ class StageFinder:
     def _find_open_position(self, plan: IssueId, turns: Collection[Turn], counts: StageCounts) -> PlanPosition | None:
         proposal = self._find_proposal_position(plan, counts)
         if counts.done == counts.total:
-            return proposal or self._build_merged_position(plan, counts)
+            return proposal or self._find_unmerged_position(plan, counts) or self._build_merged_position(plan, counts)
         contained = find_contained_work(plan, self._work)
         own_pulls = {turn.pull for turn in turns if turn.pull and turn.item in contained}
         merge = self._find_merge_position(own_pulls, counts)
@@ -179,6 +182,20 @@ class StageFinder:
         if counts.ready and not is_repair_held and plan not in self.turns.growing_plans:
             return PlanPosition(PlanCondition.REVIEW, counts)
         return proposal or PlanPosition(PlanCondition.STANDS_STILL, counts)
+
+    def _find_unmerged_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
+        """Return the position of a plan whose issues are all closed, if a pull request for them is still to merge."""
+        pulls = [
+            pull
+            for pull in find_open_pulls(plan, self.audience)
+            if pull not in LANDINGS.of(self._state) and not list_dropped_issues(pull, self._state)
+        ]
+        if not pulls:
+            return None
+        issues = {issue for pull in pulls for issue in list_issues_worked_on(pull, self._state, with_inferred=True)}
+        ready = len(issues & self._list_issues(plan))
+        counts = replace(counts, ready=ready, done=max(counts.done - ready, 0))
+        return self._find_merge_position(pulls, counts) or PlanPosition(PlanCondition.REVIEW, counts)
 
     def _find_awaited_item(self, contained: Collection[IssueId], turns: Collection[Turn]) -> IssueId | None:
         """Return an item outside a plan that its ``contained`` work waits for, if all of that is blocked."""
