@@ -3,7 +3,7 @@
 from functools import cache, cached_property
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import Duration, IssueId
+from bot.basics.vocabulary import Duration, IssueId, Permission
 from bot.features.agents.claims.of_repairs.second_run import find_second_run_deadline
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.joint_lookup import JointRunLookup
@@ -15,6 +15,7 @@ from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.features.agents.runs.turns.runners import StartTurnFinder, is_agent_at_work
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dropped_work
 from bot.record.draft import DraftPurpose
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
@@ -135,6 +136,8 @@ class TurnFinder:
         run = AGENT_RUNS.of(self._state).get(item)
         if run and run.is_running:
             return Turn(item, TurnCause.RUNNING, profile=run.attempts[-1].profile)
+        if item in self._pulls_with_dropped_work:
+            return self._find_turn_at_pull(item, item)  # What it depends on cannot merge before that work is out.
         reasons = self.work.explain_status(item).reasons
         if not reasons and self._is_being_split(item):
             return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
@@ -167,6 +170,10 @@ class TurnFinder:
                 return self._find_plan_turn(item)
             case other_kind:
                 return Turn(item, _CAUSE_BY_REASON.get(other_kind, TurnCause.HELD))
+
+    @cached_property
+    def _pulls_with_dropped_work(self) -> set[IssueId]:
+        return {*list_pulls_with_dropped_work(self._state)}
 
     def _find_start_turn(self, item: IssueId) -> Turn:
         """Return the turn at an item that could begin. One with a proposal needs its approval, not a label."""
@@ -288,9 +295,17 @@ class TurnFinder:
             return Turn(issue, TurnCause.ASSIGNED, to_repair)
         return self._starts.find_turn(issue, to_repair)
 
+    def _has_author_lost_rights(self, pull: IssueId) -> bool:
+        """Return whether GitHub last said that the author of ``pull`` may not write. No agent then runs its code."""
+        rights = self._live.rights.get(pull.repo)
+        right = rights.get_permission(self._state.items[pull].author.id) if rights else None
+        return right is not None and right is not Permission.UNKNOWN and not right.is_at_least(Permission.WRITE)
+
     def _find_turn_at_pull(self, item: IssueId, pull: IssueId) -> Turn:
         """Return the turn at ``item``, which is the open ``pull`` or one of its issues that needs no agent."""
         if find_pull_to_repair(item, self._state) == item and not is_awaiting_merge(pull, self._state):
+            if self._has_author_lost_rights(pull):
+                return Turn(pull, TurnCause.REVIEW, pull)
             return self._starts.find_turn(pull, pull)
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:

@@ -136,11 +136,12 @@ class _StepChooser:
 
     def list_turns_of_people(self) -> list[Turn]:
         """List the turns of a person that neither a merge nor the closing of the plan ends."""
+        is_closing_later = self._facts.can_close or bool(self._facts.pulls)
         return [
             turn
             for turn in self._facts.turns
             if turn.mover is Mover.PERSON and not self._is_left_to_judge(turn)
-            if not (turn.item == self._facts.item and turn.cause is TurnCause.NOT_CLOSED and self._facts.can_close)
+            if not (turn.item == self._facts.item and turn.cause is TurnCause.NOT_CLOSED and is_closing_later)
         ]
 
     def _is_left_to_judge(self, turn: Turn) -> bool:

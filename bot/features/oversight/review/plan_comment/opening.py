@@ -175,14 +175,15 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience
     ]
     evidence = PlanEvidence(plan, audience)
     is_on = audience.state.policy.merge
+    is_merge_next = step.kind is StepKind.MERGE and not step.is_elsewhere
     yield say.summary(
         doubts=evidence.summarize_doubts(),
         warnings=len(warnings),
         taken=len(step.merge.mergeable),
         total=len(step.merge.pulls),
         has_stopped=step.merge.has_stopped,
-        offers_merge=is_on and step.kind is StepKind.MERGE,
-        step="" if step.kind is StepKind.MERGE else _render_own_step(step, audience),
+        offers_merge=is_on and is_merge_next,
+        step="" if is_merge_next else _render_own_step(step, audience),
     )
     yield from evidence.render_sections()
     merge = MergeAccepted(pulls, prediction.left_out, observed)
