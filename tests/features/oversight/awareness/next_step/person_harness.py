@@ -48,8 +48,14 @@ class Person:
     def _repair(self, step, item):
         if item in self._world.list_pulls() and self._dice.random() < 0.3:
             self._world.push(item)
+            return
+        output = self._terminal.run(*find_command(step.words, "repair"))
+        if "has no write rights" in output.text:
+            # The log does not have the roles of people, so only the command can find that one is lost.
+            assert "Change it by hand." in output.text
+            self._world.push(item)
         else:
-            self._run(step.words, "repair")
+            assert output.exit_code == 0, f"The advised command fails: {output}"
 
     def _mend(self, step, item):
         world = self._world
@@ -89,11 +95,11 @@ class Person:
             world.bot.comment("anna", item, "/ecos approve-text")
         elif "reopen the issue" in words:
             self._reopen_issues(words)
-        elif "Fix it" in words:
+        elif re.search("Fix it|Finish that pull request", words):
             world.push(pulls[0])
-        elif "Finish that pull request, or close it" in words:
-            world.do(acts.CloseIssue, pulls[0])
-        elif re.search("Close it|or close it", words):
-            world.do(acts.CloseIssue, item, completed="Close it" in words)
+        elif "or close it" in words:
+            world.drop_issue(item)
+        elif "Close it" in words:
+            world.do(acts.CloseIssue, item)
         else:
             pytest.fail(f"The words name no remedy: {words}")

@@ -11,7 +11,7 @@ from tests.features.oversight.awareness.next_step.views_harness import Views, su
 from tests.features.oversight.awareness.next_step.world_harness import Flaw
 
 MAX_STEPS = 40
-MAX_TICKS_OF_WAIT = 200
+MAX_TICKS_OF_WAIT = 320
 """Over an hour. The longest wait that a story can meet is the pause after a crash."""
 MAX_TICKS_OF_MERGE = 30
 
@@ -46,7 +46,7 @@ class Story:
     def play(self):
         taken = set()
         for _ in range(MAX_STEPS):
-            if self.mishaps and self.dice.random() < 0.5 and self.mishaps[0](self.world):
+            if self.mishaps and self.dice.random() < 0.7 and self.mishaps[0](self.world):
                 print("Mishap:", self.mishaps.pop(0).__name__)
                 taken.clear()
             step = self.look()
@@ -57,7 +57,7 @@ class Story:
                 self._wait(step)
                 continue
             # A new commit needs a merge and checks of its own.
-            heads = () if step.kind is StepKind.REPAIR else self.world.list_heads()
+            heads = self.world.list_heads() if step.kind in (StepKind.MERGE, StepKind.MEND) else ()
             occasion = (sum_up(step), step.reason, heads, self.world.count_events())
             assert occasion not in taken, "The step comes again, although nothing else has happened."
             taken.add(occasion)

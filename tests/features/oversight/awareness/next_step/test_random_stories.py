@@ -35,6 +35,27 @@ def close_issue(world):
     return bool(issues)
 
 
+def close_issue_as_done(world):
+    issues = world.list_open_issues()
+    if issues:
+        world.do(acts.CloseIssue, issues[-1])
+    return bool(issues)
+
+
+def close_pull(world):
+    pulls = world.list_open_pulls()
+    if pulls:
+        world.do(acts.CloseIssue, pulls[0])
+    return bool(pulls)
+
+
+def push_failing_commit(world):
+    pulls = world.list_open_pulls()
+    if pulls:
+        world.push(pulls[0], Flaw.FAILING_TEST)
+    return bool(pulls)
+
+
 def take_right_from_ecos(world):
     world.set_contents_right("read")
     return True
@@ -45,7 +66,16 @@ def take_right_from_author(world):
     return True
 
 
-MISHAPS = (cause_conflict, stop_runner, close_issue, take_right_from_ecos, take_right_from_author)
+MISHAPS = (
+    cause_conflict,
+    stop_runner,
+    close_issue,
+    close_issue_as_done,
+    close_pull,
+    push_failing_commit,
+    take_right_from_ecos,
+    take_right_from_author,
+)
 
 
 def draw_plan(dice, *, is_joint):
@@ -76,6 +106,6 @@ def test_person_who_takes_only_the_named_steps_comes_to_an_end(seed, monkeypatch
     world.has_ci = dice.random() < 0.7
     world.can_ci_start = dice.random() < 0.7
     story = Story(world, item, monkeypatch, tmp_path, dice)
-    story.mishaps = dice.sample(MISHAPS, k=dice.randrange(3))
+    story.mishaps = dice.sample(MISHAPS, k=dice.randint(1, 3))
 
     story.play()

@@ -7,7 +7,7 @@ import re
 from dataclasses import replace
 from html import unescape
 
-from bot.features.agents.runs.turn import Mover
+from bot.features.agents.runs.turn import Mover, TurnCause
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.next_step.wording import StepDescription, render_step
@@ -92,6 +92,11 @@ class Views:
         names = (self._item, step.item.removeprefix("gerivdb/"), *self._world.list_pulls())
         return [f"gerivdb/{name}" for name in names]
 
+    def _has_no_stage(self, step):
+        """Return whether a person has closed all issues of the plan, and nothing is merged or can be."""
+        has_ended = self._world.issues and not (self._world.list_open_issues() or step.can_merge)
+        return self._is_plan and has_ended and read_stage(self._bot) is None
+
     def _is_needed_now(self, step):
         """Return whether the lists of needs must have ``step``. They put off a pull request during its test."""
         return step.who is Mover.PERSON and (self._is_plan or not self._world.is_testing)
@@ -112,7 +117,9 @@ class Views:
         for row in reviews:
             if f'<span class="name">{self._item}</span>' in row:
                 assert list_buttons(row) == [(step.button, step.path)]
-        if self._is_needed_now(step) and (step.button, step.path) not in list_buttons(page):
+        if "can be closed" in find_html(page, f'href="/masters/{self._path}"', "</li>"):
+            assert step.cause is TurnCause.NOT_CLOSED
+        elif self._is_needed_now(step) and (step.button, step.path) not in list_buttons(page):
             names = (name.removeprefix("gerivdb/") for name in self._list_names(step))
             assert any(name in read_html(needs) for name in names), "the home page omits the step"
 
@@ -124,7 +131,7 @@ class Views:
         if card := find_html(page, '<section class="card plan-stage"', "</section>"):
             assert list_buttons(card) == ([(step.button, step.path)] if step.path else [])
         else:
-            assert self._world.dropped_issues, "Only a plan whose work is all dropped has no stage."
+            assert self._has_no_stage(step)
 
     def check_review_page(self, step):
         answer = find_html(self._fetch_page(f"/review/{self._path}"), '<section class="outlook', "</section>")
@@ -141,8 +148,8 @@ class Views:
 
     def check_plan_comment(self, step):
         comment = read_markdown("".join(self._bot.list_roll_up_texts(self._item)[-1:]))
-        if self._world.dropped_issues and read_stage(self._bot) is None:
-            assert comment.startswith("Progress of"), "A plan whose work is all dropped has no stage."
+        if self._has_no_stage(step):
+            assert comment.startswith("Progress of")
         elif step.kind is StepKind.APPROVE:
             assert "/ecos approve" in self._bot.list_reply_texts(self._item)[-1]
         elif step.kind is StepKind.MERGE and step.item == f"gerivdb/{self._item}":

@@ -22,8 +22,8 @@ from tests.features.agents.runs.joint_harness import get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
 
-TICK_MS = 15_000
-"""A runner that is silent for longer counts as gone."""
+TICK_MS = 12_000
+"""A runner that is silent for 20 seconds counts as gone, and reading the views takes some."""
 OBJECTION = ReviewFinding("The export only raises NotImplementedError.", "export.py:2")
 
 
@@ -136,7 +136,7 @@ class World:
         self.can_ci_start = True
         self._ci_results = {head: result for head, result in self._ci_results.items() if result != NEVER_STARTED}
 
-    def rest(self, ticks=6):
+    def rest(self, ticks=7):
         """Let ecos catch up. The runner takes work, and ends none."""
         for _ in range(ticks):
             self._run_ci()
