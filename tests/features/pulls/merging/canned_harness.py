@@ -146,4 +146,4 @@ class CannedDesk:
     def judge(self, pull=LIB):
         """Return the worker's next step."""
         merge = collect_stored_facts(self.request, self.audience, self.now)
-        return asyncio.run(FactReader(merge, self.audience, ReadRound(self.send, run_in_turn)).fetch_next_step(pull))
+        return asyncio.run(FactReader(merge, self.audience, ReadRound(self.send, run_in_turn)).fetch_next_move(pull))

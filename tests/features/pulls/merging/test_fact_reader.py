@@ -80,9 +80,9 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("is_late", [False, True], ids=["first look", "last look"])
-@pytest.mark.parametrize(("shown", "next_step"), **list_rows(CHANGES))
-def test_change_of_a_pull_request_counts_up_to_the_last_look(shown, next_step, is_late):
-    assert CannedDesk(answers={PULL: (show_pull(), shown) if is_late else shown}).judge() == next_step
+@pytest.mark.parametrize(("shown", "next_move"), **list_rows(CHANGES))
+def test_change_of_a_pull_request_counts_up_to_the_last_look(shown, next_move, is_late):
+    assert CannedDesk(answers={PULL: (show_pull(), shown) if is_late else shown}).judge() == next_move
 
 
 ANSWERS = {
@@ -101,20 +101,20 @@ ANSWERS = {
 }
 
 
-@pytest.mark.parametrize(("answers", "next_step"), **list_rows(ANSWERS))
-def test_answer_of_github_holds_a_merge(answers, next_step):
-    assert CannedDesk(answers=answers).judge() == next_step
+@pytest.mark.parametrize(("answers", "next_move"), **list_rows(ANSWERS))
+def test_answer_of_github_holds_a_merge(answers, next_move):
+    assert CannedDesk(answers=answers).judge() == next_move
 
 
 def test_requester_who_has_lost_the_right_to_write_merges_nothing():
     assert CannedDesk(by=Actor(USER_IDS["tom"], "tom")).judge() == stop("no-right")
 
 
-@pytest.mark.parametrize(("user", "next_step"), [(99, stop("pushers-unknown")), (STAND_IN_USER_ID, MERGE)])
-def test_hidden_list_of_who_may_push_is_left_to_github_only_with_the_requesters_own_token(user, next_step):
+@pytest.mark.parametrize(("user", "next_move"), [(99, stop("pushers-unknown")), (STAND_IN_USER_ID, MERGE)])
+def test_hidden_list_of_who_may_push_is_left_to_github_only_with_the_requesters_own_token(user, next_move):
     desk = CannedDesk(answers={MAIN: show_branch(protected=True), "/user": show_user("anna")})
     desk.state.app = replace(desk.state.app, user=user)
-    assert desk.judge() == next_step
+    assert desk.judge() == next_move
 
 
 def test_stored_facts_hold_a_merge():
@@ -133,7 +133,7 @@ def test_draft_is_marked_ready_and_a_branch_that_is_behind_is_updated():
 
 
 @pytest.mark.parametrize(
-    ("known", "shown", "next_step"),
+    ("known", "shown", "next_move"),
     [
         (ItemState.OPEN, "open", stop("dependency")),
         (ItemState.OPEN, "closed", WAIT),
@@ -141,11 +141,11 @@ def test_draft_is_marked_ready_and_a_branch_that_is_behind_is_updated():
         (ItemState.CLOSED, "closed", MERGE),
     ],
 )
-def test_dependency_must_be_closed_both_in_the_state_and_on_github(known, shown, next_step):
+def test_dependency_must_be_closed_both_in_the_state_and_on_github(known, shown, next_move):
     desk = CannedDesk(answers={"lib/issues/5": show_item(ISSUE, state=shown)})
     desk.observe(ISSUE, known, ASKED_AT)
     desk.link(LIB, ISSUE)
-    assert desk.judge() == next_step
+    assert desk.judge() == next_move
 
 
 NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
@@ -169,14 +169,14 @@ def test_issue_is_read_singly_only_if_the_list_of_closed_ones_may_lack_it(closed
     assert desk.judge() == (stop("cancelled", "dropped-work", ISSUE) if is_dropped else MERGE)
 
 
-@pytest.mark.parametrize(("other", "next_step"), [(ItemState.OPEN, stop("dependency")), (ItemState.CLOSED, MERGE)])
-def test_issue_is_not_finished_while_another_of_its_pull_requests_is_open(other, next_step):
+@pytest.mark.parametrize(("other", "next_move"), [(ItemState.OPEN, stop("dependency")), (ItemState.CLOSED, MERGE)])
+def test_issue_is_not_finished_while_another_of_its_pull_requests_is_open(other, next_move):
     desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), answers={"lib/issues/5": show_item(ISSUE)})
     desk.observe(OTHER, other, ASKED_AT)
     for pull in (LIB, OTHER):
         desk.link(pull, ISSUE, Relation.CLOSES)
     desk.link(APP, ISSUE)
-    assert desk.judge(APP) == next_step
+    assert desk.judge(APP) == next_move
 
 
 def test_dependency_that_was_closed_without_a_merge_stops_the_merge():
@@ -201,7 +201,7 @@ def test_issue_that_github_shows_as_not_planned_stops_the_pull_request_that_clos
 
 
 @pytest.mark.parametrize(
-    ("library", "next_step"),
+    ("library", "next_move"),
     [
         ({}, wait("turn", LIB)),
         ({"stage": MergeStage.MERGED}, MERGE),
@@ -209,10 +209,10 @@ def test_issue_that_github_shows_as_not_planned_stops_the_pull_request_that_clos
         ({"is_for_side_branch": True}, stop("dependency", "dependency-stopped", LIB)),
     ],
 )
-def test_dependent_follows_only_a_merge_into_a_default_branch(library, next_step):
+def test_dependent_follows_only_a_merge_into_a_default_branch(library, next_move):
     desk = CannedDesk(pin(**library), pin(APP))
     desk.link(APP, LIB)
-    assert desk.judge(APP) == next_step
+    assert desk.judge(APP) == next_move
 
 
 @pytest.mark.parametrize("is_listed", [True, False], ids=["when listed", "stated later"])
@@ -240,7 +240,7 @@ def test_dependency_that_is_waived_or_done_holds_nothing_when_its_merge_stops(is
 
 
 @pytest.mark.parametrize(
-    ("issue_state", "has_keyword", "next_step"),
+    ("issue_state", "has_keyword", "next_move"),
     [
         (ItemState.OPEN, True, wait("work-removed", ISSUE)),
         (ItemState.OPEN, False, MERGE),
@@ -248,13 +248,13 @@ def test_dependency_that_is_waived_or_done_holds_nothing_when_its_merge_stops(is
     ],
 )
 def test_merge_waits_while_it_would_close_an_issue_whose_work_was_taken_out(
-    issue_state, has_keyword, next_step, monkeypatch
+    issue_state, has_keyword, next_move, monkeypatch
 ):
     monkeypatch.setattr("bot.features.pulls.merging.guards.stored_facts.is_closed_by_github", lambda *_: has_keyword)
     desk = CannedDesk()
     desk.observe(ISSUE, issue_state, ASKED_AT)
     desk.put(REMOVED_WORK, ISSUE, RemovedWork(LIB))
-    assert desk.judge() == next_step
+    assert desk.judge() == next_move
 
 
 def test_update_waits_behind_an_earlier_pull_request_of_its_base():
@@ -288,13 +288,13 @@ def use_stand_in(desk):
 
 
 @pytest.mark.parametrize(
-    ("library", "next_step"),
+    ("library", "next_move"),
     [((), stop("dependency")), ((pin(),), wait("turn", LIB)), ((pin(stage=MergeStage.MERGED),), WAIT)],
 )
-def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, next_step):
+def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, next_move):
     desk = CannedDesk(*library, pin(APP), despite_checks=True, answers={"lib/issues/9": show_item(LIB)})
     use_stand_in(desk)
-    assert desk.judge(APP) == next_step
+    assert desk.judge(APP) == next_move
 
 
 @pytest.mark.parametrize(
@@ -407,8 +407,8 @@ def test_new_head_is_covered_only_if_it_is_the_announced_merge_of_the_base(may_u
         return is_only_base
 
     monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.merges_only_base", read_trees)
-    next_step = CannedDesk(pin(may_update=may_update), answers={PULL: show_pull(head=NEW)}).judge()
-    assert next_step == (AnnouncedCommit(NEW, merges_base=True) if may_update and is_only_base else stop("new-commit"))
+    next_move = CannedDesk(pin(may_update=may_update), answers={PULL: show_pull(head=NEW)}).judge()
+    assert next_move == (AnnouncedCommit(NEW, merges_base=True) if may_update and is_only_base else stop("new-commit"))
 
 
 @pytest.mark.parametrize(("tips", "is_due"), [(("s",), False), (("moved",), True), (("s", "moved"), True)])
@@ -417,8 +417,8 @@ def test_sibling_that_moves_up_to_the_last_look_makes_a_test_due(tips, is_due):
         pin(test_plan=MergeTestPlan("kilo")), answers={"site/branches/main": tuple(map(show_branch, tips))}
     )
     desk.put(PULL_TESTS, LIB, PullTests((CommitResult(HEAD, TIP, "kilo", siblings=((SITE.repo, "s"),)),)))
-    next_step = desk.judge()
-    assert next_step.note.cause is MergeCause.TEST_DUE if is_due else next_step == MERGE
+    next_move = desk.judge()
+    assert next_move.note.cause is MergeCause.TEST_DUE if is_due else next_move == MERGE
 
 
 RED = LandingFindings(BranchHealth.RED, "main", HEAD, "before", ("ci",))
@@ -438,8 +438,8 @@ def test_default_branch_of_a_library_holds_only_its_dependents(findings, answers
     desk = CannedDesk(pin(stage=MergeStage.MERGED), pin(APP), pin(OTHER), answers={MAIN: show_branch(HEAD), **answers})
     desk.link(APP, LIB)
     desk.put(LANDINGS, LIB, Landing(NOW, desk.request.entry + 1, findings, "before"))
-    next_step = desk.judge(APP)
-    assert next_step.note.cause is cause if cause else next_step == MERGE
+    next_move = desk.judge(APP)
+    assert next_move.note.cause is cause if cause else next_move == MERGE
     assert desk.judge(OTHER) == MERGE
 
 
@@ -496,9 +496,9 @@ EXPECTATIONS = {
 }
 
 
-@pytest.mark.parametrize(("answers", "next_step"), **list_rows(EXPECTATIONS))
-def test_merge_waits_for_a_check_that_is_usual_required_or_may_still_start(answers, next_step):
-    assert CannedDesk(answers=answers).judge() == next_step
+@pytest.mark.parametrize(("answers", "next_move"), **list_rows(EXPECTATIONS))
+def test_merge_waits_for_a_check_that_is_usual_required_or_may_still_start(answers, next_move):
+    assert CannedDesk(answers=answers).judge() == next_move
 
 
 def test_stored_facts_say_that_the_library_which_stood_in_is_unmerged():

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, FOREVER, PinStage
-from bot.features.pulls.merging.guards.judge import Unread, find_next_step, judge_merge, list_related_pulls
+from bot.features.pulls.merging.guards.judge import Unread, find_next_move, judge_merge, list_related_pulls
 from bot.features.pulls.merging.guards.pull_facts import FactGroup
 from bot.features.pulls.merging.request.candidate import (
     WAIT,
@@ -137,29 +137,29 @@ ONE_PULL = {
 }
 
 
-@pytest.mark.parametrize(("facts", "next_step"), **list_rows(ONE_PULL))
-def test_next_step_of_one_pull_request(facts, next_step):
-    assert find_next_step(LIB, make_merge(make_pull(**facts))) == next_step
+@pytest.mark.parametrize(("facts", "next_move"), **list_rows(ONE_PULL))
+def test_next_move_of_one_pull_request(facts, next_move):
+    assert find_next_move(LIB, make_merge(make_pull(**facts))) == next_move
 
 
 @pytest.mark.parametrize(
-    ("facts", "next_step"),
+    ("facts", "next_move"),
     **list_rows({name: row for name, row in ONE_PULL.items() if not {"checks", "landings"} & {*row[0]}}),
 )
-def test_despite_checks_overrides_no_other_guard(facts, next_step):
-    assert find_next_step(LIB, make_merge(make_pull(**facts), despite_checks=True)) == next_step
+def test_despite_checks_overrides_no_other_guard(facts, next_move):
+    assert find_next_move(LIB, make_merge(make_pull(**facts), despite_checks=True)) == next_move
 
 
 @pytest.mark.parametrize(
-    ("more", "next_step"),
+    ("more", "next_move"),
     [
         ({"is_on": False}, stop("turned-off")),
         ({"now": ASKED_AT + DAY - 1}, MERGE),
         ({"now": ASKED_AT + DAY}, stop("expired", "test-due")),
     ],
 )
-def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, next_step):
-    assert find_next_step(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == next_step
+def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, next_move):
+    assert find_next_move(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == next_move
 
 
 def list_reads(pull, make_facts):
@@ -167,7 +167,7 @@ def list_reads(pull, make_facts):
     reads = []
     while True:
         merge = make_facts(lambda other: {*FactGroup} - {row.group for row in reads if row.pull == other})
-        if not isinstance(step := find_next_step(pull, merge), Unread):
+        if not isinstance(step := find_next_move(pull, merge), Unread):
             return [(row.pull, row.group.name) for row in reads]
         reads.append(step)
 
@@ -192,7 +192,7 @@ READINGS = {
 
 
 @pytest.mark.parametrize(("facts", "names"), **list_rows(READINGS))
-def test_next_step_rests_only_on_what_was_read_and_nothing_else_is_read(facts, names):
+def test_next_move_rests_only_on_what_was_read_and_nothing_else_is_read(facts, names):
     reads = list_reads(LIB, lambda unread: make_merge(make_pull(unread=unread(LIB), **facts)))
     assert reads == [(LIB, name) for name in names]
 
@@ -256,15 +256,15 @@ DEPENDENT = {
 }
 
 
-@pytest.mark.parametrize(("facts", "next_step"), **list_rows(DEPENDENT))
-def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, next_step):
+@pytest.mark.parametrize(("facts", "next_move"), **list_rows(DEPENDENT))
+def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, next_move):
     merge = make_merge(make_library(), make_dependent(**facts))
-    assert find_next_step(APP, merge) == next_step
-    assert find_next_step(LIB, merge) == (MERGE if next_step == TURN else PENDING)
+    assert find_next_move(APP, merge) == next_move
+    assert find_next_move(LIB, merge) == (MERGE if next_move == TURN else PENDING)
 
 
 @pytest.mark.parametrize(
-    ("facts", "next_step"),
+    ("facts", "next_move"),
     [
         ({"checks": FAILING}, MERGE),
         ({"shown": {"head": "new"}}, PENDING),
@@ -272,20 +272,20 @@ def test_library_merges_only_if_its_dependent_waits_for_nothing_else(facts, next
         (DRAFT, PENDING),
     ],
 )
-def test_write_looks_only_for_what_has_ended_the_merge_of_a_dependent(facts, next_step):
-    assert find_next_step(LIB, make_merge(make_library(), make_dependent(**facts), was_just_judged=True)) == next_step
+def test_write_looks_only_for_what_has_ended_the_merge_of_a_dependent(facts, next_move):
+    assert find_next_move(LIB, make_merge(make_library(), make_dependent(**facts), was_just_judged=True)) == next_move
 
 
-@pytest.mark.parametrize(("checks", "next_step"), [(make_checks(), MERGE), (RUNNING, wait("dependent-pending", OTHER))])
-def test_library_waits_for_another_library_of_its_dependent_but_not_for_an_unrelated_pull(checks, next_step):
+@pytest.mark.parametrize(("checks", "next_move"), [(make_checks(), MERGE), (RUNNING, wait("dependent-pending", OTHER))])
+def test_library_waits_for_another_library_of_its_dependent_but_not_for_an_unrelated_pull(checks, next_move):
     other = make_library(OTHER, checks=checks)
     merge = make_merge(make_library(), other, make_dependent(needs=(LIB, OTHER)), make_pull(SITE, checks=RUNNING))
-    assert find_next_step(LIB, merge) == next_step
+    assert find_next_move(LIB, merge) == next_move
     assert list_related_pulls(LIB, merge) == [OTHER, APP]
 
 
 def test_dependent_waits_for_its_turn_whatever_holds_its_library():
-    assert find_next_step(APP, make_merge(make_library(checks=RUNNING), make_dependent())) == TURN
+    assert find_next_move(APP, make_merge(make_library(checks=RUNNING), make_dependent())) == TURN
 
 
 def test_pull_requests_are_not_related_through_a_dependent_that_was_left_out():
@@ -294,12 +294,12 @@ def test_pull_requests_are_not_related_through_a_dependent_that_was_left_out():
 
 
 @pytest.mark.parametrize(
-    ("stage", "next_step"), [("conflict", stop("dependency", "dependent-stopped", APP)), ("merged", MERGE)]
+    ("stage", "next_move"), [("conflict", stop("dependency", "dependent-stopped", APP)), ("merged", MERGE)]
 )
-def test_library_stops_with_its_dependent(stage, next_step):
+def test_library_stops_with_its_dependent(stage, next_move):
     assert (
-        find_next_step(LIB, make_merge(make_library(), make_pull(APP, pinned={"stage": MergeStage(stage)})))
-        == next_step
+        find_next_move(LIB, make_merge(make_library(), make_pull(APP, pinned={"stage": MergeStage(stage)})))
+        == next_move
     )
 
 
@@ -307,7 +307,7 @@ def test_library_names_the_dependent_that_is_the_cause_and_no_unrelated_stop():
     stages = {OTHER: MergeStage.CONFLICT, APP: MergeStage.DEPENDENCY, SITE: MergeStage.CONFLICT}
     stopped = [make_pull(pull, pinned={"stage": stage}) for pull, stage in stages.items()]
     merge = make_merge(make_library(dependents=(APP, SITE)), *stopped)
-    assert find_next_step(LIB, merge) == stop("dependency", "dependent-stopped", SITE)
+    assert find_next_move(LIB, merge) == stop("dependency", "dependent-stopped", SITE)
 
 
 BROKEN = stop("dependency", "dependent-broken", APP)
@@ -326,12 +326,12 @@ LEFT_OUT = {
 }
 
 
-@pytest.mark.parametrize(("facts", "despite_checks", "next_step"), **list_rows(LEFT_OUT))
-def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(facts, despite_checks, next_step):
+@pytest.mark.parametrize(("facts", "despite_checks", "next_move"), **list_rows(LEFT_OUT))
+def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(facts, despite_checks, next_move):
     others = [make_pull(SITE, shown={"is_open": False}), make_pull(APP, **facts)]
     library = make_library(dependents=(OTHER, SITE, APP))
     merged = make_pull(OTHER, pinned={"stage": MergeStage.MERGED}, shown=CONFLICT)
-    assert find_next_step(LIB, make_merge(library, merged, left_out=others, despite_checks=despite_checks)) == next_step
+    assert find_next_move(LIB, make_merge(library, merged, left_out=others, despite_checks=despite_checks)) == next_move
 
 
 HELD_BY_APP = stop("dependency", "dependent-stopped", APP)
@@ -390,11 +390,11 @@ def test_broken_dependent_that_was_left_out_also_holds_the_other_library_of_a_pu
         OTHER: stop("dependency", "dependent-broken", SITE),
         APP: stop("dependency", "dependency-stopped", OTHER),
     }
-    assert find_next_step(LIB, merge) == wait("dependent-pending", OTHER)
+    assert find_next_move(LIB, merge) == wait("dependent-pending", OTHER)
 
 
 @pytest.mark.parametrize(
-    ("facts", "next_step"),
+    ("facts", "next_move"),
     [
         ({"checks": FAILING}, MERGE),
         ({"checks": RUNNING}, MERGE),
@@ -414,12 +414,12 @@ def test_broken_dependent_that_was_left_out_also_holds_the_other_library_of_a_pu
         ),
     ],
 )
-def test_request_without_ci_keeps_the_tests_of_ecos_and_the_required_checks(facts, next_step):
-    assert find_next_step(LIB, make_merge(make_pull(**facts), without_ci=True)) == next_step
+def test_request_without_ci_keeps_the_tests_of_ecos_and_the_required_checks(facts, next_move):
+    assert find_next_move(LIB, make_merge(make_pull(**facts), without_ci=True)) == next_move
 
 
 @pytest.mark.parametrize(("why_unstarted", "merges"), [(None, False), ("", True)])
 def test_request_without_ci_is_held_by_a_left_out_dependent_only_for_a_check_that_ran(why_unstarted, merges):
     checks = make_checks(results=[make_check("tests", "failed", why_unstarted=why_unstarted)])
     merge = make_merge(make_library(), left_out=[make_pull(APP, checks=checks)], without_ci=True)
-    assert (find_next_step(LIB, merge) == MERGE) == merges
+    assert (find_next_move(LIB, merge) == MERGE) == merges

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
-from bot.features.pulls.merging.guards.judge import Unread, find_next_step, judge_merge
+from bot.features.pulls.merging.guards.judge import Unread, find_next_move, judge_merge
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MutualConflict
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.request.candidate import WAIT, ReadyToMerge
@@ -132,16 +132,16 @@ EARLIER_PULLS = {
 }
 
 
-@pytest.mark.parametrize(("facts", "next_step", "foreseen"), **list_rows(EARLIER_PULLS))
-def test_later_pull_request_stops_only_if_the_earlier_one_can_merge(facts, next_step, foreseen):
+@pytest.mark.parametrize(("facts", "next_move", "foreseen"), **list_rows(EARLIER_PULLS))
+def test_later_pull_request_stops_only_if_the_earlier_one_can_merge(facts, next_move, foreseen):
     merge = make_merge(make_pull(**facts), make_conflicting(APP, LIB))
-    assert (find_next_step(APP, merge), judge_merge(merge)[APP]) == (next_step, foreseen)
+    assert (find_next_move(APP, merge), judge_merge(merge)[APP]) == (next_move, foreseen)
 
 
 def test_conflict_with_a_pull_request_that_stops_for_a_conflict_holds_nothing():
     merge = make_merge(make_pull(), make_conflicting(APP, LIB), make_conflicting(SITE, APP))
     assert judge_merge(merge) == {LIB: None, APP: CONFLICT, SITE: None}
-    assert find_next_step(LIB, merge) == ReadyToMerge("tip")
+    assert find_next_move(LIB, merge) == ReadyToMerge("tip")
 
 
 def test_list_names_the_conflict_and_the_merge_does_as_it_said():

@@ -100,13 +100,13 @@ def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
     assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
 
 
-@pytest.mark.parametrize(("rehearsal", "next_step"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
-def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_step, monkeypatch):
+@pytest.mark.parametrize(("rehearsal", "next_move"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
+def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_move, monkeypatch):
     async def read_diff(*_):
         return {LIBRARY, UNITS}
 
     monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.fetch_package_changes", read_diff)
-    assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_step
+    assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_move
 
 
 UNMOVABLE = (TriedPin(LIB.repo, "lib", PinFate.UNMOVABLE),)

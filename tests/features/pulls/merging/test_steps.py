@@ -12,7 +12,7 @@ from bot.features.pulls.merging.remote.sending import MergeOutcome, send_merge
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, AnnouncedCommit
 from bot.features.pulls.merging.request.facts import MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.workers.landing_worker import _is_obsolete
-from bot.features.pulls.merging.workers.worker import _add_next_step, _advance_request
+from bot.features.pulls.merging.workers.worker import _add_next_move, _advance_request
 from bot.features.pulls.merging.workers.write import MergePull, _record_outcome, _record_refusal
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.github.read_round import run_in_turn
@@ -112,7 +112,7 @@ def test_report_waits_for_the_first_look_at_the_default_branch(health, stages):
 
 
 def test_step_says_that_its_new_head_merges_the_base():
-    step = _add_next_step(
+    step = _add_next_move(
         MergeStepDue(SITE, ASKED_AT, LIB, MergeStage.WAITING), AnnouncedCommit(NEW, merges_base=True), NOW
     )
     assert (step.new_head, step.merges_base) == (NEW, True)

@@ -24,7 +24,7 @@ from bot.features.pulls.merging.request.candidate import (
     Halt,
     MarkReady,
     Merged,
-    NextStep,
+    NextMove,
     ReadyToMerge,
     UpdateBranch,
 )
@@ -41,11 +41,11 @@ class Unread:
     group: FactGroup
 
 
-_Findings = Iterator[NextStep | Unread | None]
+_Findings = Iterator[NextMove | Unread | None]
 """``None`` comes from a guard that has no objection."""
 
 
-def find_next_step(pull: IssueId, merge: MergeFacts) -> NextStep | Unread:
+def find_next_move(pull: IssueId, merge: MergeFacts) -> NextMove | Unread:
     """Return what is next for ``pull``. A judgement rests only on facts that were read."""
     return _take_first(_iter_findings(merge.pulls[pull], merge, minds_related=True))
 
@@ -322,7 +322,7 @@ def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 
 
-def _take_first(findings: _Findings) -> NextStep | Unread:
+def _take_first(findings: _Findings) -> NextMove | Unread:
     return next(finding for finding in findings if finding)
 
 
@@ -330,7 +330,7 @@ def _require(facts: PullFacts, group: FactGroup) -> Unread | None:
     return None if group in facts.read else Unread(facts.pinned.pull, group)
 
 
-def _is_turn(finding: NextStep | Unread | None) -> bool:
+def _is_turn(finding: NextMove | Unread | None) -> bool:
     return isinstance(finding, Halt) and finding.note is not None and finding.note.cause is MergeCause.TURN
 
 

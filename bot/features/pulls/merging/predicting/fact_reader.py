@@ -5,7 +5,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.checks.check_reports import fetch_pull_checks
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
 from bot.features.pulls.merging.guards.base_queue import judge_queue
-from bot.features.pulls.merging.guards.judge import Unread, find_next_step, list_related_pulls
+from bot.features.pulls.merging.guards.judge import Unread, find_next_move, list_related_pulls
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts, PullState
 from bot.features.pulls.merging.guards.stored_facts import list_pin_obstacles
 from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
@@ -20,7 +20,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
     find_remote_repository,
     is_any_obstacle_unmet,
 )
-from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt, MergeCandidate, NextStep, UpdateBranch
+from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt, MergeCandidate, NextMove, UpdateBranch
 from bot.features.pulls.merging.request.dependencies import (
     evaluate_gate_after,
     list_items_finished_by,
@@ -44,9 +44,9 @@ class FactReader:
         self._audience = audience
         self._reads = reads
 
-    async def fetch_next_step(self, pull: IssueId) -> NextStep:
+    async def fetch_next_move(self, pull: IssueId) -> NextMove:
         """Read no more than is needed to say what is next for ``pull``, and return that."""
-        while isinstance(step := find_next_step(pull, self._merge), Unread):
+        while isinstance(step := find_next_move(pull, self._merge), Unread):
             await self.read(step.pull, step.group)
         return step
 

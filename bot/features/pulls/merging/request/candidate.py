@@ -58,7 +58,7 @@ class UpdateBranch:
     """The step that has GitHub merge the base into a branch that must be up to date."""
 
 
-NextStep = Halt | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
+NextMove = Halt | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,7 +22,7 @@ from bot.features.pulls.merging.request.candidate import (
     MarkReady,
     MergeCandidate,
     Merged,
-    NextStep,
+    NextMove,
     ReadyToMerge,
     UpdateBranch,
 )
@@ -51,7 +51,7 @@ _WAITS_FOR_OTHERS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING)
 
 
 class MergeWatcher(FeatureWorker):
-    """The worker that logs the next step of each request to merge, and that its final report is due."""
+    """The worker that logs the next move of each request to merge, and that its final report is due."""
 
     async def run(self) -> None:
         context = self._context
@@ -112,7 +112,7 @@ async def _log_late_updates(finder: LateUpdateFinder, context: WorkerContext) ->
 
 
 async def _advance_request(item: IssueId, failures: FailureTracker, context: WorkerContext) -> None:
-    """Log the next step of the request for ``item``, if there is one. Raises Outage."""
+    """Log the next move of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or context.is_upgrading or is_merge_under_way(item, state):
@@ -171,29 +171,29 @@ async def _judge_waiting_pulls(
     ):
         pinned = candidate.pinned
         culprit = find_culprit(pinned.pull, merge, unread)
-        next_step = None
+        next_move = None
         try:
-            next_step = None if culprit else await reader.fetch_next_step(pinned.pull)
+            next_move = None if culprit else await reader.fetch_next_move(pinned.pull)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
             failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
             culprit = find_culprit(pinned.pull, merge, failing)
         if culprit:
-            next_step = await failures.judge_failure(candidate, culprit, reads)
+            next_move = await failures.judge_failure(candidate, culprit, reads)
         else:
             failures.forget(pinned.pull)
-        if next_step is None:  # GitHub does not answer. An earlier note still holds, and may have a runner's order.
+        if next_move is None:  # GitHub does not answer. An earlier note still holds, and may have a runner's order.
             if pinned.note is None:
                 await _log_step(MergeWaitChanged(item, request.at, pinned.pull, WAIT_FOR_GITHUB.note), context)
             continue
-        if is_inherited and not isinstance(next_step, Merged):
-            next_step = Halt(MergeStage.MOVED)
-        if not (isinstance(next_step, Halt) and next_step.is_wait):
+        if is_inherited and not isinstance(next_move, Merged):
+            next_move = Halt(MergeStage.MOVED)
+        if not (isinstance(next_move, Halt) and next_move.is_wait):
             step = MergeStepDue(item, request.at, pinned.pull, MergeStage.WAITING)
-            await _log_step(_add_next_step(step, next_step, context.now), context)
+            await _log_step(_add_next_move(step, next_move, context.now), context)
             return
-        if next_step.note != pinned.note:
-            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, next_step.note), context)
+        if next_move.note != pinned.note:
+            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, next_move.note), context)
 
 
 def _build_rate_limit_note(item: IssueId, request: MergeRequest, context: WorkerContext) -> MergeNote | None:
@@ -239,8 +239,8 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
     return unheld[:1] + [other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents]
 
 
-def _add_next_step(step: MergeStepDue, next_step: NextStep, now: Instant) -> MergeStepDue:
-    match next_step:
+def _add_next_move(step: MergeStepDue, next_move: NextMove, now: Instant) -> MergeStepDue:
+    match next_move:
         case Halt(stage, note):
             return replace(step, stage=stage, note=note)
         case Merged(commit):

@@ -31,7 +31,7 @@ from bot.features.pulls.merging.request.candidate import (
     MarkReady,
     MergeCandidate,
     Merged,
-    NextStep,
+    NextMove,
     ReadyToMerge,
     UpdateBranch,
 )
@@ -125,23 +125,23 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         await read_ahead_for_judging([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
     try:
         send_step = await _prepare_step(action, candidate, remote)
-        next_step = await _judge_again(candidate, reads)
+        next_move = await _judge_again(candidate, reads)
     except Outage as outage:
         if reads.list_failed_calls() and (stop := await _stop_if_failing_alone(task, candidate, reads)):
             return stop
         retry_at = Instant(response_times[-1] + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return postpone_or_give_up(task, RetryLater(str(outage), response_times[-1], retry_at, uncertain=False))
-    if isinstance(next_step, Merged):
-        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=next_step.commit))
-    if isinstance(next_step, Halt) and not next_step.is_wait:
-        return finish_with(MergeOutcome(next_step.stage, next_step.note))
-    if isinstance(next_step, AnnouncedCommit):  # The watcher takes that step first.
+    if isinstance(next_move, Merged):
+        return finish_with(MergeOutcome(MergeStage.MERGED, merge_commit=next_move.commit))
+    if isinstance(next_move, Halt) and not next_move.is_wait:
+        return finish_with(MergeOutcome(next_move.stage, next_move.note))
+    if isinstance(next_move, AnnouncedCommit):  # The watcher takes that step first.
         return NOTHING_SENT
-    if action.is_draft and next_step != MarkReady():
+    if action.is_draft and next_move != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
     expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
-    if send_step is None or not (action.is_draft or next_step == expected):
+    if send_step is None or not (action.is_draft or next_move == expected):
         return NOTHING_SENT
     if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
         stop = await _stop_if_failing_alone(task, candidate, reads) if task.tries.uncertain else None
@@ -165,14 +165,14 @@ async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, rea
     return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
 
 
-async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> NextStep:
+async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> NextMove:
     """Repeat the watcher's judgement with new facts. Raises Outage."""
     pull = candidate.pinned.pull
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
     merge = dataclasses.replace(merge, was_just_judged=True)
     if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
         merge.pulls[pull] = collect_pull_facts(candidate)
-    return await FactReader(merge, candidate.audience, reads).fetch_next_step(pull)
+    return await FactReader(merge, candidate.audience, reads).fetch_next_move(pull)
 
 
 def _has_pause(times: list[Instant], longer_than: Duration) -> bool:
