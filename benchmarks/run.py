@@ -16,7 +16,7 @@ from benchmarks.inputs.plans import PLAN, REPOSITORIES, SLOTS, START, WITHOUT_PA
 from benchmarks.reviews import draw_tasks, measure_reviews
 from bot.lab.git_hosting.git_server import PUSHED
 from bot.lab.runs.lab import OWNER, Event, Lab, run_lab
-from bot.lab.runs.plan import out_of_order
+from bot.lab.runs.plan import out_of_sequence
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.journal import Acted, Entry, Requested
 from bot.system.clock import wall_clock
@@ -80,7 +80,7 @@ async def _work_through(folder: Path, tasks: list[Task], rows: Rows) -> None:
             await lab.until(lambda: lab.is_closed(*(task.item for task in tasks)), runner)
         ahead = lab.stage.clock() - wall_clock()
         await lab.stage.rest()
-        wrong = [*lab.faults(), *(one for task in tasks for one in out_of_order(lab, task.item))]
+        wrong = [*lab.faults(), *(one for task in tasks for one in out_of_sequence(lab, task.item))]
         wrong += [one.item for one in tasks if len(lab.scripts.starts(one.item)) != 1]
         if wrong:
             raise SystemExit(f"not done once and in order: {wrong}")

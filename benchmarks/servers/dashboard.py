@@ -26,7 +26,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Place, Text, make_salted_text
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from bot.system.clock import wall_clock
 
 PAUSE, TICK = 0.1, 0.005
@@ -44,7 +44,7 @@ async def _change(bot: Bot) -> None:
 async def _retitle(bot: Bot) -> None:
     asked = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGUSR2, asked.set)
-    at = next(list_masters_in_order(bot.state))
+    at = next(list_sorted_masters(bot.state))
     for nth in count(1):
         await asked.wait()
         asked.clear()

@@ -85,8 +85,8 @@ COMMANDS = Registry[CommandSpec[Any]](
 @cache_until_registries_change
 def list_command_specs() -> tuple[CommandSpec[Any], ...]:
     """Return the specs of all commands, including those of features, sorted by group."""
-    order = [*CommandGroup]
-    return tuple(sorted(COMMANDS.rows, key=lambda spec: order.index(spec.group)))
+    sequence = [*CommandGroup]
+    return tuple(sorted(COMMANDS.rows, key=lambda spec: sequence.index(spec.group)))
 
 
 @cache_until_registries_change

@@ -311,8 +311,8 @@ def _find_hyphenated_reading_word(words: Sequence[CommandWord]) -> CommandMistak
 
 def _list_relation_hints(word: str, grammar: GrammarSettings) -> Iterable[str]:
     """Return the relations that may be suggested for ``word``. An order, such as ``fix``, asks for no link."""
-    is_order = normalize_words(word) in _IMPERATIVE_RELATION_WORDS
-    return () if is_order else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
+    is_imperative = normalize_words(word) in _IMPERATIVE_RELATION_WORDS
+    return () if is_imperative else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
 
 
 def _build_mistake(kind: MistakeKind, start: int, end: int, suggestion: str | None = None) -> CommandMistake:

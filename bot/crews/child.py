@@ -11,6 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import Protocol
 
+from bot.crews.due_steps import has_steps_left, list_due_stages
 from bot.crews.llm.errors import PromptTooLong, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.model_client import ModelClient, StreamingMode, is_guardrail_failure, summarize_error
@@ -18,9 +19,8 @@ from bot.crews.port import Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
-from bot.crews.split import step_order as split
-from bot.crews.step_order import has_steps_left, list_due_stages
-from bot.crews.wire import Start, Stopped, decode_model_settings, decode_order, encode_run_message
+from bot.crews.split import due_steps as split
+from bot.crews.wire import Start, Stopped, decode_command, decode_model_settings, encode_run_message
 from bot.record.draft import CrewFault, ModelUsage
 from bot.system.awake_clock import start_awake_clock
 from bot.system.own_process import isolate_forked_process
@@ -37,7 +37,7 @@ class PipeEnd(Protocol):
 
 
 def run_job_and_exit(
-    order_bytes: bytes, model_bytes: bytes, home_folder: Path, channel: PipeEnd, parent_pid: int
+    command_bytes: bytes, model_bytes: bytes, home_folder: Path, channel: PipeEnd, parent_pid: int
 ) -> None:
     """Run the job in the bot's start order to its end, report to ``channel``, and exit the process. Never returns."""
     status = 1
@@ -46,7 +46,7 @@ def run_job_and_exit(
         os.environ.update(create_home_folder(home_folder), CREWAI_STORAGE_DIR=str(home_folder))
         os.chdir(home_folder)
         tempfile.tempdir = str(home_folder)
-        start = decode_order(order_bytes)
+        start = decode_command(command_bytes)
         assert isinstance(start, Start)
         channel.send_bytes(encode_run_message(_run_job(start.job, decode_model_settings(model_bytes), channel)))
         status = 0

@@ -18,6 +18,7 @@ from crewai.tasks import TaskOutput
 from bot.crews.answers import Matching, Part, Review, normalize_answer, render_answer_block
 from bot.crews.brief import Brief
 from bot.crews.chunking import divide_brief, merge_answers, narrow_answer, select_candidates
+from bot.crews.due_steps import DueMatchingStep, list_due_stages
 from bot.crews.llm.errors import PromptTooLong
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.metered import build_metered_llm
@@ -26,7 +27,6 @@ from bot.crews.port import Step
 from bot.crews.prompt_data import render_data_block
 from bot.crews.run_budget import BudgetExhausted
 from bot.crews.settings import ModelSettings
-from bot.crews.step_order import DueMatchingStep, list_due_stages
 from bot.crews.strict_json import MalformedJson
 
 _PROMPTS_FOLDER = Path(__file__).parent / "prompts"

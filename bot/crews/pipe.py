@@ -28,8 +28,8 @@ from bot.crews.wire import (
     Reply,
     Start,
     decode_supervisor_message,
+    encode_command,
     encode_model_settings,
-    encode_order,
 )
 from bot.system.child_process import ChildProcess
 from bot.system.places import create_home_folder
@@ -89,7 +89,7 @@ class SupervisorConnection:
         self._last_run_number += 1
         run = CrewRunId(self._last_run_number)
         self._queue_by_run[run] = asyncio.Queue()
-        self._write(encode_order(Start(run, job)))
+        self._write(encode_command(Start(run, job)))
         return run
 
     async def receive_message(self, run: CrewRunId) -> Line | Ended:
@@ -103,11 +103,11 @@ class SupervisorConnection:
 
     def send_reply(self, run: CrewRunId, answer: str = "") -> None:
         """Reply to a booking or a question of ``run``, so that it can continue."""
-        self._write(encode_order(Reply(run, answer)))
+        self._write(encode_command(Reply(run, answer)))
 
     async def kill_run(self, run: CrewRunId) -> None:
         """Kill ``run`` and wait until its process is gone. If that takes too long, kill the supervisor too."""
-        self._write(encode_order(Kill(run)))
+        self._write(encode_command(Kill(run)))
         try:
             async with asyncio.timeout(KILL_GRACE_SECONDS):
                 while run in self._queue_by_run and not self.gone:

@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
+from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps, validate_next_step
 from bot.crews.pipe import SupervisorConnection, SupervisorGone, SupervisorNotInstalled
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.crews.step_order import build_crew_result, has_steps_left, select_resumable_steps, validate_next_step
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import CrewRunId, Ended, Line, MalformedLine, Stopped, decode_run_message
 from bot.record.draft import CrewFault, DraftPurpose, ModelUsage

@@ -30,8 +30,8 @@ from bot.crews.wire import (
     Ready,
     Reply,
     Start,
+    decode_command,
     decode_model_settings,
-    decode_order,
     encode_supervisor_message,
 )
 from bot.system import own_process
@@ -48,7 +48,7 @@ class RunProcess:
 
 
 class Supervisor:
-    """Starts and kills the processes of crew runs on the bot's orders, and relays their messages.
+    """Starts and kills the processes of crew runs on the bot's commands, and relays their messages.
 
     Windows cannot wait for several pipes, so a thread reads each of them. The main thread does everything
     else.
@@ -65,7 +65,7 @@ class Supervisor:
         """
 
     def serve(self) -> None:
-        """Import CrewAI, then carry out the bot's orders and relay the lines of runs until the bot is gone."""
+        """Import CrewAI, then carry out the bot's commands and relay the lines of runs until the bot is gone."""
         model_bytes = self._from_bot.readline()
         if not model_bytes:
             return
@@ -82,12 +82,12 @@ class Supervisor:
         gc.freeze()  # a collection in a forked process would copy every page that it touches
         gc.enable()
         self._send_to_bot(Ready())
-        Thread(target=self._read_orders, daemon=True).start()
+        Thread(target=self._read_commands, daemon=True).start()
         try:
             while (message := self._inbox.get()) != (None, b""):
                 worker, line = message
                 if worker is None:
-                    self._handle_order(model_bytes, line)
+                    self._handle_command(model_bytes, line)
                 elif line:
                     self._send_to_bot(Line(worker.run, line.decode("utf-8", "replace").rstrip("\n")))
                 else:
@@ -97,7 +97,7 @@ class Supervisor:
             for worker in list(self._workers.values()):
                 self._kill_and_clean_up(worker)
 
-    def _read_orders(self) -> None:
+    def _read_commands(self) -> None:
         with suppress(OSError):
             while (line := self._from_bot.readline()).endswith(b"\n"):
                 self._inbox.put((None, line))
@@ -109,8 +109,8 @@ class Supervisor:
                 self._inbox.put((worker, line))
         self._inbox.put((worker, b""))
 
-    def _handle_order(self, model_bytes: bytes, line: bytes) -> None:
-        match decode_order(line):
+    def _handle_command(self, model_bytes: bytes, line: bytes) -> None:
+        match decode_command(line):
             case Kill(run):
                 if run in self._workers:
                     self._workers[run].process.kill()
@@ -121,13 +121,13 @@ class Supervisor:
             case Start(run):
                 self._start_run(run, model_bytes, line)
 
-    def _start_run(self, run: CrewRunId, model_bytes: bytes, order: bytes) -> None:
+    def _start_run(self, run: CrewRunId, model_bytes: bytes, bot_command: bytes) -> None:
         context: Any = multiprocessing.get_context(own_process.START_METHOD)
         home_folder = Path.cwd() / f"run-{run}"
         (parent_end, child_end) = context.Pipe()
         with child_end:
             process = context.Process(
-                target=child.run_job_and_exit, args=(order, model_bytes, home_folder, child_end, os.getpid())
+                target=child.run_job_and_exit, args=(bot_command, model_bytes, home_folder, child_end, os.getpid())
             )
             process.start()
         worker = self._workers[run] = RunProcess(run, process, home_folder, parent_end)

@@ -41,7 +41,7 @@ class MalformedLine(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Start:
-    """The bot's order to start a process for ``job``."""
+    """The bot's command to start a process for ``job``."""
 
     run: CrewRunId
     job: Job
@@ -49,7 +49,7 @@ class Start:
 
 @dataclass(frozen=True, slots=True)
 class Kill:
-    """The bot's order to kill the process of a run."""
+    """The bot's command to kill the process of a run."""
 
     run: CrewRunId
 
@@ -108,8 +108,8 @@ def decode_model_settings(line: bytes | str) -> ModelSettings:
     return ModelSettings(**settings, price=price)
 
 
-def encode_order(order: Start | Kill | Reply) -> bytes:
-    match order:
+def encode_command(bot_command: Start | Kill | Reply) -> bytes:
+    match bot_command:
         case Kill(run):
             return _encode_json_line({"kill": run})
         case Reply(run, answer):
@@ -126,7 +126,7 @@ def encode_order(order: Start | Kill | Reply) -> bytes:
             )
 
 
-def decode_order(line: bytes | str) -> Start | Kill | Reply:
+def decode_command(line: bytes | str) -> Start | Kill | Reply:
     """Parse a message from the bot. The bot is trusted, so the message is not validated."""
     message = _decode_json_object(line)
     if "kill" in message:

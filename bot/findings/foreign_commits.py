@@ -21,7 +21,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTest,
     MergeTestOutcome,
     find_fault_since,
-    find_head_order,
+    find_head_test_request,
     find_test_with_proof,
     list_tests_of_head,
 )
@@ -124,10 +124,10 @@ def add_tests_of_merge(
 
 def find_test_outlook(pull: IssueId, head: str, state: State) -> HeadTestOutlook:
     """Return why no test of ``pull`` at ``head`` gives it a verdict."""
-    order = find_head_order(pull, state)
+    test_request = find_head_test_request(pull, state)
     newest = next(iter(list_tests_of_head(pull, head, state)), None)
-    if order and order.head == head and is_head_test_due(pull, state):
-        if fault := find_fault_since(pull, order.entry, state):
+    if test_request and test_request.head == head and is_head_test_due(pull, state):
+        if fault := find_fault_since(pull, test_request.entry, state):
             return HeadTestOutlook.NO_RUNNER if fault.lacks_runner else HeadTestOutlook.FAULT
         return HeadTestOutlook.DUE
     if newest and newest.outcome is MergeTestOutcome.CONFLICT:
@@ -139,14 +139,14 @@ def find_test_outlook(pull: IssueId, head: str, state: State) -> HeadTestOutlook
 
 def is_head_test_due(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` has an order that no result answers. A push needs none if its runner has tested it."""
-    order = find_head_order(pull, state)
-    if order is None:
+    test_request = find_head_test_request(pull, state)
+    if test_request is None:
         return False
-    tests = list_tests_of_head(pull, order.head, state)
-    if order.is_asked or order.has_new_base:
-        return not any(test.entry > order.entry for test in tests)
-    has_passed = any(result.commit == order.head for result in get_pull_tests(pull, state).results)
-    return not (tests or has_passed or order.head in list_runner_commits(pull, state))
+    tests = list_tests_of_head(pull, test_request.head, state)
+    if test_request.is_asked or test_request.has_new_base:
+        return not any(test.entry > test_request.entry for test in tests)
+    has_passed = any(result.commit == test_request.head for result in get_pull_tests(pull, state).results)
+    return not (tests or has_passed or test_request.head in list_runner_commits(pull, state))
 
 
 def digest_doubts(findings: Iterable[Finding]) -> set[str]:

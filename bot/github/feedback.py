@@ -109,8 +109,8 @@ class FeedbackReader:
 
     async def _fetch_line_comments(self) -> list[LineComment]:
         path = f"pulls/{self.ref.number}/comments"
-        order = (("sort", "created"), ("direction", "desc"))
-        return await self.fetch_list(ListEndpoint("line comments", path, LineComment, order, size=100))
+        sorting = (("sort", "created"), ("direction", "desc"))
+        return await self.fetch_list(ListEndpoint("line comments", path, LineComment, sorting, size=100))
 
     async def fetch_unresolved_line_comments(self) -> list[LineComment]:
         """Fetch the comments on lines of the diff that are not resolved.

@@ -48,7 +48,7 @@ class ReadingJob:
 
 
 @dataclass(frozen=True, slots=True)
-class ReadingOrder:
+class ReadingInput:
     """The runner's next step: to run the agent with ``prompt``, or else to find what ``texts`` quote."""
 
     number: int
@@ -57,11 +57,11 @@ class ReadingOrder:
 
 
 @dataclass(frozen=True, slots=True)
-class PlanningOrder:
-    """One order of a planning job. It is complete, since another runner may take over at any step."""
+class PlanningInput:
+    """One input of a planning job. It is complete, since another runner may take over at any step."""
 
     reading: ReadingJob
-    step: ReadingOrder
+    step: ReadingInput
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +74,7 @@ class FoundQuotes:
 
 @dataclass(frozen=True, slots=True)
 class ReadingResult:
-    """What came of the order ``number``."""
+    """What came of the input ``number``."""
 
     number: int
     answer: str = ""

@@ -50,7 +50,7 @@ class Note:
 
 @dataclass(frozen=True, slots=True, order=True)
 class YjsRangeErasure:
-    """An order to erase what the Yjs ``client`` wrote in the clock range [``start``, ``end``)."""
+    """A command to erase what the Yjs ``client`` wrote in the clock range [``start``, ``end``)."""
 
     client: int
     start: int

@@ -1,6 +1,6 @@
 """Defines the two calls with which a runner takes a job and reports on it.
 
-Each kind of job has its own types of order and result.
+Each kind of job has its own types of input and result.
 """
 
 from typing import Annotated
@@ -54,8 +54,8 @@ class TakeJob(Arguments, frozen=True, kw_only=True):
     """Whether it goes on asking when nothing is left to do."""
 
 
-class JobOrder(Struct, frozen=True):
-    """What a runner is to do. A job with several steps gets one order after the other."""
+class JobInput(Struct, frozen=True):
+    """What a runner is to do. A job with several steps gets one input after the other."""
 
     number: int
     content: JsonObject
@@ -68,7 +68,7 @@ class LeasedJob(Struct, frozen=True, kw_only=True):
     kind: str
     subject: str
     profile: str
-    order: JobOrder
+    order: JobInput
     seconds: float = 0
     """The time that all runs of its agent may use together. A job without an agent has none."""
     dollars: float | None = None
@@ -102,7 +102,7 @@ class ReportJob(Arguments, frozen=True, kw_only=True):
     lease: RunnerName
     order_number: int = 1
     result: JsonObject | None = None
-    """What has come of the order ``order_number``, if there is something new."""
+    """What has come of the input ``order_number``, if there is something new."""
     seconds: Seconds = 0
     dollars: Amount | None = 0
     """None if the cost is unknown. The job is then charged its allowance."""
@@ -116,5 +116,5 @@ class ReportResult(Struct, frozen=True, kw_only=True):
     """Whether the runner still has the lease, and the job is still wanted."""
     is_recorded: bool = False
     """Whether the result counts."""
-    order: JobOrder | None = None
-    """The newest order, if it is another than the report's."""
+    order: JobInput | None = None
+    """The newest input, if it is another than the report's."""

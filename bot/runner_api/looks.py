@@ -1,4 +1,4 @@
-"""Defines the order and the results of a look. Each repository has its own report, whose size is limited."""
+"""Defines the input and the results of a look. Each repository has its own report, whose size is limited."""
 
 from enum import StrEnum
 
@@ -29,7 +29,7 @@ class LookTarget(Struct, frozen=True):
     name: str
 
 
-class LookOrder(Struct, frozen=True, kw_only=True):
+class LookInput(Struct, frozen=True, kw_only=True):
     question: LookQuestion
     targets: tuple[LookTarget, ...]
     """The repositories that are left. Another runner may have reported the others."""

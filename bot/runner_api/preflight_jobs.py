@@ -1,4 +1,4 @@
-"""Defines the orders and results of the three jobs that need a runner's machine. They never reach the log."""
+"""Defines the inputs and results of the three jobs that need a runner's machine. They never reach the log."""
 
 from bot.basics.frozen import dataclass
 from bot.runner_api.preflight import (
@@ -15,7 +15,7 @@ COMMAND_SEARCH_KIND = "command_search"
 
 
 @dataclass(frozen=True, slots=True)
-class MachineOrder:
+class MachineCheckInput:
     """Check the profiles, commands, rights and disk with which agents will work in ``repositories``."""
 
     repositories: tuple[str, ...]
@@ -48,14 +48,14 @@ class MachineReport:
 
 @dataclass(frozen=True, slots=True)
 class BaseTestResult:
-    """The news about a default branch. The order of such a job is the ``BaseState`` that the bot knows."""
+    """The news about a default branch. The input of such a job is the ``BaseState`` that the bot knows."""
 
     base: BaseState | None
     """None if the profile has nothing to run there any more."""
 
 
 @dataclass(frozen=True, slots=True)
-class SearchOrder:
+class CommandSearchInput:
     """Let the profile's agent find the commands that test ``repository``."""
 
     repository: str

@@ -1,10 +1,10 @@
-"""Defines what the orders of all jobs on a pull request have in common."""
+"""Defines what the inputs of all jobs on a pull request have in common."""
 
 from msgspec import Struct
 
 
 class PullJob(Struct, frozen=True, kw_only=True):
-    """The order of a job that needs no agent. It follows from the state, and is safe to repeat."""
+    """The input of a job that needs no agent. It follows from the state, and is safe to repeat."""
 
     pull_request: str
     """The pull request, in the form ``owner/name#12``."""

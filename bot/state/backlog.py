@@ -77,7 +77,7 @@ def list_backlogs(
         groups[key].append((pending.place[0], action))
         if pending.since is not None:
             first_failures[key] = min(pending.since, first_failures.get(key, pending.since))
-    kind_order = list(BacklogKind)
+    kind_sequence = list(BacklogKind)
     return tuple(
         InstallationBacklog(
             kind,
@@ -86,7 +86,7 @@ def list_backlogs(
             min(get_entry_time(min(pending_work)[0]), first_failures.get((kind, installation), state.recorded_at)),
         )
         for (kind, installation), pending_work in sorted(
-            groups.items(), key=lambda group: (kind_order.index(group[0][0]), min(group[1]))
+            groups.items(), key=lambda group: (kind_sequence.index(group[0][0]), min(group[1]))
         )
     )
 

@@ -110,10 +110,10 @@ def get_hold_labels(state: State, repository: RepositorySnapshot) -> tuple[str, 
 
 def find_master_issues(state: State) -> frozenset[IssueId]:
     """Return the master issues whose repositories are known."""
-    return frozenset(list_masters_in_order(state))
+    return frozenset(list_sorted_masters(state))
 
 
-def list_masters_in_order(state: State) -> Iterator[IssueId]:
+def list_sorted_masters(state: State) -> Iterator[IssueId]:
     """Yield the master issues whose repositories are known: first those of the policy, then of files, then
     tracked ones.
     """

@@ -75,7 +75,7 @@ class OutlineEntry:
         return self.counts is not WhereCountsAsWork.NOWHERE and (has_status or self.goal or self.step or self.unknown)
 
 
-OrderNode = int | ItemMention
+SequenceNode = int | ItemMention
 """A piece of work that a plan puts in order: the index of an entry in the outline, or the mention of an item."""
 
 
@@ -85,8 +85,8 @@ class PrecedenceConstraint:
     ``later``.
     """
 
-    earlier: tuple[OrderNode, ...]
-    later: tuple[OrderNode, ...]
+    earlier: tuple[SequenceNode, ...]
+    later: tuple[SequenceNode, ...]
     start: int
     end: int
 
@@ -105,4 +105,4 @@ class PlanOutline:
     phase_lines: list[range] = field(default_factory=list)
     """The offsets of the lines that make a whole phase wait for a reference that only looks like an item."""
     criteria: list[OutlineEntry] = field(default_factory=list)
-    order: list[PrecedenceConstraint] = field(default_factory=list)
+    sequence: list[PrecedenceConstraint] = field(default_factory=list)

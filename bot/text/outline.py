@@ -14,11 +14,15 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
 from bot.text.mentions import count_possible_mentions
-from bot.text.order.reader import find_mentions_in_order_statements, may_state_work_order, read_stated_work_order
 from bot.text.plan.reader import OutlineReader
 from bot.text.plan.steps import may_have_steps
 from bot.text.relations import GrammarSettings
 from bot.text.relations import build_grammar_settings as plain_grammar
+from bot.text.sequence.reader import (
+    find_mentions_in_sequence_statements,
+    may_state_work_sequence,
+    read_stated_work_sequence,
+)
 
 _CHECKBOX = compile_lazily(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
 _LIST_OR_TABLE_MARK = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
@@ -39,7 +43,7 @@ def may_list_work(source: str) -> bool:
     if count_possible_checkboxes(source) or may_have_steps(source[:MAX_SOURCE_CHARS]):
         return True
     if count_possible_mentions(source):
-        return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_work_order(source))
+        return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_work_sequence(source))
     return bool(_LIST_OR_TABLE_MARK.search(source)) and headings.may_have_work_heading(source[:MAX_SOURCE_CHARS])
 
 
@@ -64,6 +68,6 @@ def read_outline(document: MarkdownDocument, grammar: GrammarSettings) -> PlanOu
     plan_outline = reader.run()
     plan_outline.criteria = [entry for entry in plan_outline.entries if entry.criterion]
     plan_outline.entries = [entry for entry in plan_outline.entries if entry.is_work]
-    plan_outline.order = read_stated_work_order(reader.document, grammar, plan_outline)
-    plan_outline.aside += find_mentions_in_order_statements(reader.document, grammar, plan_outline)
+    plan_outline.sequence = read_stated_work_sequence(reader.document, grammar, plan_outline)
+    plan_outline.aside += find_mentions_in_sequence_statements(reader.document, grammar, plan_outline)
     return plan_outline

@@ -140,9 +140,9 @@ def _merge_by_line(
 ) -> list[PlanPassage]:
     """Put the passages of both lists in the order of their lines. Before, ``under`` is an index of ``outline``."""
     passages = [*outline, *prose]
-    order = sorted(range(len(passages)), key=lambda index: passages[index][0])
-    new_index: dict[int | None, int] = {old_index: position for position, old_index in enumerate(order)}
-    return [replace(passages[index][1], under=new_index.get(passages[index][1].under)) for index in order]
+    sequence = sorted(range(len(passages)), key=lambda index: passages[index][0])
+    new_index: dict[int | None, int] = {old_index: position for position, old_index in enumerate(sequence)}
+    return [replace(passages[index][1], under=new_index.get(passages[index][1].under)) for index in sequence]
 
 
 def _iter_blocks(document: MarkdownDocument) -> Iterator[_Block]:

@@ -147,7 +147,7 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
         (work.resolve_duplicate(item), get_end_reason(work.resolve_duplicate(item), state), [*neighbours.originals]),
         (work.find_ancestors(item), [*work.find_containing_items(item)], work.find_dropped_ancestors(item)),
         (
-            work.find_predecessors_in_plan_order(item),
+            work.find_predecessors_in_plan_sequence(item),
             [*work.find_stated_parents(item)],
             find_items_that_pull_solves_or_mentions(item, work),
         ),

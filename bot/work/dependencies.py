@@ -33,7 +33,7 @@ class Dependency:
     """The item that was actually named: ``item`` itself, or a duplicate of it."""
     link: Link
     """The link that holds the evidence for the dependency."""
-    order: Span | None = None
+    sequence: Span | None = None
     """The words of the plan, if the dependency follows only from the plan's order.
 
     Such a dependency keeps work from being ready, but does not hold up a pull request's dependency check.
@@ -122,15 +122,15 @@ class DependencyGraph(Graph):
         """
         if (dependencies := self._dependencies.get(item)) is None:
             stated = self.build_dependencies_from_links(item, self.find_stated_dependencies(item))
-            dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies_from_plan_order(item))
+            dependencies = self._dependencies[item] = (*stated, *self._infer_dependencies_from_plan_sequence(item))
         return dependencies
 
-    def _infer_dependencies_from_plan_order(self, item: IssueId) -> Iterator[Dependency]:
+    def _infer_dependencies_from_plan_sequence(self, item: IssueId) -> Iterator[Dependency]:
         """Yield a dependency on each item that the order of a plan puts right before ``item``.
 
         A dropped item is skipped, and the items before it take its place.
         """
-        candidates = sorted(self.find_predecessors_in_plan_order(item).items())
+        candidates = sorted(self.find_predecessors_in_plan_sequence(item).items())
         if not candidates:
             return
         # An inference gives way to `/ecos unlink`, and to any statement about the two items.
@@ -148,7 +148,7 @@ class DependencyGraph(Graph):
                 continue
             seen.update((named, target))
             if self.get_final_status(target) is WorkStatus.DROPPED:
-                candidates += sorted(self.find_predecessors_in_plan_order(named).items())
+                candidates += sorted(self.find_predecessors_in_plan_sequence(named).items())
             else:
                 yield Dependency(item, target, named, precedence.link, precedence.words)
 
@@ -157,7 +157,7 @@ class DependencyGraph(Graph):
 
         def find_next_items(earlier: IssueId) -> Iterable[IssueId]:
             should_continue = earlier == item or self.get_final_status(earlier) is WorkStatus.DROPPED
-            return self.find_successors_in_plan_order(earlier) if should_continue else ()
+            return self.find_successors_in_plan_sequence(earlier) if should_continue else ()
 
         return {*self.find_stated_dependents(item), *find_reachable(item, find_next_items)}
 
@@ -308,7 +308,7 @@ class DependencyGraph(Graph):
         A stated dependency is preferred to one that follows from the order of a plan.
         """
         first_by_target: dict[IssueId, Dependency] = {}
-        stated_first = sorted(self.find_own_and_inherited_dependencies(item), key=lambda path: bool(path.order))
+        stated_first = sorted(self.find_own_and_inherited_dependencies(item), key=lambda path: bool(path.sequence))
         for dependency in stated_first:
             first_by_target.setdefault(dependency.item, dependency)
         return [*first_by_target.values()]

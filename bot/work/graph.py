@@ -14,7 +14,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.work.listing import PlanEntryListing, build_plan_entry_listing
 from bot.work.neighbours import LinkedItems, Neighbours
 from bot.work.pulls import has_pull_as_parent, is_valid_implementation_link, may_be_parent
-from bot.work.sequence import PlanOrderEvidence, PlanSequence, build_order_of_plan_parts
+from bot.work.sequence import PlanSequence, PlanSequenceEvidence, build_sequence_of_plan_parts
 
 _NEIGHBOUR_FIELDS_BY_RELATION = {
     Relation.PART_OF: ("parents", "parts"),
@@ -173,30 +173,30 @@ class Graph:
             for entry in self.get_plan_entry_listing(plan).naming.get(item, ()):
                 yield plan, entry
 
-    def find_predecessors_in_plan_order(self, item: IssueId) -> Mapping[IssueId, PlanOrderEvidence]:
+    def find_predecessors_in_plan_sequence(self, item: IssueId) -> Mapping[IssueId, PlanSequenceEvidence]:
         """Return the items that the order of a plan puts right before ``item``."""
-        predecessors: dict[IssueId, PlanOrderEvidence] = {}
+        predecessors: dict[IssueId, PlanSequenceEvidence] = {}
         plans = filter(self._entries.__contains__, self.find_parents(item))
         for plan in sorted(plans, reverse=True):
-            sequence = self.get_order_of_plan_parts(plan)
+            sequence = self.get_sequence_of_plan_parts(plan)
             if earlier_parts := sequence.predecessors.get(item):
                 # What is stated to wait for ``item`` cannot come before it, nor can what follows that.
                 later_parts = sequence.find_later_parts(self.find_stated_dependents(item))
                 predecessors.update((part, earlier_parts[part]) for part in earlier_parts if part not in later_parts)
         return predecessors
 
-    def find_successors_in_plan_order(self, item: IssueId) -> Iterator[IssueId]:
+    def find_successors_in_plan_sequence(self, item: IssueId) -> Iterator[IssueId]:
         """Yield the items that the order of a plan puts right after ``item``.
 
-        This is the inverse of :meth:`find_predecessors_in_plan_order`.
+        This is the inverse of :meth:`find_predecessors_in_plan_sequence`.
         """
         for plan in self.find_parents(item):
-            yield from self.get_order_of_plan_parts(plan).successors.get(item, ())
+            yield from self.get_sequence_of_plan_parts(plan).successors.get(item, ())
 
-    def get_order_of_plan_parts(self, plan: IssueId) -> PlanSequence:
+    def get_sequence_of_plan_parts(self, plan: IssueId) -> PlanSequence:
         """Return the order that ``plan`` gives its own parts. The result is cached."""
         if (sequence := self._sequences.get(plan)) is None:
-            sequence = self._sequences[plan] = build_order_of_plan_parts(plan, self)
+            sequence = self._sequences[plan] = build_sequence_of_plan_parts(plan, self)
         return sequence
 
     def find_items_with_dependencies(self) -> set[IssueId]:
@@ -205,7 +205,7 @@ class Graph:
         """
         candidates = {link.source for link in self.state.links if link.relation is Relation.DEPENDS_ON}
         for plan, plan_entries in self._entries.items():
-            candidates.update(self.find_parts(plan) if plan_entries.order else ())
+            candidates.update(self.find_parts(plan) if plan_entries.sequence else ())
             candidates.update(item for entry in plan_entries.entries if entry.requires for item in entry.items)
         return {candidate for candidate in candidates if self.sees(candidate.repo)}
 

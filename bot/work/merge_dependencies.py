@@ -54,7 +54,7 @@ def list_unresolved_merge_blocker_references(pull: IssueId, work: WorkModel) -> 
     references = dict.fromkeys(
         reference for item in items for reference in work.find_possibly_unresolved_blocker_references(item)
     )
-    return [reference for reference in references if reference.is_unresolved(work.sees) and not reference.by_order]
+    return [reference for reference in references if reference.is_unresolved(work.sees) and not reference.by_sequence]
 
 
 def has_merge_blocker_in_unreachable_repo(pull: IssueId, work: WorkModel) -> bool:
@@ -76,7 +76,7 @@ def _list_merge_gating_dependencies(item: IssueId, work: WorkModel) -> list[Depe
     """List the own and inherited dependencies of ``item`` that can hold up a merge: all but those from a
     plan's order.
     """
-    return [dependency for dependency in work.list_distinct_dependencies(item) if not dependency.order]
+    return [dependency for dependency in work.list_distinct_dependencies(item) if not dependency.sequence]
 
 
 def _is_stated_by_other_than_pull_author(dependency: Dependency, work: WorkModel) -> bool:

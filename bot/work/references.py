@@ -31,7 +31,7 @@ class BlockerReference:
 
     They are the repository of the named item, and those of its alternatives that are done.
     """
-    by_order: bool = False
+    by_sequence: bool = False
     """Whether the reference follows only from a plan's order. It then does not hold up a pull request's check."""
 
     def is_unresolved(self, sees: Callable[[RepoId], bool]) -> bool:
@@ -51,10 +51,10 @@ def read_possibly_unresolved_blocker_references(
         if not is_seen_by_all and not any(_is_public_repo(repo, graph.state) for repo in repos):
             yield BlockerReference(item, origin, words, repos)
     for plan in sorted(graph.find_parents(item)):
-        for repo, words in graph.get_order_of_plan_parts(plan).unseen.get(item, {}).items():
+        for repo, words in graph.get_sequence_of_plan_parts(plan).unseen.get(item, {}).items():
             if repo is None or not (repo == item.repo or _is_public_repo(repo, graph.state)):
                 repos = frozenset([repo] if repo else [])
-                yield BlockerReference(item, Origin(plan), words, repos, by_order=True)
+                yield BlockerReference(item, Origin(plan), words, repos, by_sequence=True)
 
 
 def _find_stated_blockers(

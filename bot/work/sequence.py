@@ -13,12 +13,12 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.work.listing import Links, PlanEntryListing
 from bot.work.neighbours import LinkedItems
 
-OrderNode = IssueId | int
+SequenceNode = IssueId | int
 """A node in a plan's order: an item, or the position of an entry that has no item."""
 
 
 @dataclass(frozen=True, slots=True)
-class PlanOrderEvidence:
+class PlanSequenceEvidence:
     """The evidence that a plan puts one item before another."""
 
     link: Link
@@ -31,7 +31,7 @@ class PlanOrderEvidence:
 class PlanSequence:
     """The order of a plan's parts: which parts come right before and right after each of them."""
 
-    predecessors: dict[IssueId, dict[IssueId, PlanOrderEvidence]] = field(default_factory=dict)
+    predecessors: dict[IssueId, dict[IssueId, PlanSequenceEvidence]] = field(default_factory=dict)
     successors: dict[IssueId, list[IssueId]] = field(default_factory=dict)
     unseen: dict[IssueId, dict[RepoId | None, Span]] = field(default_factory=dict)
     """For each part, the repositories other than the plan's that hold items of the entries right before it.
@@ -50,10 +50,10 @@ class PlanSequence:
         return later_parts
 
 
-_NO_ORDER = PlanSequence()
+_NO_SEQUENCE = PlanSequence()
 
 
-class GraphForPlanOrder(Links, Protocol):
+class GraphForPlanSequence(Links, Protocol):
     """The part of ``Graph`` that this module needs."""
 
     def get_plan_entry_listing(self, plan: IssueId) -> PlanEntryListing: ...
@@ -61,16 +61,16 @@ class GraphForPlanOrder(Links, Protocol):
     def find_parts(self, item: IssueId) -> LinkedItems: ...
 
 
-def build_order_of_plan_parts(plan: IssueId, graph: GraphForPlanOrder) -> PlanSequence:
+def build_sequence_of_plan_parts(plan: IssueId, graph: GraphForPlanSequence) -> PlanSequence:
     """Build the order of the parts of ``plan`` from the orderings that its description states."""
     stored_entries = PLAN_ENTRIES.of(graph.state).get(plan)
-    if stored_entries is None or not stored_entries.order:
-        return _NO_ORDER
+    if stored_entries is None or not stored_entries.sequence:
+        return _NO_SEQUENCE
     listing = graph.get_plan_entry_listing(plan)
     parts = _find_orderable_parts(plan, graph)
     sequence = PlanSequence()
-    earlier_by_node = defaultdict[OrderNode, dict[OrderNode, Span]](dict)
-    for ordering in reversed(stored_entries.order):  # The first words that say it are the reason.
+    earlier_by_node = defaultdict[SequenceNode, dict[SequenceNode, Span]](dict)
+    for ordering in reversed(stored_entries.sequence):  # The first words that say it are the reason.
         words = Span(stored_entries.text, ordering.start, ordering.end)
         later_nodes = dict.fromkeys(_list_items_or_entry_positions(ordering.later, listing))
         earlier_nodes = {
@@ -92,13 +92,13 @@ def build_order_of_plan_parts(plan: IssueId, graph: GraphForPlanOrder) -> PlanSe
                 sequence.unseen.setdefault(node, {}).update(other_repos)
     for part in sorted(parts):
         for earlier_part, words in _find_earlier_parts(part, earlier_by_node, parts):
-            precedence = PlanOrderEvidence(parts[earlier_part], words)
+            precedence = PlanSequenceEvidence(parts[earlier_part], words)
             sequence.predecessors.setdefault(part, {})[earlier_part] = precedence
             sequence.successors.setdefault(earlier_part, []).append(part)
     return sequence
 
 
-def _list_items_or_entry_positions(step: PlanOrderingSide, listing: PlanEntryListing) -> Iterator[OrderNode]:
+def _list_items_or_entry_positions(step: PlanOrderingSide, listing: PlanEntryListing) -> Iterator[SequenceNode]:
     """Yield the items of ``step`` and of its entries. An entry without items is represented by its position."""
     yield from step.items
     for position in step.entries:
@@ -114,7 +114,7 @@ def _list_repos_of_unticked_entry(entry: PlanEntry, listing: PlanEntryListing) -
     yield from (item.repo if item in listing.mentioned else None for item in entry.items)
 
 
-def _find_orderable_parts(plan: IssueId, graph: GraphForPlanOrder) -> LinkedItems:
+def _find_orderable_parts(plan: IssueId, graph: GraphForPlanSequence) -> LinkedItems:
     """Return the parts of ``plan`` whose order its description may set.
 
     These are all parts if the description's writer has triage rights, and otherwise only those whose mention
@@ -128,14 +128,14 @@ def _find_orderable_parts(plan: IssueId, graph: GraphForPlanOrder) -> LinkedItem
 
 
 def _find_earlier_parts(
-    part: IssueId, earlier_by_node: Mapping[OrderNode, Mapping[OrderNode, Span]], parts: LinkedItems
+    part: IssueId, earlier_by_node: Mapping[SequenceNode, Mapping[SequenceNode, Span]], parts: LinkedItems
 ) -> Iterator[tuple[IssueId, Span]]:
     """Yield the parts that come right before ``part``, each with the words that say so.
 
     A node that is not a part is skipped, and the nodes before it take its place.
     """
     to_visit = [*earlier_by_node.get(part, {}).items()]
-    seen: set[OrderNode] = {part}
+    seen: set[SequenceNode] = {part}
     for node, words in to_visit:
         if node in seen:
             continue

@@ -51,7 +51,7 @@ def _find_predecessors_past_dropped(item: IssueId, work: WorkModel) -> Iterator[
     """Yield the items that the order of a plan puts right before ``item``, and also those before any dropped ones."""
 
     def find_earlier_items(later: IssueId) -> Iterable[IssueId]:
-        return work.find_predecessors_in_plan_order(later) if later == item or is_dropped(later, work.state) else ()
+        return work.find_predecessors_in_plan_sequence(later) if later == item or is_dropped(later, work.state) else ()
 
     return find_reachable(item, find_earlier_items)
 

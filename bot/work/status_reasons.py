@@ -22,7 +22,7 @@ def find_blocked_reasons(item: IssueId, work: DependencyGraph) -> Iterator[Statu
     groups: dict[tuple[ReasonKind, IssueId, IssueId | None], list[Dependency]] = {}
     for blocker in work.find_blockers(item):
         reason_kind = ReasonKind.WAITS_FOR_DROPPED if is_dropped(blocker.item, work.state) else ReasonKind.WAITS
-        key = (ReasonKind.ORDER if blocker.order else reason_kind, blocker.of, blocker.stating_plan)
+        key = (ReasonKind.ORDER if blocker.sequence else reason_kind, blocker.of, blocker.stating_plan)
         groups.setdefault(key, []).append(blocker)
     for (reason_kind, dependent, plan), blockers in groups.items():
         yield StatusReason(
@@ -30,7 +30,7 @@ def find_blocked_reasons(item: IssueId, work: DependencyGraph) -> Iterator[Statu
             items=tuple(blocker.item for blocker in blockers),
             through=None if dependent == item else dependent,
             plan=plan,
-            quotes=tuple(blocker.order for blocker in blockers if blocker.order),
+            quotes=tuple(blocker.sequence for blocker in blockers if blocker.sequence),
         )
 
 

@@ -126,7 +126,7 @@ def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
 
 def test_ecos_modules_in_the_crew_process_import_only_the_standard_library() -> None:
     code = (
-        "import sys\nimport bot.crews.supervisor, bot.crews.step_order\n"
+        "import sys\nimport bot.crews.supervisor, bot.crews.due_steps\n"
         "print(*{name.partition('.')[0] for name in sys.modules} - sys.stdlib_module_names)"
     )
 

@@ -9,10 +9,10 @@ from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.answers import Matching, Part, normalize_answer
 from bot.crews.brief import UNSAID, Explanation, PlanLineKind, PlanWorkPair, TheoryFact
 from bot.crews.chunking import divide_brief, merge_answers
+from bot.crews.due_steps import build_crew_result, has_steps_left, validate_next_step
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result, check_sentences
-from bot.crews.step_order import build_crew_result, has_steps_left, validate_next_step
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from tests.crews.answering import make_review_answer

@@ -20,7 +20,7 @@ from bot.crews.strict_json import (
     serialize_brief,
     serialize_step,
 )
-from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_order, encode_run_message
+from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_command, encode_run_message
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS
 from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, make_work_fact
@@ -41,7 +41,7 @@ def test_crew_step_round_trips_through_json(step: Step) -> None:
 @pytest.mark.slow
 @given(briefs(), steps)
 def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(brief: Brief, step: Step) -> None:
-    order = encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
+    order = encode_command(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
     for line in (order, encode_run_message(step)):
         assert line.isascii()
         assert line.index(b"\n") == len(line) - 1
@@ -60,7 +60,7 @@ def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> 
         ),
     )
     assert parse_brief(serialize_brief(full)) == full
-    assert len(encode_order(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), full)))) < MAX_LINE_BYTES
+    assert len(encode_command(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), full)))) < MAX_LINE_BYTES
 
 
 jsons = st.recursive(

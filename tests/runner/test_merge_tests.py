@@ -23,7 +23,7 @@ from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
-from bot.runner_api.jobs import JobOrder, LeasedJob
+from bot.runner_api.jobs import JobInput, LeasedJob
 from bot.runner_api.merge_tests import PullHead, ReportedFiles, ReportMergeTest
 from bot.toolchains.project_command import place_in_root
 from tests.end_to_end.process import ecos
@@ -184,7 +184,7 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
 
     for number in (fork.at.number, job.number):
         head = PullHead(fork.at.repo, number, fork.branch.head)
-        order = JobOrder(1, to_plain(replace(job, heads=(head,))))
+        order = JobInput(1, to_plain(replace(job, heads=(head,))))
         session = JobSession(
             parts.bot, LeasedJob(lease="none", kind="", subject=pull, profile=PROFILE, order=order), {}
         )

@@ -118,7 +118,7 @@ async def test_answer_is_not_used_if_another_runner_has_looked_for_its_quotes(pl
     ).job
     answer = build_answer(build_issue(repository="web"))
     await bot.call(REPORT_JOB, ReportJob(lease=job.lease, result={"number": 1, "answer": answer}))
-    await planner.lab.until(lambda: posted.order_number == 2)
+    await planner.lab.until(lambda: posted.input_number == 2)
     await bot.call(TAKE_JOB, TakeJob(runner="first"))
     await planner.lab.until(lambda: not planner.board.leases)
 

@@ -14,13 +14,13 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing import booking
 from bot.runner.jobs import session
 from bot.runner.reading.agent import ReadingAgent
-from bot.runner_api.jobs import JobOrder, LeasedJob, ReportResult
+from bot.runner_api.jobs import JobInput, LeasedJob, ReportResult
 from bot.runner_api.reviews import ReviewAllowance
 from bot.runner_api.runs import ProfileLimits
 
 pytestmark = pytest.mark.anyio
 LAUNCH_JOB = LaunchJob(AgentLaunchProfile("coder"), "acme/api", Path(), Path(), Path(), Path(), {})
-LEASED_JOB = LeasedJob(lease="1", kind="planning", subject="acme/api#2", profile="coder", order=JobOrder(1, {}))
+LEASED_JOB = LeasedJob(lease="1", kind="planning", subject="acme/api#2", profile="coder", order=JobInput(1, {}))
 
 
 def count_runs(agent, *runs):

@@ -28,7 +28,7 @@ def read_pairs(source):
 
     pairs = {
         f"{name(earlier)}>{name(later)}"
-        for ordering in (outline.order if outline else ())
+        for ordering in (outline.sequence if outline else ())
         for earlier in ordering.earlier
         for later in ordering.later
     }

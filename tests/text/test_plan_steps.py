@@ -70,7 +70,7 @@ def test_numbers_of_plans_own_headings_are_not_parsed_as_issue_references():
     parsed = parse_content(source, build_grammar_settings(), plan=True)
 
     assert parsed.claims == ()
-    assert [(order.earlier, order.later) for order in parsed.outline.order] == [((0,), (1,))]
+    assert [(order.earlier, order.later) for order in parsed.outline.sequence] == [((0,), (1,))]
 
 
 @pytest.mark.parametrize(

@@ -45,7 +45,7 @@ def test_upgrade_writes_only_changed_rollup_and_label_and_mirrors_no_dependency(
 def test_upgrade_keeps_native_dependency_mirrored_by_earlier_version(monkeypatch):
     with monkeypatch.context() as earlier:
         earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
-        earlier.setattr(outline, "read_stated_work_order", lambda *_: [])
+        earlier.setattr(outline, "read_stated_work_sequence", lambda *_: [])
         harness = ReplicaHarness()
         text = "- [ ] #31\n- [ ] FLUENCE#20\n\n## Dependencies\n- #31 → FLUENCE#20"
         harness.edit_body("anna", "WAZAA#29", text)

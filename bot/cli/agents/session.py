@@ -50,7 +50,7 @@ ACTIONS_BY_OPTION = {
 """For each option that does not suit every action, the actions that allow it."""
 MAX_SIZE_CHARACTERS = 10_000_000
 NOTE_LIST_KEYS = ("tasks", "decisions", "findings", "notes")
-_TASK_STATUS_ORDER = ("doing", "todo", "done")
+_TASK_STATUS_SEQUENCE = ("doing", "todo", "done")
 _SESSION_NAME_PATTERN = re.compile(r"[0-9a-fA-F]{8}|\S*[#/]\S*")
 """Matches a word that can name a session: its id, or an issue."""
 _START_HINT = "Start one with `ecos session --create-distributed --issue 'REPO#12'`."
@@ -358,7 +358,7 @@ def render_session(result: JsonObject, url: str) -> Iterator[str]:
     if result["tasks"]:
         yield "\nTasks"
     width = max((len(task["by"]) for task in result["tasks"]), default=0)
-    for task in sorted(result["tasks"], key=lambda task: _TASK_STATUS_ORDER.index(task["status"])):
+    for task in sorted(result["tasks"], key=lambda task: _TASK_STATUS_SEQUENCE.index(task["status"])):
         yield f"  {task['id']}  {task['status']:<5}  {task['by']:<{width}}  > {collapse_whitespace(task['text'])}"
     for name in filter(result.get, NOTE_LIST_KEYS[1:]):
         yield f"\n{name.capitalize()}"

@@ -66,7 +66,7 @@ def run_design_checks(setup: InspectedSetup) -> Iterator[DesignFinding]:
         yield from [*check(setup)] or [DesignFinding(name, passed_message, level=FindingLevel.OK)]
 
 
-_LABEL_ORDER = (*FindingLevel, "accepted")
+_LABEL_SEQUENCE = (*FindingLevel, "accepted")
 _LABEL_INDENT = " " * 11
 _NOTHING_CHECKED_MESSAGE = (
     "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no deadline or queue setting here.\n"
@@ -144,7 +144,7 @@ def _choose_label(row: Mapping[str, Any]) -> str:
 
 def _build_sort_key(row: Mapping[str, Any]) -> tuple[int, str]:
     """Return the key that sorts findings by severity, and then by their remedy."""
-    return _LABEL_ORDER.index(_choose_label(row)), row["mend"]
+    return _LABEL_SEQUENCE.index(_choose_label(row)), row["mend"]
 
 
 def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]:

@@ -6,7 +6,7 @@ from bot.basics.vocabulary import ItemState
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import find_remote_url
 from bot.cli.output.formatting import print_safe_text
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from bot.state.views import get_issue_ref
 
 
@@ -18,7 +18,7 @@ def find_first_open_master(environment: Mapping[str, str]) -> str | None:
     if find_remote_url(environment):
         return None
     with open_ledger_view_or_empty(environment) as ledger_view:
-        for item in list_masters_in_order(ledger_view.state):
+        for item in list_sorted_masters(ledger_view.state):
             record = ledger_view.state.items.get(item)
             if record is not None and record.state is ItemState.OPEN:
                 return str(get_issue_ref(ledger_view.state, item))

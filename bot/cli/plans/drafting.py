@@ -46,7 +46,7 @@ from bot.record.draft import BibliographyCheckOutcome, BibliographyPapersChecked
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from bot.state.views import get_issue_ref
 from bot.system.terminal import get_program_name
 from bot.text.escape import quote_as_code
@@ -303,7 +303,7 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
 
 def _list_masters_citing_papers(environment: Mapping[str, str]) -> Iterator[str]:
     with open_ledger_view(environment) as ledger:
-        for item in dict.fromkeys(list_masters_in_order(ledger.state)):
+        for item in dict.fromkeys(list_sorted_masters(ledger.state)):
             snapshot = ledger.state.items.get(item)
             text = strip_sections(ledger.history.get_text(snapshot.body)) if snapshot and snapshot.body else ""
             if find_references(text) or find_unparsed_entries(text):

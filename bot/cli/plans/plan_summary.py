@@ -32,7 +32,7 @@ from bot.features.oversight.review.plan_command import (
 )
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
-from bot.features.pulls.merging.predicting.prediction_texts import explain_order
+from bot.features.pulls.merging.predicting.prediction_texts import explain_sequence
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.findings.kinds import Verdict
 from bot.findings.wording import MAX_NAMES_PER_REMARK
@@ -61,7 +61,7 @@ class PlanSummary:
         self._step = build_step_finder(ledger, report).find_step(self._item, prediction)
         self._halts = prediction.halted
         self._has_asked_github = prediction.asked_github
-        self._explained = explain_order(self._item, prediction, self._audience, self._audience.language)
+        self._explained = explain_sequence(self._item, prediction, self._audience, self._audience.language)
         self._ending = strip_github_markup(describe_pull_ending(self._item, self._audience))
 
     def show(self, environment: Mapping[str, str]) -> None:
@@ -161,7 +161,7 @@ class PlanSummary:
         for names in group_equal(filter(notes.get, notes), notes.get):
             yield f"\nPull request{'s' if names[1:] else ''} {', '.join(names)}:"
             yield from notes[names[0]]
-        for path in self._explained.order.halves:
+        for path in self._explained.sequence.halves:
             yield f"\n{strip_github_markup(render_partly_merged_cycle(path, audience))}"
         for group in self._review.equal_diffs:
             yield f"\nThe same diff in {len(group)} pull requests: {', '.join(pull.name for pull in group)}"

@@ -46,7 +46,7 @@ _FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
     "uncounted_pulls": "pull requests that name the plan in their title or branch",
 }
 _OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS.items() if key in ("waiting", "in_progress", "ready")}
-_TABLE_GROUP_ORDER: tuple[WorkGroup, ...] = (
+_TABLE_GROUP_SEQUENCE: tuple[WorkGroup, ...] = (
     "in_progress",
     "waiting",
     "ready",
@@ -162,9 +162,9 @@ def show_roll_up(plan: PlanRollUp, *, whole: bool = True, headline: str = "") ->
     if own_status := _describe_own_status(plan):
         output.print(Text(own_status))
     output.print()
-    open_keys = _TABLE_GROUP_ORDER[: _TABLE_GROUP_ORDER.index("done")]
+    open_keys = _TABLE_GROUP_SEQUENCE[: _TABLE_GROUP_SEQUENCE.index("done")]
     has_open_work = any(work[key] for key in open_keys)
-    keys = open_keys if has_open_work and not whole else _TABLE_GROUP_ORDER
+    keys = open_keys if has_open_work and not whole else _TABLE_GROUP_SEQUENCE
     groups = [[_build_work_row(entry, key) for entry in work[key]] for key in keys]
     max_rows = sum(map(len, groups)) if whole else max(10, output.height - 9)
     rows = _select_rows_that_fit(groups, max_rows)

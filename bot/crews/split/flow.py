@@ -32,6 +32,14 @@ from bot.crews.proposal import (
     Proposal,
     Revision,
 )
+from bot.crews.split.due_steps import (
+    Review,
+    SplitRole,
+    build_step_name,
+    dump_prompt_json,
+    find_last_proposal,
+    find_next_role,
+)
 from bot.crews.split.excerpts import generate_shorter_briefs
 from bot.crews.split.planner_task import (
     PROMPTS,
@@ -46,14 +54,6 @@ from bot.crews.split.planner_task import (
     render_instructions,
     render_wish_instructions,
     wrap_in_data_block,
-)
-from bot.crews.split.step_order import (
-    Review,
-    SplitRole,
-    build_step_name,
-    dump_prompt_json,
-    find_last_proposal,
-    find_next_role,
 )
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.text.mentions import count_possible_mentions

@@ -20,7 +20,7 @@ from bot.crews.proposal import (
     SplitInstructions,
     apply_revision,
 )
-from bot.crews.split.step_order import SplitRole
+from bot.crews.split.due_steps import SplitRole
 from bot.crews.strict_json import MalformedJson
 
 PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))

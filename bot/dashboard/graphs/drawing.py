@@ -96,11 +96,11 @@ def draw_graph(
     node_numbers = {node: index for index, node in enumerate(collect_nodes(edges))}
     layout = lay_out_graph([(node_numbers[source], node_numbers[target]) for source, target in edges], size)
     places = {node: layout.places[index] for node, index in node_numbers.items()}
-    order = {node: index for index, node in enumerate(sorted(node_numbers, key=places.__getitem__))}
+    sequence = {node: index for index, node in enumerate(sorted(node_numbers, key=places.__getitem__))}
     lines: list[DrawnEdge] = [
         {
-            "from": order[source],
-            "to": order[target],
+            "from": sequence[source],
+            "to": sequence[target],
             "path": layout.paths[node_numbers[source], node_numbers[target]],
             "critical": False,
             "count": 1,
@@ -111,7 +111,7 @@ def draw_graph(
     return {
         "size": [layout.width, layout.height],
         "node_size": [size.width, size.height],
-        "nodes": [describe_node(node, [*places[node]]) for node in order],
+        "nodes": [describe_node(node, [*places[node]]) for node in sequence],
         "edges": lines[::-1],  # the most important are drawn on top
     }
 

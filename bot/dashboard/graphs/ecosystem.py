@@ -33,7 +33,7 @@ from bot.dashboard.page import Viewer
 from bot.dashboard.paging import FirstRows
 from bot.features.upkeep.plan_finder.uses.report import describe_uses
 from bot.state.feature_tables.uses import list_uses
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from bot.work.count import count_plan
 from bot.work.graph import find_reachable
 
@@ -52,7 +52,7 @@ class DependencyMap:
         self._viewer = viewer
         self._state = viewer.audience.state
         self._work = work = viewer.audience.work
-        self._plans = [*filter(work.is_open, dict.fromkeys(list_masters_in_order(self._state)))]
+        self._plans = [*filter(work.is_open, dict.fromkeys(list_sorted_masters(self._state)))]
         self._blocking_pairs = [
             (blocker.item, item)
             for item in sorted(filter(work.is_open, work.find_items_with_dependencies()))

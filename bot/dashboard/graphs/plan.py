@@ -30,7 +30,7 @@ from bot.work.reasons import WorkStatus
 MAX_NODES_WITH_MET_DEPENDENCIES = 30
 """Dependencies that are done are drawn while the graph has no more nodes than this."""
 MAX_LISTED_ROWS = 25
-_STATUS_ORDER = {status: index for index, status in enumerate(reversed(WorkStatus))}
+_STATUS_SEQUENCE = {status: index for index, status in enumerate(reversed(WorkStatus))}
 
 
 class _PlanGraphNode(PlacedNode):
@@ -87,7 +87,7 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph
     waiting = collect_nodes(waits)
     items = (part for part in contents.listed_parts if isinstance(part, IssueId))
     others = [item for item in items if item not in drawn and item not in waiting and passes(item)]
-    others.sort(key=lambda item: _STATUS_ORDER[work.get_status(item)])
+    others.sort(key=lambda item: _STATUS_SEQUENCE[work.get_status(item)])
 
     def describe_node(item: IssueId, at: list[int]) -> ItemNode | OverflowNode:
         return _build_item_node(plan.build_row(item, drawn), at, critical=item in path, faint=not passes(item))

@@ -21,7 +21,7 @@ from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order, is_pull
+from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence, is_pull
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_request_to_show
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
@@ -127,8 +127,8 @@ def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:
     pulls = list_pulls_to_review(entries)
     pulls_in_plans = {pull for entry in entries for pull in entry.pulls}
     shown_pulls = pulls[:MAX_ROWS_PER_GROUP]
-    order = compute_merge_order(shown_pulls, viewer.audience)
-    steps = {step.item: step for step in (*order.free, *order.stopped)}
+    sequence = compute_merge_sequence(shown_pulls, viewer.audience)
+    steps = {step.item: step for step in (*sequence.free, *sequence.stopped)}
     finder = StepFinder(viewer.audience, viewer.live)
 
     def describe_next_step(item: IssueId) -> StepDescription:

@@ -21,7 +21,7 @@ from bot.features.oversight.review.issue_review import name_item
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 
 QUIET_WEEKS = 4
@@ -39,7 +39,7 @@ class SummarizedPlan:
 def summarize_plans(viewer: Viewer, *, as_json: bool) -> Iterator[SummarizedPlan]:
     """Summarize each plan. Only the JSON version has the track record of the forecast."""
     audience = viewer.audience
-    masters = filter(audience.get_item_state, dict.fromkeys(list_masters_in_order(audience.state)))
+    masters = filter(audience.get_item_state, dict.fromkeys(list_sorted_masters(audience.state)))
     activities = {master: assess_plan_activity(master, audience.work) for master in masters}
     for master in sort_plans_by_activity(activities):
         plan = PlanPresenter(master, viewer)

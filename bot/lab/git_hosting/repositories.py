@@ -150,14 +150,14 @@ class Repositories:
     def set_branches(self, repo: RepoId, tips: Mapping[str, str]) -> None:
         """Move these branches; ``NO_COMMIT`` deletes one. Git checks the name of each new branch."""
         existing = self.read_refs(repo, HEADS) if tips else {}
-        orders = ""
+        instructions = ""
         for name, sha in tips.items():
             if name in existing and sha != NO_COMMIT:
                 self._write(repo, HEADS + name, f"{sha}\n".encode())
             else:
-                orders += f"update {HEADS}{name} {sha}\n"
-        if orders:
-            self.run(repo, "update-ref", "--stdin", given=orders.encode())
+                instructions += f"update {HEADS}{name} {sha}\n"
+        if instructions:
+            self.run(repo, "update-ref", "--stdin", given=instructions.encode())
 
     def commits(self, repo: RepoId, sha: str, known: list[str]) -> Iterator[tuple[list[str], str]]:
         """Those of ``sha`` that ``known`` lack: each one's id with those of its parents, and its message."""

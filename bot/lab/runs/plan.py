@@ -57,7 +57,7 @@ def blockers_of(lab: Lab, item: str) -> list[str]:
     return [f"{repo or ref_named(item).repo}{number}" for repo, number in named]
 
 
-def out_of_order(lab: Lab, item: str) -> Iterator[str]:
+def out_of_sequence(lab: Lab, item: str) -> Iterator[str]:
     """The clock of the sandbox may be ahead of that of agents, so this looks only at what GitHub has."""
     for pull in lab.pulls().get(item, ()):
         for blocker in blockers_of(lab, item):
@@ -126,7 +126,7 @@ class Plan:
     def _unfinished(self) -> Iterator[str]:
         """Each line that an agent wrote last must be on the default branch."""
         for item, steps in SCRIPTS.items():
-            yield from out_of_order(self.lab, item)
+            yield from out_of_sequence(self.lab, item)
             if not any(pull.merged_at for pull in self.lab.pulls().get(item, ())):
                 yield f"no pull request for {item} was merged"
             files = self.lab.files(ref_named(item).repo.name)

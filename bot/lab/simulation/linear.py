@@ -141,7 +141,7 @@ def violations(history: History) -> list[Violation]:
     stands: Stands = {}
     found = list(_replicas(history, stands))
     found += _commands(history, stands)
-    found += _order(history, stands)
+    found += _check_sequence(history, stands)
     return found
 
 
@@ -178,7 +178,7 @@ def _commands(history: History, stands: Stands) -> Iterator[Violation]:
             yield Phantom(command, next(iter(places)), refused=command in refused)
 
 
-def _order(history: History, stands: Stands) -> Iterator[Violation]:
+def _check_sequence(history: History, stands: Stands) -> Iterator[Violation]:
     """Go through the history by time, with the highest index that was returned so far."""
     answers = sorted(_answers(history), key=attrgetter("moment"))
     highest: _Event | None = None

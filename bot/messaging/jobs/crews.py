@@ -8,7 +8,7 @@ from typing import Any
 
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass
-from bot.crews import step_order, strict_json, wire
+from bot.crews import due_steps, strict_json, wire
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
@@ -66,7 +66,7 @@ class _CrewRunHandler:
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
-        return wire.encode_order(wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))).decode()
+        return wire.encode_command(wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))).decode()
 
     def on_unassigned(self) -> None:
         """Release the job's reserved budget while no worker has the job."""
@@ -103,7 +103,7 @@ class _CrewRunHandler:
     def _record_step(self, step: Step) -> None:
         """Validate ``step`` against the steps before it, add it to the job, and pass it to ``on_step``."""
         job = self.job
-        step_order.validate_next_step(job.done, step, job.brief)
+        due_steps.validate_next_step(job.done, step, job.brief)
         self.job = replace(job, done=(*job.done, step))
         self.on_step(step)
 
@@ -116,17 +116,17 @@ class QueuedCrews:
     state: Callable[[], State]
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        handler = _CrewRunHandler(replace(job, done=step_order.select_resumable_steps(job.done, job.brief)), stepped)
-        if step_order.has_steps_left(handler.job.done, job.brief):
+        handler = _CrewRunHandler(replace(job, done=due_steps.select_resumable_steps(job.done, job.brief)), stepped)
+        if due_steps.has_steps_left(handler.job.done, job.brief):
             priority = queue.JobPriority.LOW if job.automatic else queue.JobPriority.HIGH
             queued_job = queue.QueuedJob(job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority)
             await self.dispatcher.submit_and_wait(queued_job, handler)
         if handler.model == "":  # the worker has no model, so steps of others do not count either
-            return step_order.build_crew_result((), job.brief, None, None)
-        if step_order.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
+            return due_steps.build_crew_result((), job.brief, None, None)
+        if due_steps.has_steps_left(handler.job.done, job.brief) and handler.fault is None:
             handler.trouble = "the crew's job was dropped"
             handler.fault = CrewFault.BROKEN
-        finished = step_order.build_crew_result(handler.job.done, job.brief, handler.trouble, handler.fault)
+        finished = due_steps.build_crew_result(handler.job.done, job.brief, handler.trouble, handler.fault)
         return replace(finished, model=to_plain_line(handler.model or "", MAX_QUOTATION_CHARS))
 
     async def close(self) -> None:
@@ -137,12 +137,12 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
     """Return the function with which a worker carries out a crew job and reports its steps, costs and questions."""
 
     async def perform_crew_job(job_input: str, progress: ProgressCallback) -> Any:
-        order = wire.decode_order(job_input)
+        bot_command = wire.decode_command(job_input)
         steps = list[str]()
         booked = list[ModelUsage]()
         questions = count(1)
-        assert isinstance(order, wire.Start)
-        if model.is_unpriced and order.job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
+        assert isinstance(bot_command, wire.Start)
+        if model.is_unpriced and bot_command.job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
         def report_step(step: Step) -> None:
@@ -157,7 +157,7 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
             output = _CrewProgress(steps, asked=next(questions), question=question)
             return await progress(to_plain(output)) or ""
 
-        finished = await crews.run(replace(order.job, book=book_cost, ask=ask_question), report_step)
+        finished = await crews.run(replace(bot_command.job, book=book_cost, ask=ask_question), report_step)
         return to_plain(_CrewProgress(steps, finished.trouble, finished.fault, model=finished.model))
 
     return perform_crew_job

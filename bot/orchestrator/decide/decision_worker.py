@@ -159,7 +159,7 @@ class DecisionWorker:
         if cause in self._queued_causes or not self._find_undecided(cause):
             return
         self._queued_causes.add(cause)
-        self._order_late_command(cause)
+        self._queue_late_command(cause)
         lane = choose_lane(self._context.inbounds[cause], cause)
         if lane in self._lanes:
             self._lanes[lane].append(cause)
@@ -184,7 +184,7 @@ class DecisionWorker:
         remaining = written_at + LATE_COMMAND_AGE + MAX_CLOCK_SKEW - context.now if written_at < took_over_at else 0
         return Duration(remaining)
 
-    def _order_late_command(self, cause: str) -> None:
+    def _queue_late_command(self, cause: str) -> None:
         """If ``cause`` is a late command, make it wait for the previous late command of its repository.
 
         A command may build on one in another thread, and in a backlog no time passes between them.

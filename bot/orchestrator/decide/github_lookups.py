@@ -141,7 +141,7 @@ class GitHubLookups:
         """Note what must be looked up for a new text: its author's permission, and the items that it names."""
         incoming = read_text.incoming
         parsed = read_text.parsed
-        needs_permission = parsed.claims or parsed.placed or parsed.unread or parsed.has_order
+        needs_permission = parsed.claims or parsed.placed or parsed.unread or parsed.has_sequence
         if needs_permission and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
             written_in = self._written_in.id if self._written_in else incoming.origin.item.repo

@@ -50,7 +50,7 @@ def find_proposal_issue(state: State) -> IssueId | None:
 
     This is the first master issue in a repository where ecos is installed and was never adopted.
     """
-    for item in repo_settings.list_masters_in_order(state):
+    for item in repo_settings.list_sorted_masters(state):
         repository = state.repositories[item.repo]
         only_observes = repository.installation is not None and not _is_repository_adopted(repository, state)
         if only_observes and find_adoption_stop(item.repo, state) is None:

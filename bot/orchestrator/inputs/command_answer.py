@@ -126,8 +126,8 @@ class CommandHandler(Generic[AnyCommand]):
     """Returns the other repositories that the command affects. The speaker's right is checked there too."""
     removes: Callable[[AnyCommand, IssueId, RepositorySnapshot, State], Iterable[Link]] = lambda *_: ()
     """Returns the links that the command may remove, as far as they are known in advance."""
-    in_order: bool = False
-    """Whether the command sees the effects of earlier ``in_order`` commands in the same text."""
+    in_sequence: bool = False
+    """Whether the command sees the effects of earlier ``in_sequence`` commands in the same text."""
     awaits: Callable[[AnyCommand], Iterable[ItemMention]] = lambda _: ()
     """Returns the mentions of the dependencies that the command adds."""
     regroups: Callable[[AnyCommand], Iterable[ItemMention | None]] = lambda _: ()

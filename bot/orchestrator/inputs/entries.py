@@ -11,7 +11,7 @@ from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
-from bot.text.entries import OrderNode, OutlineEntry, PlanOutline, PrecedenceConstraint, WhereCountsAsWork
+from bot.text.entries import OutlineEntry, PlanOutline, PrecedenceConstraint, SequenceNode, WhereCountsAsWork
 from bot.text.mentions import ItemMention
 
 
@@ -40,7 +40,7 @@ def resolve_outline(
         text=plan.body,
         entries=tuple(map(resolver.resolve_entry, outline.entries)),
         criteria=tuple(PlanEntry(entry.start, entry.ticked) for entry in outline.criteria),
-        order=tuple(map(resolver.resolve_ordering, outline.order)),
+        order=tuple(map(resolver.resolve_ordering, outline.sequence)),
         by_bot=plan.author.id != own_user and is_unregistered_bot(plan.author, plan.id.repo, state),
     )
 
@@ -82,7 +82,7 @@ class OutlineResolver:
         later = self._resolve_step(ordering.later)
         return PlanOrdering(earlier, later, ordering.start, ordering.end)
 
-    def _resolve_step(self, nodes: tuple[OrderNode, ...]) -> PlanOrderingSide:
+    def _resolve_step(self, nodes: tuple[SequenceNode, ...]) -> PlanOrderingSide:
         return PlanOrderingSide(
             entries=tuple(node for node in nodes if isinstance(node, int)),
             items=self._find_items(node for node in nodes if isinstance(node, ItemMention)),

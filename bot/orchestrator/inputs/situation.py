@@ -55,9 +55,9 @@ class ParsedText:
     """The stated dependencies that are not mentions of items, and that block the text's item."""
 
     @property
-    def has_order(self) -> bool:
+    def has_sequence(self) -> bool:
         """Whether the text orders the work of a plan. That counts only if its writer has the right."""
-        return self.outline is not None and bool(self.outline.order)
+        return self.outline is not None and bool(self.outline.sequence)
 
     @property
     def dependency_mentions(self) -> list[ItemMention]:

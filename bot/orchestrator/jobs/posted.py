@@ -14,7 +14,7 @@ Result = TypeVar("Result")
 
 @dataclass(frozen=True, slots=True)
 class JobFailure:
-    """Why no runner will carry out any further order of a job."""
+    """Why no runner will carry out any further input of a job."""
 
     fault: CrewFault
     detail: str = ""
@@ -23,11 +23,11 @@ class JobFailure:
 
 @dataclass(slots=True, eq=False, kw_only=True)
 class PostedJob(Generic[Result]):
-    """A job with its newest order and result. It is not in the log, so its poster posts it again after a restart."""
+    """A job with its newest input and result. It is not in the log, so its poster posts it again after a restart."""
 
     job: Job
-    order: object
-    """The newest order, or a function that builds it for a runner that covers the given repositories."""
+    job_input: object
+    """The newest input, or a function that builds it for a runner that covers the given repositories."""
     result_type: type[Result]
     on_change: Callable[[], None]
     """Is called when the job is taken, has a result, or has ended."""
@@ -35,9 +35,9 @@ class PostedJob(Generic[Result]):
     """Whether its time and money count against the limits of the taker's agent."""
     waits_for_runner: bool = True
     """Whether the job waits a minute for a runner. If not, it fails at once unless the bot has a runner of its own."""
-    order_number: int = 1
+    input_number: int = 1
     result: Result | None = None
-    """The newest result of the newest order."""
+    """The newest result of the newest input."""
     failure: JobFailure | None = None
     """Is set when the job has ended. If its runner had done all that it was to do, ``result`` still counts."""
     agent: str = ""
@@ -49,16 +49,16 @@ class PostedJob(Generic[Result]):
     idle_checks: int = 0
     """For how many checks in a row no runner was there for it."""
 
-    def build_order(self) -> object:
-        """Return the newest order, for the runner that has taken the job last."""
-        return self.order(self.covered_repos) if callable(self.order) else self.order
+    def build_input(self) -> object:
+        """Return the newest input, for the runner that has taken the job last."""
+        return self.job_input(self.covered_repos) if callable(self.job_input) else self.job_input
 
-    def give_order(self, order: object) -> None:
-        """Let the runner go on with ``order``. A runner that takes over begins with it."""
-        # The order may repeat what the runner has answered, so the one that takes over must cover as much.
+    def give_input(self, job_input: object) -> None:
+        """Let the runner go on with ``job_input``. A runner that takes over begins with it."""
+        # The input may repeat what the runner has answered, so the one that takes over must cover as much.
         self.job = replace(self.job, repos=self.job.repos | self.covered_repos)
-        self.order = order
-        self.order_number += 1
+        self.job_input = job_input
+        self.input_number += 1
         self.result = None
 
     def end(self, fault: CrewFault, detail: str = "") -> None:

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, build_mistake
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.orchestrator.inputs.text_limits import list_truncation_notices
 from bot.orchestrator.rules import late_command
-from bot.orchestrator.rules.command_table import execute_command, is_order_dependent
+from bot.orchestrator.rules.command_table import execute_command, is_sequence_dependent
 from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, ReplyWithheld, TerminalCommandAnswered
 from bot.record.inbound import (
@@ -214,7 +214,7 @@ def _answer_commands(
         speaker = late_command.apply_earlier_outcome(placed.command, digest, writer)
         if placed.remark and (words := placed.remark.words) and writer.origin and writer.origin.comment:
             speaker = replace(speaker, remark=Span(writer.text, words.start, words.end))
-        if is_order_dependent(placed.command):
+        if is_sequence_dependent(placed.command):
             answered = _check_and_run_command(placed.command, speaker, updated_situation)
             yield answered
             updated_situation = updated_situation.with_facts_applied(answered.facts)

@@ -116,9 +116,9 @@ def get_command_subject(command: syntax.Command) -> CommandSubject:
     return _get_handler(command).subject(command)
 
 
-def is_order_dependent(command: syntax.Command | syntax.CommandMistake) -> bool:
+def is_sequence_dependent(command: syntax.Command | syntax.CommandMistake) -> bool:
     """Return whether ``command`` sees the effects of the earlier order-dependent commands in the same text."""
-    return isinstance(command, syntax.Command) and _get_handler(command).in_order
+    return isinstance(command, syntax.Command) and _get_handler(command).in_sequence
 
 
 def _get_handler(command: syntax.Command) -> CommandHandler[Any]:

@@ -78,7 +78,7 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
         resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if parsed.claims else []
         evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
         missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
-        waits = parsed.unread or bool(parsed.dependency_mentions) or parsed.has_order
+        waits = parsed.unread or bool(parsed.dependency_mentions) or parsed.has_sequence
         if isinstance(inbound, TextRereadDue) and inbound.for_entries:
             evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
         is_partly_read = bool(list_truncation_notices(update, where, situation))

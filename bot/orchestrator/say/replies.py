@@ -396,7 +396,7 @@ def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
         for part in (
             link_section,
             _render_guesses(item, audience.list_visible_links(item), audience),
-            _explain_order(item, audience),
+            _explain_sequence(item, audience),
             _render_partly_read_notice(item, audience),
             feature_lines,
         )
@@ -404,7 +404,7 @@ def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
     )
 
 
-def _explain_order(item: IssueId, audience: Audience) -> str:
+def _explain_sequence(item: IssueId, audience: Audience) -> str:
     """Quote the words by which a plan's order makes ``item`` wait. Such an order is not stored as a link."""
     reasons = [reason for reason in audience.work.explain_status(item).reasons if reason.why is ReasonKind.ORDER]
     words = render_reasons(reasons, audience.render_item_link, audience.language, audience.words)

@@ -336,11 +336,11 @@ class _Branch:
         unexplained = await self._subtract_others(work)
         if change & unexplained:
             return True
-        order = [*self._commits]
+        sequence = [*self._commits]
         of_others = {
             commit for issue, commits in self._in_effect.items() if issue != work.issue.number for commit in commits
         }
-        for later in order[order.index(sha) + 1 :]:
+        for later in sequence[sequence.index(sha) + 1 :]:
             later_change = await history.fetch_change_after(later, change)
             if later in of_others:
                 if change and change <= invert_change(later_change):

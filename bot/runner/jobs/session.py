@@ -19,10 +19,10 @@ if TYPE_CHECKING:
     from bot.runner.folder import IssueFiles
     from bot.runner.parts import RunnerParts
 
-Order = TypeVar("Order")
+Input = TypeVar("Input")
 Memory = TypeVar("Memory")
 
-ORDER_POLL_SECONDS = 0.1
+INPUT_POLL_SECONDS = 0.1
 LOCK_POLL_SECONDS = 0.5
 MAX_FAILED_REPORTS = 60
 """After this many reports in a row that do not reach the bot, a job stops, since nobody counts what it uses."""
@@ -49,14 +49,14 @@ class JobSession:
         self.failure: OperationFailed | None = None
         """The error with which the bot has answered the renewals of the lease, if the job was given up for it."""
         self._bot = bot
-        self._order = job.order
+        self._input = job.order
         self._memory = memory
         self._agent: CountedAgent | None = None
 
-    def read_order(self, order_type: type[Order]) -> Order:
-        """Return the current order. Raises Misconfigured if it is of a version that this runner does not know."""
+    def read_input(self, input_type: type[Input]) -> Input:
+        """Return the current input. Raises Misconfigured if it is of a version that this runner does not know."""
         try:
-            return from_plain(order_type, self._order.content)
+            return from_plain(input_type, self._input.content)
         except ValueError as error:
             raise Misconfigured(f"the bot is another version of ecos ({error}): upgrade both") from None
 
@@ -70,17 +70,17 @@ class JobSession:
         self._agent = agent
 
     async def report(self, result: object) -> bool:
-        """Report ``result`` of the current order, and return whether it counts. This waits out an outage."""
+        """Report ``result`` of the current input, and return whether it counts. This waits out an outage."""
         answer = await self._bot.call_if_offered(REPORT_JOB, self._build_report(result))
         return answer is not None and answer.is_recorded
 
-    async def wait_for_order(self) -> bool:
-        """Wait until the bot has a new order, and return False if the job has ended instead."""
+    async def wait_for_input(self) -> bool:
+        """Wait until the bot has a new input, and return False if the job has ended instead."""
         while (answer := await self._bot.call_if_offered(REPORT_JOB, self._build_report())) and answer.may_go_on:
             if answer.order:
-                self._order = answer.order
+                self._input = answer.order
                 return True
-            await asyncio.sleep(ORDER_POLL_SECONDS)
+            await asyncio.sleep(INPUT_POLL_SECONDS)
         return False
 
     @asynccontextmanager
@@ -146,7 +146,7 @@ class JobSession:
     def _build_report(self, result: object = None, *, is_last: bool = False, fault: str = "") -> ReportJob:
         return ReportJob(
             lease=self.job.lease,
-            order_number=self._order.number,
+            order_number=self._input.number,
             result=to_plain(result),
             seconds=self._agent.seconds_used if self._agent else 0,
             dollars=self._agent.dollars_to_charge if self._agent else 0,

@@ -6,7 +6,7 @@ from dataclasses import replace
 from itertools import takewhile
 
 from bot.record.draft import CrewFault
-from bot.record.readings import ANSWER_FILE, ReadingOrder, ReadingResult
+from bot.record.readings import ANSWER_FILE, ReadingInput, ReadingResult
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.blame.probe import does_probe_fail_alike
@@ -80,16 +80,16 @@ class ReadingAgent:
             raise
 
     async def ask(
-        self, launch_job: launch.LaunchJob, order: ReadingOrder, answer_name: str = ANSWER_FILE
+        self, launch_job: launch.LaunchJob, job_input: ReadingInput, answer_name: str = ANSWER_FILE
     ) -> ReadingResult:
         """Run the agent within what is left of the allowance, and return its answer. Raises CannotStart and OSError."""
         if (job := self._allot_next_run(launch_job)) is None:
-            return ReadingResult(order.number, fault=CrewFault.AGENT_LIMIT)
+            return ReadingResult(job_input.number, fault=CrewFault.AGENT_LIMIT)
         answer_file = job.workspace / answer_name
         remove_tree(answer_file)
         with self._count_run(job) as progress:
-            ending = await supervise.run_agent(job, order.prompt, progress)
-        result = read_answer_file(answer_file, order.number)
+            ending = await supervise.run_agent(job, job_input.prompt, progress)
+        result = read_answer_file(answer_file, job_input.number)
         if result.fault is not CrewFault.NO_ANSWER_FILE:
             return result
         if ending.kind == "limit":

@@ -96,7 +96,7 @@ class MergeTest:
     commands_digest: str = ""
     """The digest of the commands that ran, if it is known."""
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
-    """Those of the order of a failed test, so that the repair is held against the same commits."""
+    """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
     rehearsal: PinRehearsal | None = None
     """The rehearsal of its pins, if the tests have passed with stand-ins. An older runner makes none."""
@@ -113,7 +113,7 @@ class MergeTest:
     is_only_of_files: bool = False
     """Whether no test command was expected, so that its lack is no gap."""
     unrequested_at: Instant | None = None
-    """When it ended, if it was for a ``HeadTestOrder`` and not for a request to merge."""
+    """When it ended, if it was for a ``HeadTestRequest`` and not for a request to merge."""
     lacks_runner: bool = False
     """Whether its fault is that no runner took it."""
     profile: str = ""
@@ -140,13 +140,13 @@ class MergeTest:
 
 
 @dataclass(frozen=True, slots=True)
-class HeadTestOrder:
+class HeadTestRequest:
     """Says that the commit ``head`` of a trusted pull request is to be tested, although nobody merges it yet."""
 
     head: str
     at: Instant
     is_asked: bool = False
-    """Whether a person has asked for the test. Otherwise a push has ordered it."""
+    """Whether a person has asked for the test. Otherwise a push has requested it."""
     has_check: bool = False
     """Whether GitHub is to show the result."""
     follows_push: bool = False
@@ -158,8 +158,8 @@ class HeadTestOrder:
     """Whether the pull request has got another base since ``head`` was pushed."""
 
 
-HEAD_TEST_ORDERS = FeatureTable("head-test-orders", IssueId, HeadTestOrder)
-"""The last order for each pull request. It stays after its test."""
+HEAD_TEST_REQUESTS = FeatureTable("head-test-orders", IssueId, HeadTestRequest)
+"""The last request for each pull request. It stays after its test."""
 MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
 """The last tests of the merge of each pull request, oldest first."""
 USER_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
@@ -219,22 +219,22 @@ def find_test_with_proof(pull: IssueId, head: str, state: State) -> MergeTest | 
     return next((test for test in list_tests_of_head(pull, head, state) if test.proof), None)
 
 
-def find_head_order(pull: IssueId, state: State) -> HeadTestOrder | None:
-    """Return the order for the newest commit and the base of ``pull``, if that is open. It may have had its test."""
-    order = HEAD_TEST_ORDERS.of(state).get(pull)
-    if order is None or order.head != state.head_commits.get(pull):
+def find_head_test_request(pull: IssueId, state: State) -> HeadTestRequest | None:
+    """Return the request for the newest commit and the base of ``pull``, if that is open. It may have had its test."""
+    test_request = HEAD_TEST_REQUESTS.of(state).get(pull)
+    if test_request is None or test_request.head != state.head_commits.get(pull):
         return None
-    if not is_same_base(order.base, find_base(pull, state)):
+    if not is_same_base(test_request.base, find_base(pull, state)):
         return None
-    return order if order.is_asked or state.policy.test_pull_requests else None
+    return test_request if test_request.is_asked or state.policy.test_pull_requests else None
 
 
 def has_changed_base(pull: IssueId, head: str, state: State) -> bool:
-    """Return whether ``pull`` has got another base since the first order for ``head``."""
-    order = HEAD_TEST_ORDERS.of(state).get(pull)
-    if order is None or order.head != head:
+    """Return whether ``pull`` has got another base since the first request for ``head``."""
+    test_request = HEAD_TEST_REQUESTS.of(state).get(pull)
+    if test_request is None or test_request.head != head:
         return False
-    return order.has_new_base or not is_same_base(order.base, find_base(pull, state))
+    return test_request.has_new_base or not is_same_base(test_request.base, find_base(pull, state))
 
 
 def list_tests_of_user(user: RepoId, state: State) -> list[MergeTest]:

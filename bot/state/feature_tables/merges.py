@@ -125,13 +125,13 @@ class MergeTestPlan:
 
 
 @dataclass(frozen=True, slots=True)
-class MergeTestOrder:
+class MergeTestRequest:
     """The test that a merge waits for."""
 
     heads: tuple[tuple[IssueId, str], ...]
     """The unmerged dependencies in order, and last the pull request itself, each with its commit."""
     after: Index
-    """The log entry of the pull request's last test, which is outdated. Any newer one ends the order."""
+    """The log entry of the pull request's last test, which is outdated. Any newer one ends the request for the test."""
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """The default branches that the plan's merges have moved, each with the commit that it had before."""
 
@@ -153,7 +153,7 @@ class OutsideUser:
 
 
 @dataclass(frozen=True, slots=True)
-class UserTestOrder:
+class UserTestRequest:
     """The test of a user outside the merge, for which a library's pull request waits."""
 
     user: RepoId
@@ -163,7 +163,7 @@ class UserTestOrder:
     heads: tuple[tuple[IssueId, str], ...]
     """Their unmerged pull requests in order, each with its commit."""
     after: Index
-    """The log entry of the user's last test. Any newer one ends the order."""
+    """The log entry of the user's last test. Any newer one ends the request for the test."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,14 +175,14 @@ class MergeNote:
     """Words that others wrote, such as the names of checks or GitHub's reason."""
     items: tuple[IssueId, ...] = ()
     commit: str = ""
-    test: MergeTestOrder | None = None
+    test: MergeTestRequest | None = None
     running_checks: tuple[str, ...] = ()
     """The checks that still run, if ``names`` are those that have not come."""
     gap: MergeTestGap | None = None
     """What the test has not compared, although the list did not name it."""
     failures: NamedFailures | None = None
     """What fails in the test, if its runner has named that."""
-    user_test: UserTestOrder | None = None
+    user_test: UserTestRequest | None = None
     users: tuple[OutsideUser, ...] = ()
     """The users outside the merge whose tests have stopped it."""
     unstarted: UnstartedChecks | None = None

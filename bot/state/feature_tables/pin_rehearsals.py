@@ -37,7 +37,7 @@ def list_tried_heads(pull: IssueId, head: str, state: State) -> tuple[tuple[Issu
 
 
 def is_rehearsal_due(pull: IssueId, state: State) -> bool:
-    """Return whether the newest commits of ``pull`` and of its libraries lack a rehearsal. A request orders its own."""
+    """Return whether the newest commits of ``pull`` and of its libraries lack a rehearsal. A merge asks for its own."""
     head = state.head_commits.get(pull, "")
     if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_REHEARSAL or is_awaiting_merge(pull, state):
         return False

@@ -4,6 +4,7 @@ Features register these tables.
 """
 
 from functools import partial
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
@@ -18,12 +19,14 @@ from bot.state.tables import FeatureTable, prefer_new_item_row
 class PlanEntries:
     """The entries of work that an item's description lists, in their order."""
 
+    STORED_NAMES = MappingProxyType({"sequence": "order"})
+
     text: TextId
     """The id of the description from which the entries were read."""
     entries: tuple[PlanEntry, ...]
     criteria: tuple[PlanEntry, ...] = ()
     """The checkboxes that say when the work is finished."""
-    order: tuple[PlanOrdering, ...] = ()
+    sequence: tuple[PlanOrdering, ...] = ()
     by_bot: bool = False
     """Whether the issue was opened by a bot that is neither ecos nor a registered agent."""
 
@@ -46,15 +49,15 @@ def _update_entries_after_transfer(stored: PlanEntries, old: IssueId, new: Issue
         )
         for entry in stored.entries
     )
-    order = tuple(
+    sequence = tuple(
         replace(
             ordering,
             earlier=replace(ordering.earlier, items=move(ordering.earlier.items)),
             later=replace(ordering.later, items=move(ordering.later.items)),
         )
-        for ordering in stored.order
+        for ordering in stored.sequence
     )
-    moved = replace(stored, entries=entries, order=order)
+    moved = replace(stored, entries=entries, sequence=sequence)
     return stored if moved == stored else moved
 
 

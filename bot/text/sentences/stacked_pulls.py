@@ -59,16 +59,16 @@ def _parse_stack_list(entries: Sequence[LineWithItemGroups], source: str) -> Ite
     if len(entries) > MAX_STACK_ENTRIES:
         return
     marked = [index for index, entry in enumerate(entries) if _CURRENT_ENTRY_MARK.search(entry.line.text)]
-    if len(marked) != 1 or (order := _detect_stack_order(entries, source)) is None:
+    if len(marked) != 1 or (sequence := _detect_stack_sequence(entries, source)) is None:
         return
-    oldest_first, sure = order
+    oldest_first, sure = sequence
     for index in _list_ancestors_and_descendants_in_stack(entries, marked[0]):
         if entries[index].has_real_item_mention:
             word = DirectedRelation(Relation.DEPENDS_ON, inverse=(index > marked[0]) == oldest_first)
             yield (entries[index].line.start, StatedRelation(word, entries[index].groups[0].begin, sure))
 
 
-def _detect_stack_order(entries: Sequence[LineWithItemGroups], source: str) -> tuple[bool, bool] | None:
+def _detect_stack_sequence(entries: Sequence[LineWithItemGroups], source: str) -> tuple[bool, bool] | None:
     """Return whether the entry next to the trunk comes first, and whether that is certain. Return None if the
     list is not a stack.
     """

@@ -19,8 +19,8 @@ from bot.text.units import surroundings
 from bot.text.units.features import MIN_LINES_OF_FEATURES, find_feature_sections, is_chapter_title
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, strip_section_name
-from bot.text.units.order import order_units
 from bot.text.units.sections import MAX_UNGROUPED_TASKS, find_work_sections, has_numbered_boxes, is_same_phase
+from bot.text.units.sequence import arrange_units
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
 from bot.text.units.wording import asks_for_change, find_named_files, is_about_checks, is_about_paperwork, is_only_check
 
@@ -65,11 +65,11 @@ def _convert_front_matter_tasks(tasks: Sequence[FrontMatterTask], layout: PlanLa
         if needs is not None and not unit.attached and line_by_id.keys() >= {*needs}:
             lines = {line_by_id[name] for name in needs}
             unit.after = [other for other in units if other.lines & lines]
-            unit.states_order = True
+            unit.states_sequence = True
     return units
 
 
-def _do_phases_only_order(sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
+def _do_phases_only_give_sequence(sections: Sequence[Block], listed: Sequence[Unit]) -> bool:
     """Return whether a short checklist stands in phases that have a number, but no subject of their own."""
     return 0 < len(listed) <= MAX_UNGROUPED_TASKS and all(
         section.kind is SectionKind.PHASE
@@ -110,7 +110,7 @@ class _UnitFinder:
                 return whole
         if (
             self._is_table_with_dependencies(listed)
-            or _do_phases_only_order(sections, listed)
+            or _do_phases_only_give_sequence(sections, listed)
             or self._do_phases_only_group(sections, listed)
         ):
             units = listed
@@ -123,7 +123,7 @@ class _UnitFinder:
         if not is_flat:
             surroundings.attach_closing_checks(units, layout)
             surroundings.attach_small_changes(units, layout)
-            order_units(units, layout)
+            arrange_units(units, layout)
         return units
 
     def _is_single_story(self, sections: Sequence[Block]) -> bool:

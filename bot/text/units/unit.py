@@ -39,7 +39,7 @@ class Unit:
     """The units that it waits for, or None if its list or table gives the order."""
     always_after: list["Unit"] = field(default_factory=list)
     """The units that it waits for whatever the plan says, such as those that name the same files."""
-    states_order: bool = False
+    states_sequence: bool = False
     """Whether the plan says what the unit waits for, so that ``after`` is not just the order of the text."""
 
     def attach(self, lines: set[int]) -> None:

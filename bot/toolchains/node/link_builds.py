@@ -28,7 +28,7 @@ def plan_build_steps(stand_in: StandIn, stand_ins: Sequence[StandIn]) -> BuildSt
     if install_folder:
         manifests = {folder: read_manifest(stand_in.package_files)}
     with_script = {path for path, manifest in manifests.items() if get_text(as_table(manifest, "scripts"), "build")}
-    folders = _order_members(folder, manifests, set()) if folder and folder in with_script else [install_folder]
+    folders = _sort_members(folder, manifests, set()) if folder and folder in with_script else [install_folder]
     others = [other for other in stand_ins if other.library.repository != stand_in.library.repository]
     return BuildSteps(
         install_folder=install_folder,
@@ -37,14 +37,14 @@ def plan_build_steps(stand_in: StandIn, stand_ins: Sequence[StandIn]) -> BuildSt
     )
 
 
-def _order_members(folder: str, manifests: Mapping[str, Table], seen: set[str]) -> list[str]:
+def _sort_members(folder: str, manifests: Mapping[str, Table], seen: set[str]) -> list[str]:
     """Return ``folder`` after the folders of the workspace that it depends on."""
     seen.add(folder)
     required = dict(list_dependencies(manifests[folder]))
     ordered = []
     for other, manifest in manifests.items():
         if other not in seen and get_text(manifest, "name") in required:
-            ordered += _order_members(other, manifests, seen)
+            ordered += _sort_members(other, manifests, seen)
     return [*ordered, folder]
 
 

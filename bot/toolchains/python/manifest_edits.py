@@ -56,7 +56,7 @@ def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
         else:
             model, value = parent.get(key, parent["git"]), new
         parent[key] = make_toml_string(value, literal=model.as_string().startswith("'"))
-    edited = _restore_order(text, unedited, mark + format_toml(document))
+    edited = _restore_sequence(text, unedited, mark + format_toml(document))
     for commit in filter(is_commit_id, wanted):
         # tomlkit cannot rename a key in its place, and omits the spaces around a new one in an inline table.
         edited = re.sub(rf"""\b(?:tag|branch)(?=["']?[ \t]*=[ \t]*["']{commit})""", "rev", edited)
@@ -65,7 +65,7 @@ def _rewrite_toml(text: str, wanted: Sequence[str]) -> str:
     return re.sub(r"\r?\n", "\r\n", edited) if has_only_crlf else edited
 
 
-def _restore_order(original: str, unedited: str, edited: str) -> str:
+def _restore_sequence(original: str, unedited: str, edited: str) -> str:
     """Return ``edited`` with its lines in their ``original`` order. tomlkit gathers the tables of one array."""
     new_lines = defaultdict(list)
     for old, new in zip(unedited.split("\n"), edited.split("\n"), strict=False):

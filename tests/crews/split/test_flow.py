@@ -9,7 +9,7 @@ from bot.crews.brief import Brief
 from bot.crews.port import Job, Step
 from bot.crews.proposal import LookupKind, LookupQuestion, Proposal, SplitInstructions
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET
-from bot.crews.split.step_order import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_PROPOSALS
 from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import CrewHarness

@@ -7,8 +7,8 @@ import pytest
 from bot.basics.vocabulary import FactId, IssueId, Language, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.prompt_data import DATA_BLOCK_START
+from bot.crews.split.due_steps import SplitRole
 from bot.crews.split.planner_task import MAX_REQUEST_CHARS, is_short_request, render_instructions
-from bot.crews.split.step_order import SplitRole
 from bot.features.agents.split.by_agent.prompt import render_agent_prompt
 from bot.record.draft import DraftPurpose
 

@@ -35,7 +35,7 @@ def build_board(*takers, leases=()):
 
 
 def build_posted(job=JOB, **fields):
-    return PostedJob(job=job, order="first", result_type=str, on_change=lambda: None, **fields)
+    return PostedJob(job=job, job_input="first", result_type=str, on_change=lambda: None, **fields)
 
 
 def check(board, times):
@@ -236,7 +236,7 @@ def test_posted_job_that_keeps_losing_its_runners_fails():
 def test_later_order_goes_only_to_a_runner_that_covers_as_much_as_the_one_that_has_answered():
     posted = build_posted(covered_repos=frozenset([API, DOCS]), result="answer")
 
-    posted.give_order(sorted)
+    posted.give_input(sorted)
 
-    assert (posted.order_number, posted.result, posted.build_order()) == (2, None, [API, DOCS])
+    assert (posted.input_number, posted.result, posted.build_input()) == (2, None, [API, DOCS])
     assert posted.job.repos == {API, WEB, DOCS}

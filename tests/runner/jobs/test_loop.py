@@ -12,13 +12,13 @@ from bot.runner.folder import Folder
 from bot.runner.jobs import loop
 from bot.runner.jobs.kinds import verdicts
 from bot.runner.jobs.local import LocalProfiles
-from bot.runner_api.jobs import JobOrder, LeasedJob, ReportResult, TakeJob, TakeResult, WaitingJob
+from bot.runner_api.jobs import JobInput, LeasedJob, ReportResult, TakeJob, TakeResult, WaitingJob
 from bot.runner_api.operations import REPORT_JOB
 from bot.system.tasks import cancel_and_wait, wait_for
 
 pytestmark = pytest.mark.anyio
 
-JOB = LeasedJob(lease="1", kind="verdicts", subject="shop/api#2", profile="kilo", order=JobOrder(1, {}))
+JOB = LeasedJob(lease="1", kind="verdicts", subject="shop/api#2", profile="kilo", order=JobInput(1, {}))
 
 
 class ScriptedBot(BotConnection):

@@ -18,7 +18,7 @@ def send_update(**fields):
     send(method="session/update", params={"sessionId": "s", "update": fields})
 
 
-def wait_for_order(prompt):
+def wait_for_input(prompt):
     name = Path(sys.argv[1]) / f"{time.time_ns()}-{os.getpid()}"
     start = {"issue": os.environ["ECOS_ITEM"], "claim": int(os.environ["ECOS_CLAIM"]), "prompt": prompt}
     start["finds_failing_tests"] = Path("red").exists()
@@ -42,7 +42,7 @@ def work(prompt):
     if "ecos-trial.txt" in prompt:
         Path("ecos-trial.txt").write_text("ok")
         return
-    order = wait_for_order(prompt)
+    order = wait_for_input(prompt)
     subprocess.run(("sh", "-ec", order["script"]), check=True, stdout=sys.stderr)
     if order["loops"]:
         repeat_one_call()

@@ -303,7 +303,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
-        in_order=True,
+        in_sequence=True,
     ),
     CommandHandler(
         Release,
@@ -311,7 +311,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
-        in_order=True,
+        in_sequence=True,
     ),
     CommandHandler(
         Done,
@@ -319,7 +319,7 @@ COMMAND_HANDLERS = (
         _list_read_keys,
         _list_other_repositories,
         subject=_build_issue_command_subject,
-        in_order=True,
+        in_sequence=True,
     ),
     CommandHandler(Agent, _handle_agent_consent, subject=_build_agent_command_subject),
 )

@@ -10,7 +10,7 @@ from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.jobs.poster import JobPoster
 from bot.record.draft import CrewFault
 from bot.record.looks import LOOK_KIND, Look, LookQuestion, Sighting
-from bot.runner_api.looks import LookFailure, LookOrder, LookReport, LookTarget
+from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
 from bot.state.feature_tables.attempts import get_profile_account
 
 
@@ -56,7 +56,7 @@ class _Asking:
         self._refusal: LookFailed | None = None
         self._posted = PostedJob(
             job=build_look_job(self._board.name_subject(LOOK_KIND), repos, question),
-            order=lambda _: self._build_order(),
+            job_input=lambda _: self._build_input(),
             result_type=LookReport,
             on_change=self._note_change,
             uses_agent=bool(question.script),
@@ -77,10 +77,10 @@ class _Asking:
         copy = self._question.copy
         return len(self._sightings) == len(self._repos) and (copy is None or bool(copy.commit))
 
-    def _build_order(self) -> LookOrder:
+    def _build_input(self) -> LookInput:
         question = self._question
         left = (repo for repo in self._repos if repo not in self._sightings)
-        return LookOrder(
+        return LookInput(
             question=question,
             targets=tuple(LookTarget(repo, self._get_name(repo)) for repo in left),
             source_name=self._get_name(question.copy.repo) if question.copy else "",

@@ -28,7 +28,7 @@ dependencies are there.
 MAX_CONTEXT_BLOCK_CHARS = 500
 """The maximum length of a block that stays only for what it says about other blocks."""
 _LIST_TOKEN_TYPES = ("bullet_list_open", "ordered_list_open", "table_open")
-_ORDER_TOPICS = (HeadingTopic.BLOCKERS, HeadingTopic.EXCLUDED)
+_SEQUENCE_TOPICS = (HeadingTopic.BLOCKERS, HeadingTopic.EXCLUDED)
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -57,7 +57,7 @@ def _fits_in_decision(text: str) -> bool:
     size = len(outline.entries) + len(outline.criteria)
     for entry in outline.entries:
         size += sum(map(len, (entry.mentions, entry.requires, *entry.alternatives)))
-    for ordering in outline.order:
+    for ordering in outline.sequence:
         nodes = (*ordering.earlier, *ordering.later)
         size += 2 + sum(not isinstance(node, int) for node in nodes)
     return size <= MAX_OUTLINE_SIZE
@@ -124,7 +124,7 @@ def _belongs_in_outline(block: _MarkdownBlock, context: Sequence[_MarkdownBlock]
     ``context`` has the headings above the block, and the paragraph that introduces it.
     """
     topic = classify_heading(context[-1].text.lstrip("# ")) if context else HeadingTopic.OTHER
-    if topic in _ORDER_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
+    if topic in _SEQUENCE_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
         return True
     context_text = "".join(f"{outer.text}\n\n" for outer in context)
     parsed_outline = read_outline(parse_markdown(context_text + block.text), build_grammar_settings())

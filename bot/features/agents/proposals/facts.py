@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.crews.proposal import Passage
-from bot.features.agents.proposals.entry_order import select_awaited_repos
+from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
 from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance

@@ -410,7 +410,7 @@ COMMAND_HANDLER = CommandHandler(
     _handle_repair,
     _list_read_keys,
     lambda command, *place: find_other_repository(command.target, *place),
-    in_order=True,
+    in_sequence=True,
     subject=lambda command: CommandSubject(
         (command.target,), (LateCommandSkipReason.CLOSED, LateCommandSkipReason.PUSHED)
     ),

@@ -135,5 +135,5 @@ COMMAND_HANDLER = CommandHandler(
     Session,
     _handle_session_command,
     elsewhere=lambda command, where, state: find_other_repository(command.issue, where, state),
-    in_order=True,
+    in_sequence=True,
 )

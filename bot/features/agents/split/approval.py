@@ -17,7 +17,7 @@ from bot.features.agents.batches.changes import LOOK_STEP, parse_changes
 from bot.features.agents.batches.remarks import read_warned_repositories
 from bot.features.agents.orders.facts import OrderGiven
 from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.entry_order import MAX_FILED_ISSUES
+from bot.features.agents.proposals.entry_dependencies import MAX_FILED_ISSUES
 from bot.features.agents.proposals.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.proposals.inheritance import inherit_needs
@@ -306,12 +306,12 @@ def _parse_and_verify_parts(
     )
     if whole.lacks_file and any(issue.passages for issue in parsed.issues):
         return (), (SplitMistake("", "file-missing"),)
-    parts_in_order: list[SplitPart] = []
+    parts_in_sequence: list[SplitPart] = []
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
         line_starts = {starts[number] for number in shown_issue.lines if number in starts}
         is_batch = bool(checked.further_repos or shown_issue.profile)
-        parts_in_order += (
+        parts_in_sequence += (
             SplitPart(
                 key=f"{checked.issue.key}.{position}" if is_batch else checked.issue.key,
                 repo=repo,
@@ -327,7 +327,7 @@ def _parse_and_verify_parts(
             )
             for position, repo in enumerate(checked.repos, start=1)
         )
-    parts = tuple(parts_in_order)
+    parts = tuple(parts_in_sequence)
     if len(parts) > MAX_FILED_ISSUES:
         return (), (SplitMistake("", ProposalFlaw.TOO_MANY.value),)
     return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))

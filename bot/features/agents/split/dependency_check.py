@@ -48,14 +48,14 @@ class DependencyCheck:
         self.accepted: list[Link] = []
         """The accepted dependencies that are new."""
 
-    def list_implied_by_order(self) -> Iterator[tuple[Link, Span]]:
+    def list_implied_by_sequence(self) -> Iterator[tuple[Link, Span]]:
         """List the dependencies that follow only from the order of a plan, each with the span of the words
         that imply it.
         """
         for item in self._plan_items:
             for dependency in self._work.find_direct_dependencies(item):
-                if dependency.order and self._can_link(item, dependency.item):
-                    yield Link(item, Relation.DEPENDS_ON, dependency.item), dependency.order
+                if dependency.sequence and self._can_link(item, dependency.item):
+                    yield Link(item, Relation.DEPENDS_ON, dependency.item), dependency.sequence
 
     def resolve_link(self, waiting: str, blocker: str) -> Link | None:
         """Return the link by which the item named ``waiting`` depends on the one named ``blocker``.
@@ -106,7 +106,9 @@ class DependencyCheck:
         """Return whether the dependency is stated already, or one of its two issues has ended."""
         work = self._work
         stated = (
-            dependency for dependency in work.find_own_and_inherited_dependencies(link.source) if not dependency.order
+            dependency
+            for dependency in work.find_own_and_inherited_dependencies(link.source)
+            if not dependency.sequence
         )
         has_ended = not (work.is_open(link.source) and work.is_open(link.target))
         return has_ended or any(dependency.item == link.target for dependency in stated)

@@ -52,5 +52,5 @@ def _describe_split_subject(command: Split) -> CommandSubject:
 
 
 COMMAND_HANDLER = CommandHandler(
-    Split, _handle_split, elsewhere=list_other_target_repos, in_order=True, subject=_describe_split_subject
+    Split, _handle_split, elsewhere=list_other_target_repos, in_sequence=True, subject=_describe_split_subject
 )

@@ -17,7 +17,7 @@ MAX_SECTION_CHARS = 4_000
 """The maximum length of the rows under one heading, in code points. Further rows are only counted."""
 MAX_FIRST_WORDS_CHARS = 60
 MAX_LISTED_RANGES = 400
-_KIND_ORDER = (LeftOutKind.QUESTION, LeftOutKind.DONE, LeftOutKind.POSTPONED, LeftOutKind.OTHER)
+_KIND_SEQUENCE = (LeftOutKind.QUESTION, LeftOutKind.DONE, LeftOutKind.POSTPONED, LeftOutKind.OTHER)
 
 
 def render_left_out_sections(
@@ -33,7 +33,7 @@ def render_left_out_sections(
     """
     texts = TEXTS[audience.language]
     lines: dict[str, str] = {line.id: line.words for line in brief.theory}
-    rows: dict[LeftOutKind, list[str]] = {kind: [] for kind in _KIND_ORDER}
+    rows: dict[LeftOutKind, list[str]] = {kind: [] for kind in _KIND_SEQUENCE}
     for issue_problem in problems:
         if issue_problem.flaw is not ProposalFlaw.UNCOVERED:
             reason = render_split_problem(issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience)

@@ -27,7 +27,7 @@ from bot.crews.proposal import (
     LookupQuestion,
     Proposal,
 )
-from bot.crews.split.step_order import Remark, dump_prompt_json
+from bot.crews.split.due_steps import Remark, dump_prompt_json
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.features.agents.proposals.code.lookup_records import FileLookupRecords
 from bot.features.agents.proposals.code.tools import CodeTools

@@ -16,7 +16,7 @@ from bot.features.agents.proposals.wording import normalize_to_words
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
-from bot.features.agents.split.without_model.line_order import LineGroup
+from bot.features.agents.split.without_model.line_sequence import LineGroup
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.features.agents.split.without_model.titles import render_title
 from bot.orchestrator.say.audience import Audience
@@ -131,15 +131,15 @@ class _StepAdder:
         """
         others = [issue for issue in self._issues if issue.key != step.key]
         groups = [self._get_group(issue) for issue in self._issues]
-        order = self._plan_lines.build_order([group for group in dict.fromkeys(groups) if group])
+        sequence = self._plan_lines.build_sequence([group for group in dict.fromkeys(groups) if group])
         earlier: list[ProposedIssue] = []
         later: list[ProposedIssue] = []
         if group := self._get_group(step):
-            groups_before = {group, *find_reachable(group, order.list_groups_before)}
-            groups_after = order.list_groups_waiting_for([group])
+            groups_before = {group, *find_reachable(group, sequence.list_groups_before)}
+            groups_after = sequence.list_groups_waiting_for([group])
             earlier = [issue for issue in others if self._get_group(issue) in groups_before]
             later = [issue for issue in others if self._get_group(issue) in groups_after]
-            for item in order.list_items_before(group):
+            for item in sequence.list_items_before(group):
                 self._add_need(step.key, str(self._audience.render_short_name(item)))
         if not (earlier or later or is_placed_by_planner):
             earlier, later = self._divide_by_position(step, others)

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from bot.basics.frozen import dataclass
 from bot.crews.proposal import LeftOut, LeftOutKind, Proposal, ProposedIssue
-from bot.crews.split.step_order import Remark
+from bot.crews.split.due_steps import Remark
 from bot.github.files.tree import FileTree
 from bot.text.lazy_pattern import compile_lazily
 

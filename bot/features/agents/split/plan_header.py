@@ -7,7 +7,6 @@ from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.lists import render_line_as_plain_text
 from bot.text.markdown.reader import parse_markdown
-from bot.text.order.ids import expand_abbreviated_id_lists
 from bot.text.outline import read_outline_entries
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
@@ -19,6 +18,7 @@ from bot.text.plan.line_hierarchy import (
 from bot.text.plan.source_mark import parse_source_file_mark
 from bot.text.plan.steps import is_done_cancelled_or_archived_status
 from bot.text.relations import build_grammar_settings, normalize_words
+from bot.text.sequence.ids import expand_abbreviated_id_lists
 from bot.text.units.finder import find_units
 
 MAX_AWAITED_PLANS = 20

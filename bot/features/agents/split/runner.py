@@ -12,7 +12,7 @@ from bot.basics.vocabulary import DraftId, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
-from bot.crews.split.step_order import SplitRole
+from bot.crews.split.due_steps import SplitRole
 from bot.features.agents.batches.changes import LOOK_STEP, serialize_changes
 from bot.features.agents.batches.drafting import is_for_existing_copies, survey_for_draft
 from bot.features.agents.proposals.facts import SPLITS

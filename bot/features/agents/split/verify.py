@@ -23,7 +23,7 @@ from bot.crews.proposal import (
     Proposal,
     ProposedIssue,
 )
-from bot.features.agents.proposals.entry_order import select_awaited_repos
+from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.proposals.inheritance import inherit_needs, list_absent_needs
 from bot.features.agents.proposals.names import (

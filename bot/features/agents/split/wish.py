@@ -7,11 +7,11 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.basics.vocabulary import FactId
-from bot.crews import step_order, strict_json
+from bot.crews import due_steps, strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Step
 from bot.crews.proposal import LeftOutKind, Proposal, ProposedDependency, ProposedIssue, SplitInstructions
-from bot.crews.split.step_order import find_last_proposal
+from bot.crews.split.due_steps import find_last_proposal
 from bot.features.agents.proposals import comment
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
@@ -102,7 +102,7 @@ def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) 
         old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
     except strict_json.MalformedJson:
         return Proposal((), ())
-    answer = find_last_proposal(step_order.select_resumable_steps(steps[1:], old_brief)) or Proposal((), ())
+    answer = find_last_proposal(due_steps.select_resumable_steps(steps[1:], old_brief)) or Proposal((), ())
     if old_brief.theory == brief.theory:
         return answer
     new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}

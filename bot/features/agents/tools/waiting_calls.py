@@ -73,7 +73,7 @@ class WaitingCalls:
         self._notifiers[notifier] = None
         self._calls_per_agent[agent] += 1
         wake_task = self._wake_task = self._wake_task or asyncio.create_task(
-            self._wake_calls_in_order(self._wake_signal.notification_count)
+            self._wake_calls_in_turn(self._wake_signal.notification_count)
         )
         try:
             yield notifier
@@ -84,7 +84,7 @@ class WaitingCalls:
                 wake_task.cancel()
                 self._wake_task = None
 
-    async def _wake_calls_in_order(self, ring_count: int) -> None:
+    async def _wake_calls_in_turn(self, ring_count: int) -> None:
         clock = asyncio.get_running_loop().time
         while True:
             await self._wake_signal.wait(ring_count)

@@ -205,10 +205,10 @@ def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
 
 COMMAND_HANDLERS = (
     CommandHandler(
-        Silence, _handle_silence, elsewhere=_find_other_repository, in_order=True, subject=_describe_subject
+        Silence, _handle_silence, elsewhere=_find_other_repository, in_sequence=True, subject=_describe_subject
     ),
     CommandHandler(
-        Unsilence, _handle_unsilence, elsewhere=_find_other_repository, in_order=True, subject=_describe_subject
+        Unsilence, _handle_unsilence, elsewhere=_find_other_repository, in_sequence=True, subject=_describe_subject
     ),
     CommandHandler(Silenced, lambda command, speaker, situation: CommandAnswer(SilencesShown())),
     CommandHandler(Digest, _handle_digest, elsewhere=_find_other_repository, subject=_describe_subject),

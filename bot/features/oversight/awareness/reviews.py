@@ -14,7 +14,7 @@ from bot.findings.finding import decide_verdict
 from bot.findings.kinds import Verdict
 from bot.findings.stored import list_issue_findings
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.orchestrator.say.merge_sequence import compute_merge_sequence
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, find_delivery_item
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
@@ -26,7 +26,7 @@ from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
-MAX_PULLS_IN_MERGE_ORDER = 50
+MAX_PULLS_IN_MERGE_SEQUENCE = 50
 """The maximum number of pull requests that are sorted into merge order, which is slow.
 
 The remaining ones follow in the order of their rank.
@@ -53,8 +53,8 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork, finder:
         return (not is_agent_pull(pull, state), is_unplanned, snapshot.author.bot, -snapshot.created_at, pull)
 
     ranked = sorted(pulls, key=rank_pull)
-    order = compute_merge_order(ranked[:MAX_PULLS_IN_MERGE_ORDER], work.audience, rank_pull)
-    ordered = [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
+    sequence = compute_merge_sequence(ranked[:MAX_PULLS_IN_MERGE_SEQUENCE], work.audience, rank_pull)
+    ordered = [step.item for step in (*sequence.free, *sequence.stopped) if step.item in pulls]
     return [*dict.fromkeys(ordered + ranked)]
 
 

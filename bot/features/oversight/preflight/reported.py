@@ -5,7 +5,7 @@ from typing import Any, TypeVar
 from bot.basics.frozen import replace
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.preflight import Problem
-from bot.runner_api.preflight_jobs import MachineOrder, MachineReport
+from bot.runner_api.preflight_jobs import MachineCheckInput, MachineReport
 
 Result = TypeVar("Result")
 
@@ -35,12 +35,12 @@ def limit_size(result: Result) -> Result:
     return from_plain(type(result), cut(to_plain(result)))
 
 
-def select_rows(report: MachineReport, order: MachineOrder, agent: str | None) -> MachineReport:
-    """Keep the rows about the machine and the ordered repositories.
+def select_rows(report: MachineReport, job_input: MachineCheckInput, agent: str | None) -> MachineReport:
+    """Keep the rows about the machine and the requested repositories.
 
     A runner with a token speaks only for its ``agent``, whatever it calls its profile.
     """
-    names = order.repositories
+    names = job_input.repositories
     findings = (
         finding
         for finding in report.findings
@@ -58,6 +58,6 @@ def select_rows(report: MachineReport, order: MachineOrder, agent: str | None) -
         bases=tuple(
             replace(base, test=replace(base.test, profile=agent or base.test.profile))
             for base in report.bases
-            if order.test_bases and base.test.repository in names
+            if job_input.test_bases and base.test.repository in names
         ),
     )

@@ -54,7 +54,7 @@ from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
 )
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
-from bot.features.pulls.merging.predicting.prediction_texts import ExplainedOrder, explain_order, explain_stop
+from bot.features.pulls.merging.predicting.prediction_texts import ExplainedSequence, explain_sequence, explain_stop
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
 from bot.features.pulls.merging.testing.tested_texts import announce_gap, announce_test
@@ -64,7 +64,7 @@ from bot.findings.finding import Finding
 from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_findings import DependencyFinding
-from bot.orchestrator.say.merge_ordering import MergeStep
+from bot.orchestrator.say.merge_sequence import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import BRANCHES
@@ -103,8 +103,8 @@ def describe_review(
     """
     prediction = prediction or predict_from_state(plan, audience)
     scope = scope or foresee_scope(plan, prediction, audience)
-    explained = explain_order(plan, prediction, audience, language)
-    steps = (*explained.merged, *explained.order.free, *explained.order.stopped)
+    explained = explain_sequence(plan, prediction, audience, language)
+    steps = (*explained.merged, *explained.sequence.free, *explained.sequence.stopped)
     pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
     for step, row in zip(steps, pulls, strict=True):
         row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
@@ -231,7 +231,7 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
 
 
 def _describe_pull(
-    step: MergeStep, explained: ExplainedOrder, listed: Sequence[IssueId], audience: Audience, language: Language
+    step: MergeStep, explained: ExplainedSequence, listed: Sequence[IssueId], audience: Audience, language: Language
 ) -> PullReview:
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
@@ -241,7 +241,7 @@ def _describe_pull(
     flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
     delivered = list_delivered_commits(pull, state)
     is_untested = has_untested_commits(pull, head, state)
-    is_stopped = step in explained.order.stopped
+    is_stopped = step in explained.sequence.stopped
     stop = explain_stop(pull, explained, audience, language) if is_stopped else None
     issues = _list_issues_of_pull(pull, audience)
     return PullReview(

@@ -26,7 +26,7 @@ from bot.features.pulls.merging.findings.listing import foresee_scope, list_warn
 from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
-from bot.features.pulls.merging.predicting.prediction_texts import ExplainedOrder, explain_order
+from bot.features.pulls.merging.predicting.prediction_texts import ExplainedSequence, explain_sequence
 from bot.features.pulls.merging.replies import render_pins
 from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
@@ -44,7 +44,7 @@ from bot.orchestrator.inputs.decision_needs import (
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_mention
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.merge_ordering import MergeStep, is_pull
+from bot.orchestrator.say.merge_sequence import MergeStep, is_pull
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten
@@ -129,7 +129,7 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     if item not in state.items or not audience.can_see_item(item):
         return (), ()
     with suppress(Outage):
-        if await _may_order_test(written, item, asked, asking):
+        if await _may_request_test(written, item, asked, asking):
             get_text = await _read_proofs(item, asked, asking)
             details += filter(None, [await fetch_head_to_test(item, state, get_text, reads)])
         is_small = len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
@@ -138,7 +138,9 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     return tuple(details), ()
 
 
-async def _may_order_test(written: CommentWritten, item: IssueId, asked: GatherRequest, asking: GatherSources) -> bool:
+async def _may_request_test(
+    written: CommentWritten, item: IssueId, asked: GatherRequest, asking: GatherSources
+) -> bool:
     """Return whether a person with write rights has just asked about a pull request that a runner might test."""
     state = asked.state
     if not (state.items[item].is_open_pull and MERGE_TEST_REGISTRATIONS.of(state)):
@@ -163,22 +165,22 @@ PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
 def _render_plan(message: PlanShown, audience: Audience) -> str:
     """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
     if audience.where is None or message.item not in audience.state.items:
-        return _render_merge_order(message, audience)
+        return _render_merge_sequence(message, audience)
     evidence = PlanEvidence(message.item, audience)
     sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
-    return join_blocks((render_stage(message.item, audience), *sections, _render_merge_order(message, audience)))
+    return join_blocks((render_stage(message.item, audience), *sections, _render_merge_sequence(message, audience)))
 
 
-def _render_merge_order(message: PlanShown, audience: Audience) -> str:
+def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     prediction = message.prediction or predict_from_state(message.item, audience)
-    explained = explain_order(message.item, prediction, audience, audience.language)
-    order = explained.order
+    explained = explain_sequence(message.item, prediction, audience, audience.language)
+    sequence = explained.sequence
     name = audience.render_item_link(message.item)
     merged = _announce_merged(explained.merged, audience) or describe_pull_ending(message.item, audience)
-    if not (order.free or order.stopped):
+    if not (sequence.free or sequence.stopped):
         return str(merged or say.plan_empty(name=name))
-    requested = _list_requested_pulls(order.free, audience)
+    requested = _list_requested_pulls(sequence.free, audience)
     waits = {
         pinned.pull: describe_stage(pinned, audience, audience.language)
         for pinned in requested
@@ -187,9 +189,9 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     explained = replace(explained, remarks=explained.remarks | waits)
     free_lines = [
         f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
-        for position, step in enumerate(order.free, 1)
+        for position, step in enumerate(sequence.free, 1)
     ]
-    stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in order.stopped]
+    stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in sequence.stopped]
     # The terminal prints the warnings with the rest of the review.
     warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
@@ -197,15 +199,15 @@ def _render_merge_order(message: PlanShown, audience: Audience) -> str:
         merged,
         say.plan_head(name=name) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),
-        _announce_tests(order.free, audience) if audience.state.policy.merge else "",
+        _announce_tests(sequence.free, audience) if audience.state.policy.merge else "",
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
         render_warnings(warnings, audience, review_of=message.item).strip(),
-        *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in order.circles),
-        *(render_partly_merged_cycle(path, audience) for path in order.halves),
+        *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in sequence.circles),
+        *(render_partly_merged_cycle(path, audience) for path in sequence.halves),
         say.plan_unasked() if may_know_less else "",
-        _render_foot(_list_requested_pulls((*order.free, *order.stopped), audience), audience),
+        _render_foot(_list_requested_pulls((*sequence.free, *sequence.stopped), audience), audience),
     )
     return "\n\n".join(str(part) for part in parts if part)
 
@@ -274,7 +276,7 @@ def _announce_tests(steps: Sequence[MergeStep], audience: Audience) -> str:
     return TEXTS[audience.language].plan_tests(names=names, more=more) if tested else ""
 
 
-def _render_merge_step(step: MergeStep, explained: ExplainedOrder, audience: Audience, *, free: bool = False) -> str:
+def _render_merge_step(step: MergeStep, explained: ExplainedSequence, audience: Audience, *, free: bool = False) -> str:
     """Render one pull request of the merge order, with its head commit and what it waits for."""
     say = TEXTS[audience.language]
     waits = (

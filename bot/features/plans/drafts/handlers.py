@@ -350,9 +350,9 @@ def _describe_approval_subject(command: Approve) -> CommandSubject:
 
 COMMAND_HANDLERS = (
     CommandHandler(
-        Docs, handle_docs, elsewhere=needs.list_other_target_repos, in_order=True, subject=_describe_docs_subject
+        Docs, handle_docs, elsewhere=needs.list_other_target_repos, in_sequence=True, subject=_describe_docs_subject
     ),
-    CommandHandler(Research, _handle_research, elsewhere=needs.list_other_target_repos, in_order=True),
+    CommandHandler(Research, _handle_research, elsewhere=needs.list_other_target_repos, in_sequence=True),
     CommandHandler(Approve, _handle_approve, reads=needs.list_keys_for_approval, subject=_describe_approval_subject),
     CommandHandler(Reject, _handle_reject, reads=needs.list_keys_for_approval),
     CommandHandler(Drafts, _handle_list_drafts, reads=needs.list_keys_for_drafts_command),

@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
-from bot.crews.split.step_order import SplitRole
+from bot.crews.split.due_steps import SplitRole
 from bot.features.plans.drafts.facts import (
     SECTION_ASPECTS,
     Cited,

@@ -6,11 +6,11 @@ from bot.basics.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.features.plans.links import commands as syntax
-from bot.features.plans.links.order import (
-    OrderOverruled,
+from bot.features.plans.links.plan_sequence import (
     OverrulingConfirmed,
-    is_implied_only_by_order,
-    list_order_keys,
+    SequenceOverruled,
+    is_implied_only_by_sequence,
+    list_sequence_keys,
 )
 from bot.features.plans.links.texts import LinkConfirmed, MentionsConfirmed, ParentRefused, UnlinkConfirmed
 from bot.features.plans.links.undo import LinksRemoved, build_decline_facts
@@ -129,12 +129,14 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
     records = situation.known.links
     existing_links = _list_links_between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
-    order_link = Link(source, Relation.DEPENDS_ON, target)
+    sequence_link = Link(source, Relation.DEPENDS_ON, target)
     # An unlink that failed at its time says nothing about an order that the plan may have got since.
     has_failed = speaker.late is not None and bool(speaker.late.counted)
     may_overrule = command.relation in (None, Relation.DEPENDS_ON) and not has_failed
-    if may_overrule and is_implied_only_by_order(order_link, speaker, situation.known):
-        return CommandAnswer(OverrulingConfirmed(order_link), (OrderOverruled(order_link, speaker.provenance),))
+    if may_overrule and is_implied_only_by_sequence(sequence_link, speaker, situation.known):
+        return CommandAnswer(
+            OverrulingConfirmed(sequence_link), (SequenceOverruled(sequence_link, speaker.provenance),)
+        )
     if not existing_links:
         unknown = _note_mistake(MistakeKind.NO_SUCH_LINK, command, speaker)
         return CommandAnswer(unknown, is_for_other_ledgers=True)
@@ -157,11 +159,11 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
     thread = speaker.origin.item if speaker.origin else ends[0]
     removed = LinksRemoved(thread, removed_links, speaker.provenance, speaker.at)
     facts: tuple[Fact, ...] = (*build_decline_facts(removed_links, speaker), removed)
-    if order_link in removed_links and is_implied_only_by_order(
-        order_link, speaker, situation.with_facts_applied(facts).known
+    if sequence_link in removed_links and is_implied_only_by_sequence(
+        sequence_link, speaker, situation.with_facts_applied(facts).known
     ):
         # Otherwise the order of a plan would take the place of the dependency.
-        facts += (OrderOverruled(order_link, speaker.provenance),)
+        facts += (SequenceOverruled(sequence_link, speaker.provenance),)
     return CommandAnswer(confirmed, facts)
 
 
@@ -299,7 +301,7 @@ COMMAND_HANDLERS = (
     CommandHandler(
         syntax.Unlink,
         _handle_unlink_command,
-        reads=list_order_keys,
+        reads=list_sequence_keys,
         removes=_list_removable_links,
         subject=_describe_subject,
     ),

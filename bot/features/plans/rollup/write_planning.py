@@ -165,7 +165,7 @@ def render_roll_up_preview(reach: AdoptionScope) -> Markdown:
     audience = reach.audience
     masters = [
         master
-        for master in repo_settings.list_masters_in_order(audience.state)
+        for master in repo_settings.list_sorted_masters(audience.state)
         if any(reach.shows(master, link) for link in audience.state.list_links_in_effect(master))
     ]
     names = Markdown(", ").join(audience.render_item_link(master) for master in masters[:MAX_MASTERS_IN_PREVIEW])

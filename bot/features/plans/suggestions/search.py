@@ -113,13 +113,13 @@ class SuggestionSearch:
     def _find_authors_previous_issue(self, item: ItemSnapshot) -> IssueId | None:
         """Return the issue that the author opened last before ``item`` in its repository, if that was recently."""
         items = self._audience.state.items
-        order = get_creation_sort_key(item)
+        sort_key = get_creation_sort_key(item)
         for number in range(item.id.number - 1, max(0, item.id.number - 1_000), -1):
             candidate = items.get(IssueId(item.id.repo, number))
             if candidate and candidate.kind is ItemKind.ISSUE and candidate.author.id == item.author.id:
                 is_recent = (
                     item.created_at - candidate.created_at < SAME_PLAN_WINDOW
-                    and get_creation_sort_key(candidate) < order
+                    and get_creation_sort_key(candidate) < sort_key
                 )
                 return candidate.id if is_recent else None
         return None

@@ -11,7 +11,7 @@ from typing import TypeVar
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
-from bot.features.pulls.ci.commit_order import list_own_commits, place_on_default_branch
+from bot.features.pulls.ci.commit_sequence import list_own_commits, place_on_default_branch
 from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.github import ci, reader
 from bot.github.changes import ListEndpoint, PushedRepository
@@ -117,8 +117,8 @@ async def _place_check(run: RunSnapshot, repo: RepoId, state: State, repository:
     """Return a result of another CI with its place on the default branch. It may come after a newer one."""
     stored_runs = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
     stored = next((other for other in stored_runs if other.on_default and other.workflow == run.workflow), None)
-    is_in_order = run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id))
-    if is_in_order or not may_be_on_default_branch(run, repo, state):
+    is_in_sequence = run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id))
+    if is_in_sequence or not may_be_on_default_branch(run, repo, state):
         return run
     return place_on_default_branch(run, stored, list_own_commits(await repository.fetch_list(_DEFAULT_BRANCH_COMMITS)))
 

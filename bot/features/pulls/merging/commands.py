@@ -502,5 +502,5 @@ def _describe_subject(command: Merge) -> CommandSubject:
     return CommandSubject((None,), matter="merge", lasts=REQUEST_LIFETIME, revoked_by=_is_cancellation)
 
 
-COMMAND_HANDLER = CommandHandler(Merge, _handle_merge_command, subject=_describe_subject, in_order=True)
+COMMAND_HANDLER = CommandHandler(Merge, _handle_merge_command, subject=_describe_subject, in_sequence=True)
 NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_merge_details)

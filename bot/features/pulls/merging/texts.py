@@ -28,7 +28,7 @@ from bot.features.pulls.merging.testing.tested_texts import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.orchestrator.say.merge_ordering import compute_merge_order
+from bot.orchestrator.say.merge_sequence import compute_merge_sequence
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
@@ -280,7 +280,7 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
         return wait or TEXTS[language].omission(why="dropping", names="", command="")
     if row.why is OmissionReason.DROPPED_WORK:
         return explain_note(build_drop_note(row.dropped), row.pull, audience, language)
-    cycle = list_pulls_in_cycle(row.pull, compute_merge_order([row.pull], audience), audience)
+    cycle = list_pulls_in_cycle(row.pull, compute_merge_sequence([row.pull], audience), audience)
     if cycle and row.why is OmissionReason.WAITS:
         return explain_cycle(cycle, audience, language)
     names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))

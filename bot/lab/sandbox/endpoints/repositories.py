@@ -87,13 +87,13 @@ def _owned(call: Call, owner: User, kind: str) -> list[Repository]:
 
 def _listed(call: Call, found: list[Repository], default: str) -> Outcome:
     """All dates of a repository are that of its creation here, so three of the four orders are the same."""
-    store, order = call.listed, call.query.get("sort", default)
-    direction = call.query.get("direction", "asc" if order == "full_name" else "desc")
-    if order not in ("created", "updated", "pushed", "full_name"):
+    store, sort_field = call.listed, call.query.get("sort", default)
+    direction = call.query.get("direction", "asc" if sort_field == "full_name" else "desc")
+    if sort_field not in ("created", "updated", "pushed", "full_name"):
         raise invalid("Repository", "sort")
     if direction not in ("asc", "desc"):
         raise invalid("Repository", "direction")
-    if order == "full_name":
+    if sort_field == "full_name":
         found.sort(key=lambda one: str(store.full_name(one)).casefold())
     else:
         found.sort(key=lambda one: (one.created_at, one.id))

@@ -116,8 +116,8 @@ def _suite(store: Store, one: CheckRun) -> Json:
 
 def _worst(runs: list[CheckRun]) -> str:
     """A suite fails if one of its runs does."""
-    order = ("failure", "timed_out", "action_required", "cancelled", "success", "neutral", "skipped")
-    return min((run.conclusion or "neutral" for run in runs), key=order.index)
+    sequence = ("failure", "timed_out", "action_required", "cancelled", "success", "neutral", "skipped")
+    return min((run.conclusion or "neutral" for run in runs), key=sequence.index)
 
 
 def check_suite(store: Store, one: CheckRun, commit: Commit) -> Json:

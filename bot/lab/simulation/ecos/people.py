@@ -34,7 +34,7 @@ _TEXTS = (
     "thank you",
 )
 _PLAN = (RepoName("gerivdb", "WAZAA"), 29)
-_ORDERS = (
+_DRAFT_COMMANDS = (
     "/ecos docs --link-theory",
     "/ecos link FLUENCE#20 as uses\n/ecos docs --link-theory --auto-update",
     "/ecos docs --link-theory --stop",
@@ -122,7 +122,7 @@ class People:
     def _about_drafts(self) -> acts.Act:
         """Ask for a draft of the plan; later somebody reacts to the proposal."""
         self._timeline.after(SECOND, self._judge, self._dice.between(5, _TIMEOUT))
-        return acts.Comment(self._somebody(), *_PLAN, self._dice.choice(_ORDERS))
+        return acts.Comment(self._somebody(), *_PLAN, self._dice.choice(_DRAFT_COMMANDS))
 
     def _judge(self, timeout: int) -> None:
         """React to a new proposal, or comment. If there is none for ``timeout`` seconds, comment anyway."""

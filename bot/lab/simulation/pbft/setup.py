@@ -80,11 +80,11 @@ def drawn(seed: int, replicas: int | None = None, seconds: int = 60) -> Setup:
         lifetime=dice.choice((16, 64, 1_024)),
         batch=dice.choice((2, 8, 256)),
     )
-    order = dice.some(range(1, size + 1), size, size)
+    sequence = dice.some(range(1, size + 1), size, size)
     if dice.chance(0.5):
-        order.sort(key=lambda one: one != 1)  # the first primary lies
+        sequence.sort(key=lambda one: one != 1)  # the first primary lies
     most = (size - 1) // 3
-    liars = sorted(order[: most if dice.chance(0.8) else most - 1])
+    liars = sorted(sequence[: most if dice.chance(0.8) else most - 1])
     lies = dice.some(tuple(Lie), 1, 6)
     return Setup(
         **{one.name: getattr(base, one.name) for one in fields(base)},

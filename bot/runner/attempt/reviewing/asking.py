@@ -7,7 +7,7 @@ from functools import partial
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
-from bot.record.readings import ANSWER_FILE, ReadingOrder
+from bot.record.readings import ANSWER_FILE, ReadingInput
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.reviewing.answer import (
@@ -47,8 +47,8 @@ async def ask_until_valid(
     prompt = task
     review = None
     for number in range(MAX_ANSWERS):
-        order = ReadingOrder(number, launch_job.secrets.mask(prompt))
-        result = await agent.ask(launch_job, order, answer_file)
+        job_input = ReadingInput(number, launch_job.secrets.mask(prompt))
+        result = await agent.ask(launch_job, job_input, answer_file)
         if result.fault:
             mistake = NotReviewed(result.fault, result.detail)
         else:

@@ -20,7 +20,7 @@ class _LastLook:
 
 async def run_job(session: JobSession) -> None:
     """Run the test if it is due, or if its commit or its profile has changed. Raises Outage."""
-    known = session.read_order(BaseState)
+    known = session.read_input(BaseState)
     parts = session.parts
     repository = known.test.repository
     try:

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.basics.errors import EcosError, UserMistake
 from bot.record.draft import CrewFault
-from bot.record.readings import ReadingOrder
+from bot.record.readings import ReadingInput
 from bot.runner.agents.command_lines import format_command_lines
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
@@ -22,7 +22,7 @@ from bot.runner.testing.base_results import fetch_default_branch, has_base_comma
 from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner_api.preflight import CommandResult
-from bot.runner_api.preflight_jobs import SearchOrder, SearchResult
+from bot.runner_api.preflight_jobs import CommandSearchInput, SearchResult
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
 
@@ -31,7 +31,7 @@ async def run_job(session: JobSession) -> None:
     """Report what the agent has found, or why it has found nothing. No command is saved. Raises Outage."""
     secrets = session.parts.gather_secrets()
     try:
-        repository = session.read_order(SearchOrder).repository
+        repository = session.read_input(CommandSearchInput).repository
         found = await _find_commands(session, repository)
         session.parts.profile.unproven.remember_found(
             repository, (*(found.steps.setup or ()), *(found.steps.test or ()))
@@ -93,7 +93,7 @@ async def _ask_until_valid(agent: ReadingAgent, job: LaunchJob, task: str, rules
     """Ask for the commands, and once more if the answer has a mistake."""
     prompt = task
     for number in range(MAX_ANSWERS):
-        result = await agent.ask(job, ReadingOrder(number, job.secrets.mask(prompt)))
+        result = await agent.ask(job, ReadingInput(number, job.secrets.mask(prompt)))
         mistake = result.detail or "its time or money is used up"
         if result.fault is None:
             try:

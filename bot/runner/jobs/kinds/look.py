@@ -17,7 +17,7 @@ from bot.runner.looks.script_trial import ScriptTrials
 from bot.runner.looks.searching import find_matching_searches, needs_contents
 from bot.runner.looks.trial_tree import TrialTree
 from bot.runner.parts import RunnerEvent
-from bot.runner_api.looks import LookFailure, LookOrder, LookReport, LookTarget
+from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
 from bot.system.private_files import make_private_folder
 from bot.system.tasks import cancel_and_wait
 
@@ -33,8 +33,8 @@ _FAILURES_BY_REFUSAL: dict[type[CopyRefused], LookFailure] = {
 async def run_job(session: JobSession) -> None:
     """Report a sighting for each repository, or why there can be none. Raises Misconfigured, Outage and OSError."""
     parts = session.parts
-    order = session.read_order(LookOrder)
-    question = order.question
+    job_input = session.read_input(LookInput)
+    question = job_input.question
     source = None
     if question.script:
         if not parts.profile.script or parts.profile.makes_copies:
@@ -44,32 +44,32 @@ async def run_job(session: JobSession) -> None:
         await asyncio.to_thread(parts.check_programs)
     elif question.copy:
         try:
-            source = await load_source(parts, order.source_name, question.copy)
+            source = await load_source(parts, job_input.source_name, question.copy)
         except CopyRefused as refusal:
             failure = _FAILURES_BY_REFUSAL.get(type(refusal), LookFailure.SOURCE_UNFIT)
             await session.report(LookReport(failure=failure, detail=str(refusal)))
             return
         await session.report(LookReport(source=source.source))
-    await _Looker(session, order, source).look_at_all()
+    await _Looker(session, job_input, source).look_at_all()
 
 
 class _Looker:
     """The slots of one look, which take the repositories from one queue."""
 
-    def __init__(self, session: JobSession, order: LookOrder, source: SourceFiles | None) -> None:
+    def __init__(self, session: JobSession, job_input: LookInput, source: SourceFiles | None) -> None:
         self._session = session
         self._parts = session.parts
-        self._order = order
+        self._input = job_input
         self._source = source
-        self._targets = iter(order.targets)
+        self._targets = iter(job_input.targets)
         self._sent_changes: set[str] = set()
-        self._script = ScriptTrials(session.parts, order.question.task, session.job.seconds)
+        self._script = ScriptTrials(session.parts, job_input.question.task, session.job.seconds)
         session.count_agent(self._script)
 
     async def look_at_all(self) -> None:
-        slots = self._order.slots or int(self._parts.profile.limits.get("slots", 1))
-        slots = max(slots, 1 if self._order.question.script else MIN_READING_SLOTS)
-        tasks = [asyncio.create_task(self._run_slot(slot)) for slot in range(min(slots, len(self._order.targets)))]
+        slots = self._input.slots or int(self._parts.profile.limits.get("slots", 1))
+        slots = max(slots, 1 if self._input.question.script else MIN_READING_SLOTS)
+        tasks = [asyncio.create_task(self._run_slot(slot)) for slot in range(min(slots, len(self._input.targets)))]
         try:
             await asyncio.gather(*tasks)
         finally:
@@ -88,7 +88,7 @@ class _Looker:
                     return
 
     async def _look_at(self, target: LookTarget, files: IssueFiles) -> Sighting:
-        searches = self._order.question.searches
+        searches = self._input.question.searches
         has_contents = not searches or needs_contents(searches)
         # Each repository has a new folder, since Windows may refuse to delete the last one.
         folder = files.scratch / str(target.repo)
@@ -105,7 +105,7 @@ class _Looker:
             )
 
     async def _answer_question(self, clone: ScratchClone, files: IssueFiles) -> Sighting:
-        question = self._order.question
+        question = self._input.question
         if not clone.commit:  # No pull request can change an empty repository.
             return Sighting(clone.target.repo, copy_state=CopyState.MISSING if self._source else None)
         if question.script:

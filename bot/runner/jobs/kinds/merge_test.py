@@ -49,7 +49,7 @@ _OUTCOME_TEXTS: dict[ReportedOutcome, str] = {
 async def run_job(session: JobSession) -> None:
     """Try the merge once, and report the outcome to the bot and the user. Raises Outage and OSError."""
     parts = session.parts
-    job = session.read_order(MergeTestJob)
+    job = session.read_input(MergeTestJob)
     async with use_pull_files(session, job):
         try:
             report = await _MergeTestRun(parts, job).run()

@@ -51,7 +51,7 @@ class EarlierTries:
 async def run_job(session: JobSession) -> None:
     """Look at the pins once, unless the pull request no longer needs that. Raises Outage and OSError."""
     parts = session.parts
-    job = session.read_order(PinJob)
+    job = session.read_input(PinJob)
     tries = session.recall(EarlierTries)
     is_waiting = job.stage is PinStage.RELEASE and job.head == tries.head and tries.known_tags
     if is_waiting and not await _has_new_tags(parts, tries):

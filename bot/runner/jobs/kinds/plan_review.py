@@ -25,7 +25,7 @@ async def run_job(session: JobSession) -> None:
         raise Misconfigured(f"{parts.profile.name} no longer has a reviewer")
     files = parts.folder.get_plan_review_files(parts.profile.name)
     async with session.use_files(files, reviewer):
-        await _PlanReviewExecutor(session, session.read_order(PlanReviewJob), reviewer, files.scratch).run()
+        await _PlanReviewExecutor(session, session.read_input(PlanReviewJob), reviewer, files.scratch).run()
 
 
 class _PlanReviewExecutor:

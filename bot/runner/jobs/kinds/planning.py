@@ -1,11 +1,11 @@
-"""Lets an agent plan a split, and carries out the bot's orders until the bot is content."""
+"""Lets an agent plan a split, and runs the agent on each input until the bot is content."""
 
 from dataclasses import replace
 
 from bot.basics.errors import Outage
 from bot.record.draft import CrewFault
 from bot.record.plain import to_plain_json
-from bot.record.readings import ANSWER_FILE, PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
+from bot.record.readings import ANSWER_FILE, PlanningInput, ReadingInput, ReadingJob, ReadingResult
 from bot.runner.agents import launch
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
@@ -21,13 +21,13 @@ MAX_MISSING_CHECKOUTS = 3
 
 
 async def run_job(session: JobSession) -> None:
-    """Carry out all orders, and remove the checkouts. Raises Outage and OSError."""
+    """Handle all inputs, and remove the checkouts. Raises Outage and OSError."""
     parts = session.parts
     async with session.use_files(parts.folder.get_reading_files(parts.profile.name)):
-        planner = _Planner(session, session.read_order(PlanningOrder).reading)
+        planner = _Planner(session, session.read_input(PlanningInput).reading)
         while True:
-            await session.report(await planner.carry_out(session.read_order(PlanningOrder).step))
-            if not await session.wait_for_order():
+            await session.report(await planner.carry_out(session.read_input(PlanningInput).step))
+            if not await session.wait_for_input():
                 break
 
 
@@ -57,25 +57,25 @@ class _Planner:
         session.count_agent(self._agent)
         self._has_checkouts = False
 
-    async def carry_out(self, order: ReadingOrder) -> ReadingResult:
-        """Return the result of ``order`` without secrets. A fault of this machine is a result too."""
+    async def carry_out(self, job_input: ReadingInput) -> ReadingResult:
+        """Return the result of ``job_input`` without secrets. A fault of this machine is a result too."""
         try:
             if not self._has_checkouts:
                 await self._prepare_folder()
-            if order.prompt:
-                result = await self._agent.ask(self._launch_job, order)
+            if job_input.prompt:
+                result = await self._agent.ask(self._launch_job, job_input)
             else:
-                result = ReadingResult(order.number, quotes=await self._scratch.find_quotes(order.texts))
+                result = ReadingResult(job_input.number, quotes=await self._scratch.find_quotes(job_input.texts))
         except launch.CannotStart as error:
-            result = ReadingResult(order.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
+            result = ReadingResult(job_input.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
         except (Outage, OSError) as error:
-            result = ReadingResult(order.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
+            result = ReadingResult(job_input.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
         result = replace(result, missing_checkouts=tuple(self._scratch.missing_checkouts))
         mask = self._launch_job.secrets.mask
         result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
         if len(to_plain_json(result)) > MAX_RESULT_BYTES:
             detail = f"{ANSWER_FILE} is too large to be sent"
-            return ReadingResult(order.number, fault=CrewFault.HUGE_ANSWER, detail=detail)
+            return ReadingResult(job_input.number, fault=CrewFault.HUGE_ANSWER, detail=detail)
         return result
 
     async def _prepare_folder(self) -> None:

@@ -35,7 +35,7 @@ from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
 from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, PreflightFinding, Problem
-from bot.runner_api.preflight_jobs import BaseState, MachineOrder, MachineReport
+from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.toolchains.file_checks.file_kinds import has_only_documents, is_document
@@ -50,10 +50,10 @@ _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", 
 
 async def run_job(session: JobSession) -> None:
     """Report the findings, and the default branches that can be tested. No code of a repository runs. Raises Outage."""
-    await session.report(await check_machine(session.parts, session.read_order(MachineOrder)))
+    await session.report(await check_machine(session.parts, session.read_input(MachineCheckInput)))
 
 
-async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineReport:
+async def check_machine(parts: RunnerParts, job_input: MachineCheckInput) -> MachineReport:
     """Check the runner's profile or, for the operator's machine, those that are likely to work."""
     is_operators_machine = parts.profile.name == MACHINE_PROFILE
     findings: list[PreflightFinding] = []
@@ -62,17 +62,17 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
         findings += _check_disks(parts.folder.root, *([get_data_dir(parts.settings)] if is_operators_machine else ()))
         if is_operators_machine:
             await follow_renames_of_bot(parts.bot, parts.settings, partial(report_notice, parts))
-            profiles = await asyncio.to_thread(_load_likely_profiles, parts, order)
+            profiles = await asyncio.to_thread(_load_likely_profiles, parts, job_input)
     except Misconfigured as error:
         problem = Problem.NO_SCRIPT if isinstance(error, UnknownScript) else Problem.BROKEN_PROFILE
         return MachineReport(findings=(*findings, PreflightFinding(problem, detail=str(error))))
     # No code runs on a guess, which may lack a wrapper.
     is_only_profile = len(profiles) == 1 and bool(profiles[0].name)
-    is_choice_known = is_only_profile or not is_operators_machine or order.are_connected
-    test_bases = order.test_bases and is_choice_known and not findings
+    is_choice_known = is_only_profile or not is_operators_machine or job_input.are_connected
+    test_bases = job_input.test_bases and is_choice_known and not findings
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
         empty_clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
-        checker = _ProfileChecker(replace(order, test_bases=test_bases), empty_clone)
+        checker = _ProfileChecker(replace(job_input, test_bases=test_bases), empty_clone)
         findings += chain.from_iterable(
             await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
         )
@@ -80,7 +80,7 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
         findings.append(PreflightFinding(Problem.ON_BATTERY))
     return MachineReport(
         commands=tuple(
-            describe_commands(profile, name, parts.settings) for profile in profiles for name in order.repositories
+            describe_commands(profile, name, parts.settings) for profile in profiles for name in job_input.repositories
         ),
         findings=tuple(findings),
         reviewers=tuple(PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
@@ -88,30 +88,30 @@ async def check_machine(parts: RunnerParts, order: MachineOrder) -> MachineRepor
     )
 
 
-def _load_likely_profiles(parts: RunnerParts, order: MachineOrder) -> list[AgentLaunchProfile]:
+def _load_likely_profiles(parts: RunnerParts, job_input: MachineCheckInput) -> list[AgentLaunchProfile]:
     """Load the profiles of the bot's runners on this machine, or else the user's own. Raises Misconfigured.
 
     A user without any gets a profile that has only the accepted commands.
     """
     settings = parts.settings
-    recorded = [*filter(None, (load_recorded_profile(name, parts.folder, settings) for name in order.profiles))]
+    recorded = [*filter(None, (load_recorded_profile(name, parts.folder, settings) for name in job_input.profiles))]
     recorded = [profile for profile in recorded if not profile.script]
-    recorded += (load_local_script(name, parts.folder, settings) for name in order.scripts)
+    recorded += (load_local_script(name, parts.folder, settings) for name in job_input.scripts)
     # The bot also knows a profile that has only planned, or looked for commands.
-    if recorded or order.are_connected:
+    if recorded or job_input.are_connected:
         return recorded
     own = [profile for profile in load_profiles(None, settings).values() if not (profile.is_shipped or profile.script)]
     return own or [AgentLaunchProfile("", accepted=load_accepted_tests(settings))]
 
 
 class _ProfileChecker:
-    """Checks profiles in the repositories of ``order``, and collects the default branches to test."""
+    """Checks profiles in the repositories of ``job_input``, and collects the default branches to test."""
 
-    def __init__(self, order: MachineOrder, empty_clone: BareClone) -> None:
+    def __init__(self, job_input: MachineCheckInput, empty_clone: BareClone) -> None:
         self.bases: list[BaseState] = []
-        self._order = order
+        self._input = job_input
         self._empty_clone = empty_clone
-        self._seconds = compute_check_seconds(len(order.repositories))
+        self._seconds = compute_check_seconds(len(job_input.repositories))
         self._deadline = asyncio.get_running_loop().time() + self._seconds
         # Proposals take many requests, and must not keep the other checks waiting.
         self._proposal_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
@@ -120,7 +120,7 @@ class _ProfileChecker:
 
     async def check_profile(self, parts: RunnerParts) -> list[PreflightFinding]:
         """Check the profile's commands and programs, and what the runner's token may do."""
-        names = self._order.repositories
+        names = self._input.repositories
         checks = asyncio.gather(
             asyncio.to_thread(_check_programs, parts),
             run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
@@ -142,7 +142,7 @@ class _ProfileChecker:
             async with self._request_slots:
                 remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
                 branch = remote.default_branch
-                is_to_be_tested = self._order.test_bases and has_base_commands(profile, name)
+                is_to_be_tested = self._input.test_bases and has_base_commands(profile, name)
                 if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
                     test = BaseTest(profile.name, name, branch)
                     self.bases.append(BaseState(test, digest_conditions(profile, name, commit)))

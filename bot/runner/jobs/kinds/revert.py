@@ -38,7 +38,7 @@ from bot.text.issue_commits import DROP_TRAILER, BranchCommit, find_issue_commit
 
 async def run_job(session: JobSession) -> None:
     """Try the revert once, unless its pull request has ended. Raises Outage and OSError."""
-    job = session.read_order(RevertJob)
+    job = session.read_input(RevertJob)
     async with use_pull_files(session, job):
         if head := await fetch_pull_head(session.parts, job, ()):
             await _RevertRun(session, job, head).run()

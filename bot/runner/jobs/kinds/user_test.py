@@ -37,7 +37,7 @@ class _NotComparable(Exception):
 async def run_job(session: JobSession) -> None:
     """Test the user once, and report the outcome to the bot and the operator. Raises Outage and OSError."""
     parts = session.parts
-    job = session.read_order(UserTestJob)
+    job = session.read_input(UserTestJob)
     files = parts.folder.get_issue_files(job.pull_request)
     async with use_pull_files(session, job):
         try:

@@ -13,7 +13,7 @@ from bot.runner_api.verdicts import VerdictJob
 
 async def run_job(session: JobSession) -> None:
     """Write the verdicts of the job, unless the pull request has a newer commit. Raises Outage."""
-    job = session.read_order(VerdictJob)
+    job = session.read_input(VerdictJob)
     pulls = session.parts.pulls
     pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
     language = Language(job.language)

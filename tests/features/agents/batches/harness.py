@@ -9,7 +9,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.looks import LOOK_KIND, CopyState, Sighting
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.looks import LookOrder, LookReport
+from bot.runner_api.looks import LookInput, LookReport
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
@@ -51,7 +51,7 @@ class LookHarness(RunHarness):
 
     def _answer_look(self):
         job = self.ask(TakeJob(runner="laptop", profiles=(OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,)),))).job
-        order = convert(job.order.content, LookOrder)
+        order = convert(job.order.content, LookInput)
         source = order.question.copy and replace(order.question.copy, commit=COMMIT)
         self.ask(ReportJob(lease=job.lease, result=to_plain(LookReport(source=source))))
         usual = Sighting(0, copy_state=CopyState.MISSING, change="new", diff="+all") if source else Sighting(0)

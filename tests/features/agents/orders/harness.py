@@ -13,7 +13,7 @@ from bot.record.looks import COPY_PROFILE, LOOK_KIND, CopyState, Sighting
 from bot.record.plain import to_plain
 from bot.runner_api import runs
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.looks import LookOrder, LookReport
+from bot.runner_api.looks import LookInput, LookReport
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.orders import ORDERS
 from tests.features.agents.claims.harness import MINUTE
@@ -101,7 +101,7 @@ class OrderHarness(RunHarness):
 
     def answer_look(self):
         job = self.take_look()
-        order = convert(job.order.content, LookOrder)
+        order = convert(job.order.content, LookInput)
         self.looks.append(order)
         source = order.question.copy and replace(order.question.copy, commit=self.source_commit)
         sightings = (self._build_sighting(target, is_copy=bool(source)) for target in order.targets)

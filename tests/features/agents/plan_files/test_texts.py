@@ -113,7 +113,7 @@ def test_long_plan_file_is_reduced_to_its_outline():
 def test_hash_numbers_in_a_plan_file_refer_to_its_tasks_and_define_their_order():
     text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
     found = read_outline(parse_markdown(build_plan_text("plan.md", text).text), build_grammar_settings())
-    assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
+    assert [(ordering.earlier, ordering.later) for ordering in found.sequence] == [((0,), (1,))]
 
 
 @pytest.mark.parametrize(

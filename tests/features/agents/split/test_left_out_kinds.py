@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import LeftOut, LeftOutKind, LookupKind, LookupQuestion, Proposal, Revision, apply_revision
-from bot.crews.split.step_order import dump_prompt_json
+from bot.crews.split.due_steps import dump_prompt_json
 from bot.features.agents.proposals import comment
 from bot.features.agents.proposals.wording import do_titles_differ_in_meaning
 from bot.features.agents.split.paths import check_paths

@@ -4,7 +4,7 @@ import pytest
 
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.agents.proposals import comment
-from bot.state.repo_settings import list_masters_in_order
+from bot.state.repo_settings import list_sorted_masters
 from tests.features.agents.split.split_harness import HERE, start_with_split_proposal
 from tests.features.plans.plan_lines.lines_harness import Plan
 from tests.features.upkeep.polling.harness import PollingHarness
@@ -102,7 +102,7 @@ def test_split_approval_makes_the_plan_a_master_issue_and_undo_lists_the_filed_i
     assert "/ecos track" not in world.tell("/ecos approve", where=plan)
     world.tell("/ecos undo split", where=plan)
     said = "\n".join(world.list_reply_texts(plan))
-    assert world.get_item_id(plan) in list_masters_in_order(world.state)
+    assert world.get_item_id(plan) in list_sorted_masters(world.state)
     assert "issues/36)) that nobody has touched. A reply in" in said
 
 

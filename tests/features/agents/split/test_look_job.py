@@ -65,7 +65,7 @@ async def test_runner_that_takes_over_gets_the_rest_and_the_same_source_and_a_st
     report(source=CopySource(3, "hook", "abc"))
     report(sighting=Sighting(2, change="same", diff="+x"))
     report(sighting=Sighting(3))
-    order = posted.build_order()
+    order = posted.build_input()
     report(sighting=Sighting(1, change="same"))
 
     assert ([target.name for target in order.targets], order.question.copy.commit) == (["acme/r1"], "abc")

@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import Duration, RepoName
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import FileQuestion, LookupKind, LookupQuestion, Proposal
-from bot.crews.split.step_order import dump_prompt_json
+from bot.crews.split.due_steps import dump_prompt_json
 from bot.features.agents.split.lookups import MAX_LOOKUPS
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts

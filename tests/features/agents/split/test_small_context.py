@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.step_order import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_PROPOSALS
 from tests.crews.provider import Behaviour, Messages, Provider, Reply
 from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
 from tests.features.agents.split.wazaa_lab import comment_on_plan, map_filed_issues, open_wazaa_lab

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.step_order import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_PROPOSALS
 from bot.features.agents.split.lookups import MAX_LOOKUPS
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox import acts

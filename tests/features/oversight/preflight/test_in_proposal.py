@@ -14,7 +14,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightFinding, Problem
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineOrder, MachineReport
+from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport
 from bot.runner_api.runs import Next
 from tests.features.agents.claims.harness import AgentHarness
 from tests.features.agents.split.split_harness import HERE, SplitHarness
@@ -87,7 +87,7 @@ class Thread(AgentHarness, SplitHarness):
 @pytest.mark.parametrize("language", Language)
 def test_nothing_that_a_runner_has_written_is_quoted(language):
     findings = tuple(PreflightFinding(problem, subject, PRIVATE) for problem in Problem for subject in (NAME, PRIVATE))
-    report = select_rows(MachineReport(findings=findings), MachineOrder((NAME,), test_bases=True), "ada")
+    report = select_rows(MachineReport(findings=findings), MachineCheckInput((NAME,), test_bases=True), "ada")
     tests = tuple(
         BaseTest(PRIVATE, repository, PRIVATE, outcome, detail=PRIVATE, log=PRIVATE, uncovered_folders=(PRIVATE,))
         for outcome in (None, "passed", "failed", "not-run", "no-test")

@@ -19,7 +19,7 @@ from bot.runner_api.preflight import (
     Problem,
     SearchRequest,
 )
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineOrder, MachineReport, SearchResult
+from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport, SearchResult
 from bot.runner_api.runs import Enroll, Next
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
@@ -43,12 +43,12 @@ def test_only_rows_about_the_machine_and_the_ordered_repositories_are_kept():
         bases=(BASE, BaseState(BaseTest("kilo", "acme/other", "main"), "")),
     )
 
-    assert select_rows(report, MachineOrder((NAME,), test_bases=True), None) == replace(REPORT, findings=kept)
-    assert not select_rows(report, MachineOrder((NAME,), test_bases=False), None).bases
+    assert select_rows(report, MachineCheckInput((NAME,), test_bases=True), None) == replace(REPORT, findings=kept)
+    assert not select_rows(report, MachineCheckInput((NAME,), test_bases=False), None).bases
 
 
 def test_token_speaks_only_for_its_agent():
-    report = select_rows(REPORT, MachineOrder((NAME,), test_bases=True), "ada")
+    report = select_rows(REPORT, MachineCheckInput((NAME,), test_bases=True), "ada")
 
     assert (report.commands[0].profile, report.commands[0].is_remote) == ("ada", True)
     assert report.bases[0].test.profile == "ada"

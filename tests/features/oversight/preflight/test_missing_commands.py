@@ -8,7 +8,7 @@ from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import describe_finding, join_repeated_findings
 from bot.runner.jobs.kinds import preflight
 from bot.runner_api.preflight import Preflight, Problem
-from bot.runner_api.preflight_jobs import MachineOrder
+from bot.runner_api.preflight_jobs import MachineCheckInput
 from tests.runner.planning_harness import open_planner
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -28,7 +28,7 @@ async def test_missing_test_command_is_a_warning_only_with_advice_that_works(tmp
         planner.write_file("hidden", "door_test.go", "package hidden\n")
         planner.machine.configure(test=())
         monkeypatch.setattr(type(planner.machine.parts.profile), "lacks_tests", lambda *_: True)
-        order = MachineOrder(tuple(f"shop/{name}" for name in FILES), test_bases=False)
+        order = MachineCheckInput(tuple(f"shop/{name}" for name in FILES), test_bases=False)
         report = await preflight.check_machine(planner.machine.parts, order)
 
     findings = [finding for finding in report.findings if finding.problem is Problem.NO_TESTS]
@@ -62,7 +62,9 @@ async def test_warning_stays_where_tests_may_exist(tmp_path, monkeypatch, path, 
         planner.write_file("web", "main.c", "int door;\n")
         planner.write_file("web", path, "\n")
         monkeypatch.setattr(type(planner.machine.parts.profile), "lacks_tests", lambda *_: True)
-        report = await preflight.check_machine(planner.machine.parts, MachineOrder(("shop/web",), test_bases=False))
+        report = await preflight.check_machine(
+            planner.machine.parts, MachineCheckInput(("shop/web",), test_bases=False)
+        )
 
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.NO_TESTS)
     assert finding.is_advice == is_note

@@ -21,9 +21,9 @@ from bot.runner.jobs.kinds import base_test
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.jobs.session import JobSession
 from bot.runner.testing.base_results import digest_conditions, fetch_default_branch
-from bot.runner_api.jobs import JobOrder, LeasedJob
+from bot.runner_api.jobs import JobInput, LeasedJob
 from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem, SearchRequest
-from bot.runner_api.preflight_jobs import BaseState, MachineOrder
+from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput
 from bot.system import battery
 from tests.end_to_end.process import ecos
 from tests.runner.planning_harness import PLAN, open_planner
@@ -72,7 +72,7 @@ async def test_repeated_look_at_a_failing_base_asks_only_git(planner, monkeypatc
     parts = planner.machine.parts
     base = await fetch_default_branch(parts, "shop/api")
     test = BaseTest(parts.profile.name, "shop/api", base.branch, "failed")
-    order = JobOrder(1, to_plain(BaseState(test, digest_conditions(parts.profile, "shop/api", base.commit))))
+    order = JobInput(1, to_plain(BaseState(test, digest_conditions(parts.profile, "shop/api", base.commit))))
     session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {})
     session.parts = parts
     await base_test.run_job(session)
@@ -98,7 +98,7 @@ async def test_little_room_on_the_disk_is_one_finding_and_starts_no_test(planner
     usage = shutil.disk_usage(tmp_path)._replace(free=120_000_000)
     monkeypatch.setattr(shutil, "disk_usage", lambda _: usage)
 
-    report = await check_machine(planner.machine.parts, MachineOrder(("shop/api",), test_bases=True))
+    report = await check_machine(planner.machine.parts, MachineCheckInput(("shop/api",), test_bases=True))
 
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.LOW_DISK)
     assert "only 120 MB free" in describe_finding(finding)
@@ -109,7 +109,7 @@ async def test_battery_is_one_finding_and_holds_up_no_test(planner, tmp_path, mo
     monkeypatch.setattr(battery, "POWER_SUPPLIES", tmp_path / "power")
     (tmp_path / "power/BAT0").mkdir(parents=True)
     (tmp_path / "power/BAT0/status").write_text("Discharging\n")
-    order = MachineOrder(("shop/api",), test_bases=True)
+    order = MachineCheckInput(("shop/api",), test_bases=True)
 
     report = select_rows(await check_machine(planner.machine.parts, order), order, "far")
 

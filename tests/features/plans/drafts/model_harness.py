@@ -4,8 +4,8 @@ import json
 from dataclasses import dataclass, field
 
 from bot.crews.answers import Part, normalize_answer, parse_matched_pairs
+from bot.crews.due_steps import build_crew_result
 from bot.crews.port import Job, Step
-from bot.crews.step_order import build_crew_result
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault
 from tests.crews.answering import make_review_answer

@@ -12,7 +12,7 @@ from bot.features.agents.split import recognition
 from bot.features.agents.split.origin import parse_split_origin
 from bot.features.agents.split.writes import FilePart
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.plans.links.order import OVERRULED_PREDECESSORS
+from bot.features.plans.links.plan_sequence import OVERRULED_PREDECESSORS
 from bot.github.own.seal import append_seal
 from bot.github.writes.marker import build_counted_commands_mark, build_reply_marker
 from bot.lab.sandbox import acts

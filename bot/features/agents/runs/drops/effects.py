@@ -125,6 +125,6 @@ def _add_dependents(effects: DropEffects, work: WorkModel) -> DropEffects:
         for item in work.list_items_blocked_by(issue)
         if item not in built_on_it and not list_pull_members(item, state)
         # The order of a plan passes over a dropped item.
-        if any(row.item == issue and not row.order for row in work.find_blockers(item))
+        if any(row.item == issue and not row.sequence for row in work.find_blockers(item))
     )
     return replace(effects, built_on_it=tuple(sorted(built_on_it)), waiting_for_it=tuple(waiting))

@@ -92,7 +92,7 @@ def begin_drop(effects: DropEffects, person: Actor, state: State, now: Instant) 
     yield from (BasisDropped(item, issue) for item in (*effects.built_on_it, *pulls))
     for pull in pulls:
         if drop.pull and drop.pull in list_needed_pulls(pull, state):
-            yield _keep_merge_order(pull, drop.pull, drop)
+            yield _keep_merge_sequence(pull, drop.pull, drop)
     yield from _hand_down_needs(effects, drop, state)
 
 
@@ -129,10 +129,10 @@ def _hand_down_needs(effects: DropEffects, drop: IssueDrop, state: State) -> Ite
     for heir in heirs:
         all_needs = tuple(sorted({*members[heir].needs, *needs}))
         yield MemberChanged(heir, replace(members[heir], needs=all_needs))
-    yield from (_keep_merge_order(drop.pull, needed, drop) for needed in needs)
+    yield from (_keep_merge_sequence(drop.pull, needed, drop) for needed in needs)
 
 
-def _keep_merge_order(pull: IssueId, needed_pull: IssueId, drop: IssueDrop) -> Fact:
+def _keep_merge_sequence(pull: IssueId, needed_pull: IssueId, drop: IssueDrop) -> Fact:
     """Return the link that keeps ``pull`` behind ``needed_pull``, as the dropped issue did until now."""
     return LinkAddedByCommand(
         link=Link(pull, Relation.DEPENDS_ON, needed_pull),
@@ -189,7 +189,7 @@ def _bypass_empty_pull(last_issue: IssueId, pull: IssueId, drop: IssueDrop, stat
             yield MemberChanged(issue, replace(member, needs=needs))
     for dependent in _list_pulls_built_on(pull, state):
         yield BasisDropped(dependent, pull)
-        yield from (_keep_merge_order(dependent, needed, drop) for needed in inherited)
+        yield from (_keep_merge_sequence(dependent, needed, drop) for needed in inherited)
 
 
 def _decide_reopening(issue: IssueId, state: State) -> Iterator[Fact]:

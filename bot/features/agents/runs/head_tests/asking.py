@@ -1,7 +1,7 @@
 """Finds out whether a pull request about which a person asks, or presses Re-run, is to be tested."""
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.runs.head_tests.orders import TrustedHeadSeen, find_new_branches
+from bot.features.agents.runs.head_tests.requests import TrustedHeadSeen, find_new_branches
 from bot.features.pulls.checks.reruns import find_pulls_at_commit
 from bot.features.pulls.merging.commands import make_read_round
 from bot.features.pulls.merging.predicting.listing import may_merge
@@ -20,7 +20,7 @@ from bot.state.feature_tables.merge_tests import (
     MERGE_TEST_REGISTRATIONS,
     MergeTest,
     MergeTestOutcome,
-    find_head_order,
+    find_head_test_request,
     list_tests_of_head,
 )
 from bot.state.model import State
@@ -66,8 +66,13 @@ async def _fetch_own_open_pull(pull: IssueId, state: State, send: Send) -> Merge
 async def _vouch_for_head(pull: IssueId, shown: MergeablePull, state: State, send: Send) -> TrustedHeadSeen | None:
     """Return the head to test, unless its author may not write, or a person has asked for that test already."""
     new_branches = find_new_branches(pull, shown.extract_branches(), state)
-    order = find_head_order(pull, state)
-    is_ordered = order and order.head == shown.head_commit and order.is_asked and is_head_test_due(pull, state)
+    test_request = find_head_test_request(pull, state)
+    is_ordered = (
+        test_request
+        and test_request.head == shown.head_commit
+        and test_request.is_asked
+        and is_head_test_due(pull, state)
+    )
     if (is_ordered and not new_branches) or not await may_merge(to_actor(shown.user), [pull], state, send):
         return None
     return TrustedHeadSeen(pull, shown.head_commit, asked_at=to_instant(shown.updated_at), new_branches=new_branches)

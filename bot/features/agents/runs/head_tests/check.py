@@ -21,7 +21,12 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.branches import BRANCHES, find_base, is_same_base
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MERGE_TESTS, find_head_order, has_changed_base
+from bot.state.feature_tables.merge_tests import (
+    HEAD_TEST_REQUESTS,
+    MERGE_TESTS,
+    find_head_test_request,
+    has_changed_base,
+)
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.repairs import REPAIRS, RepairReason, get_repair_state
@@ -74,8 +79,8 @@ def build_tests_check(pull: IssueId, audience: Audience) -> CheckRun | None:
 
 
 def _find_head_to_show(pull: IssueId, state: State) -> str:
-    order = find_head_order(pull, state)
-    return order.head if order and order.has_check and state.policy.test_pull_requests else ""
+    test_request = find_head_test_request(pull, state)
+    return test_request.head if test_request and test_request.has_check and state.policy.test_pull_requests else ""
 
 
 def is_check_pending(pull: IssueId, state: State) -> bool:
@@ -121,16 +126,16 @@ def list_check_refreshes(inbound: Inbound, situation: Situation, changes: Decisi
     """Yield a refresh for each pull request that has or gets the check, and whose result a decision may change."""
     before, after = changes.before, changes.after
     pulls = {*changes.again, *find_changed_keys(before.head_commits, after.head_commits)}
-    for table in (HEAD_TEST_ORDERS, MERGE_TESTS, PULL_TESTS):
+    for table in (HEAD_TEST_REQUESTS, MERGE_TESTS, PULL_TESTS):
         pulls.update(table.find_changed_keys(before, after))
     pulls.update(_list_pulls_with_changed_base_or_conflict(before, after))
     for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):
         pulls.update(delivery.pull for delivery in RUNNER_DELIVERIES.of(after).get(issue, ())[-1:])
     for pull in sorted(pulls):
-        order = HEAD_TEST_ORDERS.of(after).get(pull)
+        test_request = HEAD_TEST_REQUESTS.of(after).get(pull)
         # A decision about an issue may not have read its pull request.
         is_unread = pull not in after.items and after.policy.test_pull_requests
-        if is_unread or (order and order.has_check) or is_check_pending(pull, after):
+        if is_unread or (test_request and test_request.has_check) or is_check_pending(pull, after):
             yield RefreshItemAspect(pull, TESTS_CHECK)
 
 

@@ -17,7 +17,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTest,
     MergeTestOutcome,
     find_fault_since,
-    find_head_order,
+    find_head_test_request,
     find_known_failure,
     has_changed_base,
     list_tests_of_head,
@@ -64,9 +64,9 @@ class HeadResult:
 
 def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> HeadResult:
     """Say what is known of the merge of ``head`` into the base that ``pull`` has now."""
-    order = find_head_order(pull, state)
-    is_due = order is not None and order.head == head and is_head_test_due(pull, state)
-    fault = find_fault_since(pull, order.entry if order and is_due else Index(0), state)
+    test_request = find_head_test_request(pull, state)
+    is_due = test_request is not None and test_request.head == head and is_head_test_due(pull, state)
+    fault = find_fault_since(pull, test_request.entry if test_request and is_due else Index(0), state)
     fault = fault if fault and fault.head == head else None
     if is_due and not fault:
         return HeadResult(HeadOutcome.PENDING)
@@ -94,10 +94,10 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
 
 def is_result_pending(pull: IssueId, state: State) -> bool:
     """Return whether ``ecos / tests`` is pending on the newest commit of ``pull``."""
-    order = find_head_order(pull, state)
-    if order is None or not order.has_check:
+    test_request = find_head_test_request(pull, state)
+    if test_request is None or not test_request.has_check:
         return False
-    return judge_head(pull, order.head, state, lambda _: None).outcome is HeadOutcome.PENDING
+    return judge_head(pull, test_request.head, state, lambda _: None).outcome is HeadOutcome.PENDING
 
 
 def _has_reported_conflict(pull: IssueId, head: str, test: MergeTest | None, state: State) -> bool:

@@ -2,12 +2,12 @@
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.agents.runs.head_tests.orders import QUIET_TIME
+from bot.features.agents.runs.head_tests.requests import QUIET_TIME
 from bot.features.agents.runs.limits import list_running_bookings
 from bot.features.pulls.merging.testing.testers import describe_test_job, map_due_tests, plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.job import Job, Readiness, TestedCommands
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, HeadTestOrder
+from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest
 from bot.state.feature_tables.pin_rehearsals import list_tried_heads
 from bot.state.model import State
 from bot.work.pulls import list_issues_worked_on
@@ -19,9 +19,9 @@ MAX_WAIT_FOR_AGENTS = Duration(600_000)
 
 def list_due_pulls(state: State) -> list[IssueId]:
     """List the pull requests whose heads await a test, the oldest order first."""
-    orders = HEAD_TEST_ORDERS.of(state)
-    due = (pull for pull in orders if is_head_test_due(pull, state) and pull.repo in state.repositories)
-    return sorted(due, key=lambda pull: (not orders[pull].is_asked, orders[pull].entry))
+    test_requests = HEAD_TEST_REQUESTS.of(state)
+    due = (pull for pull in test_requests if is_head_test_due(pull, state) and pull.repo in state.repositories)
+    return sorted(due, key=lambda pull: (not test_requests[pull].is_asked, test_requests[pull].entry))
 
 
 def describe_head_job(pull: IssueId, head: str, state: State) -> Job | None:
@@ -35,12 +35,18 @@ def describe_head_job(pull: IssueId, head: str, state: State) -> Job | None:
     return replace(job, kind=HEAD_TEST_KIND, commands=commands, version=head)
 
 
-def find_readiness(pull: IssueId, order: HeadTestOrder, state: State, now: Instant) -> Readiness | None:
-    """Return whether the test for ``order`` can begin, or ``None`` if other work on ``pull`` may make it needless."""
+def find_readiness(pull: IssueId, test_request: HeadTestRequest, state: State, now: Instant) -> Readiness | None:
+    """Return whether the test for ``test_request`` can begin, or ``None`` if other work on ``pull`` may make it
+    needless.
+    """
     working = {booking.item for booking in list_running_bookings(state)}
     if pull in map_due_tests(state) or working & {pull, *list_issues_worked_on(pull, state, with_inferred=True)}:
         return None
-    age = now - order.at
-    may_be_replaced = order.follows_push and 0 <= age < QUIET_TIME
+    age = now - test_request.at
+    may_be_replaced = test_request.follows_push and 0 <= age < QUIET_TIME
     is_behind_agents = 0 <= age < MAX_WAIT_FOR_AGENTS and any(issue.repo == pull.repo for issue in working)
-    return Readiness.BETTER_LATER if may_be_replaced or (is_behind_agents and not order.is_asked) else Readiness.READY
+    return (
+        Readiness.BETTER_LATER
+        if may_be_replaced or (is_behind_agents and not test_request.is_asked)
+        else Readiness.READY
+    )

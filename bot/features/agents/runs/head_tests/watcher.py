@@ -15,7 +15,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Received
 from bot.state.feature_tables.merge_tests import (
-    HEAD_TEST_ORDERS,
+    HEAD_TEST_REQUESTS,
     MERGE_TESTS,
     MergedFiles,
     MergeTest,
@@ -48,12 +48,12 @@ class _AwaitedTest(NamedTuple):
 
 def _list_awaited_tests(state: State) -> Iterator[_AwaitedTest]:
     of_merges = map_due_tests(state)
-    for pull, (request, pinned, order) in of_merges.items():
+    for pull, (request, pinned, test_request) in of_merges.items():
         if (owner := pinned.test_plan.file_checker) and not find_fault_since(pull, request.entry, state):
-            job = describe_test_job(pull, owner, state, [other for other, _ in order.heads[:-1]])
+            job = describe_test_job(pull, owner, state, [other for other, _ in test_request.heads[:-1]])
             yield _AwaitedTest(pull, pinned.head, job, request.at, CHECKS_FOR_FILES)
     for pull in list_due_pulls(state):
-        ordered = HEAD_TEST_ORDERS.of(state)[pull]
+        ordered = HEAD_TEST_REQUESTS.of(state)[pull]
         if not find_fault_since(pull, ordered.entry, state):
             head_job = describe_head_job(pull, ordered.head, state)
             yield _AwaitedTest(pull, ordered.head, head_job, ordered.at, CHECKS_FOR_HEAD)
@@ -64,7 +64,7 @@ class UntakenTestWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(HEAD_TEST_ORDERS.of)
+        changed = context.watch_state(HEAD_TEST_REQUESTS.of)
         context.watch_state(MERGE_REQUESTS.of, changed)
         context.watch_state(MERGE_TESTS.of, changed)
         context.watch_state(lambda state: state.policy, changed)
@@ -89,7 +89,7 @@ class UntakenTestWatcher(FeatureWorker):
 
     async def _end_pending_checks(self) -> None:
         state = self._context.state
-        for pull in sorted(pull for pull in HEAD_TEST_ORDERS.of(state) if is_check_pending(pull, state)):
+        for pull in sorted(pull for pull in HEAD_TEST_REQUESTS.of(state) if is_check_pending(pull, state)):
             cause = f"tests-off:{pull.repo}/{pull.number}@{state.applied_index}"
             await self._context.propose(Received(ItemRefreshSweepDue((pull,))), cause)
 

@@ -7,7 +7,7 @@ from msgspec import Meta, Struct
 from bot.api.arguments import Arguments, Item
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview
-from bot.record.readings import ReadingJob, ReadingOrder, ReadingResult
+from bot.record.readings import ReadingInput, ReadingJob, ReadingResult
 from bot.runner_api.drops import RevertJob
 from bot.runner_api.jobs import RepositoryPatterns
 from bot.runner_api.merge_tests import MergeTestJob
@@ -62,7 +62,7 @@ class ReadingGrant(Struct, frozen=True, kw_only=True):
 
     job: ReadingJob
     token: str
-    order: ReadingOrder
+    order: ReadingInput
     seconds: float
     dollars: float | None
 
@@ -85,7 +85,7 @@ class ReportReading(Arguments, frozen=True):
 
 
 class ReportReadingResult(Struct, frozen=True):
-    order: ReadingOrder | None = None
+    order: ReadingInput | None = None
     """The newest order, or None if the runner must stop."""
 
 

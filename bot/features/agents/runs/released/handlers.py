@@ -18,7 +18,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, Readiness, Taker, TakerReviewer
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.plain import from_plain, to_plain
-from bot.record.readings import PLANNING_KIND, PlanningOrder
+from bot.record.readings import PLANNING_KIND, PlanningInput
 from bot.runner_api.drops import ReportRevert
 from bot.runner_api.jobs import LeasedJob, ReportJob
 from bot.runner_api.merge_tests import ReportMergeTest
@@ -74,21 +74,21 @@ class ReleasedJobHandlers:
         own_taker = None if is_for_all else await _describe_taker(caller, params.profile)
         if own_taker:
             self._board.connect(own_taker)
-        orders: dict[str, Any] = dict.fromkeys((*_FIELD_BY_KIND.values(), "readings"), ())
+        job_inputs: dict[str, Any] = dict.fromkeys((*_FIELD_BY_KIND.values(), "readings"), ())
         for job in self._jobs.list_jobs(caller):
             if job.kind == PLANNING_KIND and self._is_free(job) and caller.grant == OPERATOR_GRANT:
                 if params.profile in ("", *job.owners):
-                    orders["readings"] += (types.WaitingReading(job.subject, job.owners[0]),)
+                    job_inputs["readings"] += (types.WaitingReading(job.subject, job.owners[0]),)
             elif job.kind in _FIELD_BY_KIND and find_agent_by_name(job.owners[0], caller.state):
                 taker = own_taker or await _describe_taker(caller, job.owners[0])
                 if self._may_do(job, taker) and not self._is_left_to_newer_runner(job):
                     agent = await build_agent_caller(caller, taker.agent)
-                    if order := await self._jobs.kinds[job.kind].build_order(agent, Lease("", job, taker)):
-                        orders[_FIELD_BY_KIND[job.kind]] += (order,)
+                    if job_input := await self._jobs.kinds[job.kind].build_input(agent, Lease("", job, taker)):
+                        job_inputs[_FIELD_BY_KIND[job.kind]] += (job_input,)
                         if own_taker:
                             self._board.note_unleased(job)
         offering_runners = tuple(sorted(MERGE_TEST_REGISTRATIONS.of(caller.state))) if is_for_all else ()
-        return types.Chores(**orders, offering_runners=offering_runners)
+        return types.Chores(**job_inputs, offering_runners=offering_runners)
 
     def _is_free(self, job: Job) -> bool:
         return job.readiness is Readiness.READY and self._board.find_lease(job.subject) is None
@@ -128,9 +128,13 @@ class ReleasedJobHandlers:
         leased = await self._jobs.lease_job(caller, posted.job, taker, self._jobs.calls.salt().hex()[-16:])
         if leased is None:
             return types.TakeReadingResult(fault=posted.failure.fault if posted.failure else None)
-        order = from_plain(PlanningOrder, leased.order.content)
+        job_input = from_plain(PlanningInput, leased.order.content)
         grant = types.ReadingGrant(
-            job=order.reading, token=leased.lease, order=order.step, seconds=leased.seconds, dollars=leased.dollars
+            job=job_input.reading,
+            token=leased.lease,
+            order=job_input.step,
+            seconds=leased.seconds,
+            dollars=leased.dollars,
         )
         return types.TakeReadingResult(grant)
 
@@ -145,8 +149,8 @@ class ReleasedJobHandlers:
         )
         may_go_on = (await self._jobs.report_job(caller, report)).may_go_on
         lease = self._jobs.find_lease(caller, params.token)
-        order = lease.posted.build_order() if may_go_on and lease and lease.posted else None
-        return types.ReportReadingResult(order.step if isinstance(order, PlanningOrder) else None)
+        job_input = lease.posted.build_input() if may_go_on and lease and lease.posted else None
+        return types.ReportReadingResult(job_input.step if isinstance(job_input, PlanningInput) else None)
 
     async def _take_plan_review(self, caller: Caller, params: types.TakePlanReview) -> types.TakePlanReviewResult:
         limits = convert_limits_to_settings(params.limits)

@@ -56,7 +56,7 @@ async def describe_job(caller: Caller, item: IssueId, pull: IssueId | None, bran
     met_dependencies = [
         dependency.item
         for dependency in work.find_direct_dependencies(item)
-        if not dependency.order and work.is_dependency_met(item, dependency)
+        if not dependency.sequence and work.is_dependency_met(item, dependency)
     ]
     dependency_names = (
         str(caller.format_item_name(blocker))

@@ -55,7 +55,7 @@ def check_update(
             if neighbor
         ):
             raise UserMistake(IMMUTABLE_NOTE_MESSAGE)
-    insertions = tuple(_order_by_dependencies(own_insertions, clocks))
+    insertions = tuple(_sort_by_dependencies(own_insertions, clocks))
     deletions = document.deleted_ids.subtract_from(IdRangeSet(sorted(update.deletions)))
     inserted_as_deleted = IdRangeSet(
         (insertion.client, insertion.clock, insertion.end) for insertion in insertions if not insertion.content
@@ -102,7 +102,7 @@ def _reject_split_surrogates(update: YjsUpdate, document: SessionDocument) -> No
         raise UserMistake("an edit splits an emoji in the pad: insert and delete whole characters")
 
 
-def _order_by_dependencies(insertions: Sequence[YjsInsertion], clocks: defaultdict[int, int]) -> Iterator[YjsInsertion]:
+def _sort_by_dependencies(insertions: Sequence[YjsInsertion], clocks: defaultdict[int, int]) -> Iterator[YjsInsertion]:
     """Yield the insertions in dependency order, leaving out those whose predecessors are missing.
 
     ``clocks`` is advanced past each insertion that is yielded.

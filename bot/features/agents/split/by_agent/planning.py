@@ -7,11 +7,11 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, RepoId, Visibility
 from bot.crews.brief import Brief
+from bot.crews.due_steps import MAX_ERROR_LENGTH
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
+from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import number_lines, parse_planner_answer
-from bot.crews.split.step_order import SplitRole, dump_prompt_json
-from bot.crews.step_order import MAX_ERROR_LENGTH
 from bot.crews.strict_json import MalformedJson
 from bot.features.agents.proposals.code.checkouts import name_checkouts
 from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field

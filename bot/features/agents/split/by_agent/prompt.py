@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, Proposal, Revision
+from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import (
     PROMPTS,
     describe_plan,
@@ -16,7 +17,6 @@ from bot.crews.split.planner_task import (
     render_wish_instructions,
     wrap_in_data_block,
 )
-from bot.crews.split.step_order import SplitRole, dump_prompt_json
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 
 PLAN_FILE = "numbered-plan.txt"

@@ -1,4 +1,4 @@
-"""Posts the planning of one split as a job, and gives its runner one order after the other."""
+"""Posts the planning of one split as a job, and gives its runner one input after the other."""
 
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -9,14 +9,14 @@ from bot.orchestrator.jobs.posted import PostedJob
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.draft import CrewFault
-from bot.record.readings import PlanningOrder, ReadingJob, ReadingOrder, ReadingResult
+from bot.record.readings import PlanningInput, ReadingInput, ReadingJob, ReadingResult
 
 CoveredRepos = frozenset[RepoId]
-"""The repositories of the runner that gets an order. The order must tell it nothing of the others."""
+"""The repositories of the runner that gets an input. The input must tell it nothing of the others."""
 
 
 class PlanningSteps:
-    """The orders of one planning. ``on_taken`` is awaited when the first runner has taken the job."""
+    """The inputs of one planning. ``on_taken`` is awaited when the first runner has taken the job."""
 
     def __init__(
         self,
@@ -30,7 +30,12 @@ class PlanningSteps:
         self._on_taken = on_taken
         self._signal = WakeSignal(context.scheduler)
         self._posted = PostedJob(
-            job=job, order=None, order_number=0, result_type=ReadingResult, on_change=self._signal.set, uses_agent=True
+            job=job,
+            job_input=None,
+            input_number=0,
+            result_type=ReadingResult,
+            on_change=self._signal.set,
+            uses_agent=True,
         )
         self._lost_runners_at_answer = 0
 
@@ -40,31 +45,33 @@ class PlanningSteps:
 
     @contextmanager
     def post(self) -> Iterator[None]:
-        """Offer the job to runners. Its first order must follow before anything else is awaited."""
+        """Offer the job to runners. Its first input must follow before anything else is awaited."""
         with self._board.post(self._posted):
             yield
 
     async def ask_agent(self, render_prompt: Callable[[CoveredRepos], str]) -> ReadingResult:
         """Have the agent run once, and return its answer. The result has a fault if no runner answers."""
-        result = await self._order_step(render_prompt, ())
+        result = await self._request_step(render_prompt, ())
         self._lost_runners_at_answer = self._posted.lost_runners
         return result
 
     async def find_quotes(self, texts: tuple[str, ...]) -> ReadingResult:
         """Have the runner find what ``texts``, which are from the agent's last answer, quote of its files."""
-        result = await self._order_step(lambda _: "", texts)
+        result = await self._request_step(lambda _: "", texts)
         if self._posted.lost_runners > self._lost_runners_at_answer:  # Another runner lacks that one's local files.
             return ReadingResult(result.number, fault=CrewFault.AGENT_STOPPED)
         return result
 
-    async def _order_step(self, render_prompt: Callable[[CoveredRepos], str], texts: tuple[str, ...]) -> ReadingResult:
+    async def _request_step(
+        self, render_prompt: Callable[[CoveredRepos], str], texts: tuple[str, ...]
+    ) -> ReadingResult:
         posted = self._posted
-        number = posted.order_number + 1
+        number = posted.input_number + 1
 
-        def build_order(covered: CoveredRepos) -> PlanningOrder:
-            return PlanningOrder(self._build_reading(covered), ReadingOrder(number, render_prompt(covered), texts))
+        def build_input(covered: CoveredRepos) -> PlanningInput:
+            return PlanningInput(self._build_reading(covered), ReadingInput(number, render_prompt(covered), texts))
 
-        posted.give_order(build_order)
+        posted.give_input(build_input)
         was_taken = bool(posted.agent)
         while posted.result is None:
             if failure := posted.failure:

@@ -87,7 +87,7 @@ def _accept_missing_links(
     """Offer ``check`` the links that the plan's order implies, then the model's. Return the reason for each link."""
     say = TEXTS[audience.language]
     reasons = dict[Link, str]()
-    for link, words in check.list_implied_by_order():
+    for link, words in check.list_implied_by_sequence():
         check.accept_link(link)
         source = audience.words(words.text) or ""
         reasons[link] = say.by_order(words=render_as_code(source[words.start : words.end]))
@@ -117,8 +117,8 @@ def _build_link_row(link: Link, reason: str, audience: Audience) -> _DependencyR
     ends = link.source, link.target
     waiting, blocker = (str(audience.render_short_name(end)) for end in ends)
     later, earlier = (_render_title(end, audience) for end in ends)
-    in_order = TEXTS[audience.language].in_order(earlier=earlier, later=later)
-    return _DependencyRow(waiting, blocker, f"{in_order} {reason}", ends)
+    in_sequence = TEXTS[audience.language].in_order(earlier=earlier, later=later)
+    return _DependencyRow(waiting, blocker, f"{in_sequence} {reason}", ends)
 
 
 def _render_title(item: IssueId, audience: Audience) -> Markdown:

@@ -10,14 +10,13 @@ from bot.features.agents.proposals.names import list_destination_repos, resolve_
 from bot.features.agents.proposals.repositories import list_given_repositories
 from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.left_out import render_as_code
-from bot.features.agents.split.without_model.line_order import LineGroup, LineOrder
+from bot.features.agents.split.without_model.line_sequence import LineGroup, LineSequence
 from bot.features.agents.split.without_model.titles import render_inert_line, render_title
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.markdown.reader import parse_markdown
-from bot.text.order.implied_order import infer_task_order
 from bot.text.outline import read_outline, read_outline_entries
 from bot.text.plan.columns import choose_title_cells
 from bot.text.plan.details import RepositoryHint, SourceExcerpt, TaskDetailsReader
@@ -25,6 +24,7 @@ from bot.text.plan.line_hierarchy import build_line_hierarchy, list_lines_except
 from bot.text.plan.numbering import TASK_ID, find_numbers_of_issue_numbered_headings
 from bot.text.plan.steps import is_cancelled_work_row, is_manual_task, is_open_question, is_postponed, names_human_owner
 from bot.text.relations import build_grammar_settings
+from bot.text.sequence.implied_sequence import infer_task_sequence
 from bot.text.templates import Markdown
 from bot.work.listing import build_plan_entry_listing
 
@@ -50,12 +50,12 @@ class PlanLines:
         places = build_line_hierarchy(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
         self._details = TaskDetailsReader(self._entries, places, source)
-        self.order = infer_task_order(
+        self.sequence = infer_task_sequence(
             document, build_grammar_settings(), read_outline(document, build_grammar_settings()), places
         )
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
-                self.order.stated[self._entries[entry.under].start].add(entry.start)
+                self.sequence.stated[self._entries[entry.under].start].add(entry.start)
         given = list_given_repositories(plan, audience) if plan in audience.state.items else ()
         self._destinations = set(list_destination_repos(plan, audience, given))
 
@@ -63,7 +63,7 @@ class PlanLines:
         """Resolve the item names in a row's cells of dependencies. None means that its issue cannot wait for one."""
         repo, _ = self.read_repo_and_title(start)
         items: dict[str, IssueId | None] = {}
-        for name in self.order.items.get(start, ()):
+        for name in self.sequence.items.get(start, ()):
             item = resolve_item_name(name, self._audience)
             is_visible = item is not None and may_readers_know(self._audience.state, item.repo, repo)
             items[name] = item if is_visible and item != self._plan else None
@@ -72,7 +72,7 @@ class PlanLines:
     def _list_unclear_dependencies(self, start: int) -> list[str]:
         """List the dependencies of a line that name neither work of the plan nor a known item."""
         unknown = [name for name, item in self.resolve_dependency_names(start).items() if not item]
-        return self.order.unclear[start] + unknown
+        return self.sequence.unclear[start] + unknown
 
     def is_postponed(self, start: int) -> bool:
         return start in self._place_at and is_postponed(self._place_at[start])
@@ -91,9 +91,9 @@ class PlanLines:
         is_marked = start in self._place_at and is_manual_task(self._place_at[start])
         return is_marked or any(names_human_owner(detail.words) for detail in details)
 
-    def build_order(self, groups: Sequence[LineGroup]) -> LineOrder:
+    def build_sequence(self, groups: Sequence[LineGroup]) -> LineSequence:
         """Build the order among ``groups`` and the lines that have open issues already."""
-        return LineOrder(groups, self.order, self._map_lines_to_open_items())
+        return LineSequence(groups, self.sequence, self._map_lines_to_open_items())
 
     def list_stated_dependencies(self) -> Iterator[tuple[IssueId, IssueId, str]]:
         """Yield ``(issue, blocker, line text)`` for each open issue of an unticked line and each item the
@@ -101,7 +101,7 @@ class PlanLines:
         """
         items = self._map_lines_to_open_items()
         for line in build_plan_entry_listing(self._plan, self._audience.work, as_master=True).entries:
-            rows = self.order.in_cells.get(line.start, [])
+            rows = self.sequence.in_cells.get(line.start, [])
             blockers = [*line.requires, *(item for row in rows[::-1] for item in items.get(row, ()))]
             if not line.ticked and (entry := self._entry_at.get(line.start)):
                 for item, blocker in product(items[line.start], blockers):
@@ -110,7 +110,7 @@ class PlanLines:
     def list_issues_waiting_for(self, groups: Sequence[LineGroup]) -> list[tuple[IssueId, LineGroup]]:
         """List the pairs of an open issue and one of ``groups`` that the issue's unfinished line says it waits for."""
         items = self._map_lines_to_open_items()
-        order = LineOrder(groups, self.order, items)
+        sequence = LineSequence(groups, self.sequence, items)
         new_lines = {start for group in groups for start in group}
         unfinished = (entry for entry in self._entries if not (entry.ticked or entry.finished))
         waiting = (
@@ -118,7 +118,7 @@ class PlanLines:
             for entry in unfinished
             if entry.start not in new_lines
             for item in items.get(entry.start, ())
-            for group in order.list_groups_before((entry.start,))
+            for group in sequence.list_groups_before((entry.start,))
             if group in groups
         )
         return [*dict.fromkeys(waiting)]
@@ -206,7 +206,7 @@ class PlanLines:
 
     def list_remarks_on_lines(self, key: str, starts: Sequence[int]) -> Iterator[Markdown]:
         """Yield what the approver should know about the lines of the issue ``key``."""
-        if phase := next(filter(None, map(self.order.missing.get, starts)), None):
+        if phase := next(filter(None, map(self.sequence.missing.get, starts)), None):
             yield self._say.missing_phase(key=key, phase=render_as_code(phase))
         if unclear := [name for start in starts for name in self._list_unclear_dependencies(start)]:
             yield self._say.unclear_dependency(key=key, names=render_first_names(unclear))

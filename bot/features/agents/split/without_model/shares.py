@@ -16,7 +16,7 @@ from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
-from bot.text.units.order import runs_beside
+from bot.text.units.sequence import runs_beside
 from bot.text.units.unit import PlanUnits, Unit, UnitKind
 from bot.text.units.wording import asks_for_change, find_named_files, is_only_check, list_created_paths
 from bot.work.listing import build_plan_entry_listing
@@ -185,7 +185,7 @@ class ShareFinder:
 
     def _find_awaited_turn(self, task: int, repo: RepoId, earlier: Mapping[Destination, list[int]]) -> int:
         """Find the last task of another repository that ``task`` waits for amid the work in ``repo``, or 0."""
-        awaited = self.plan_lines.order.stated.get(self.start_by_task[task], ())
+        awaited = self.plan_lines.sequence.stated.get(self.start_by_task[task], ())
         first = min((tasks[0] for place, tasks in earlier.items() if place.repo == repo), default=task)
         others = (line for place, tasks in earlier.items() if place.repo != repo for line in tasks)
         return max((line for line in others if line > first and self.start_by_task[line] in awaited), default=0)

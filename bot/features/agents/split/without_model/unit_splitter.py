@@ -15,9 +15,9 @@ from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
-from bot.features.agents.split.without_model.line_order import LineGroup, LineOrder
+from bot.features.agents.split.without_model.line_sequence import LineGroup, LineSequence
 from bot.features.agents.split.without_model.plan_lines import join_rows_that_fit, render_first_names
-from bot.features.agents.split.without_model.share_order import order_shares, renumber_order
+from bot.features.agents.split.without_model.share_sequence import arrange_shares, renumber_sequence
 from bot.features.agents.split.without_model.shares import FilesByRepo, Share, ShareFinder
 from bot.features.agents.split.without_model.summary import render_attached_parts, render_summary
 from bot.features.agents.split.without_model.titles import append_number, render_title
@@ -48,14 +48,16 @@ def count_issues(plan: IssueId, whole: WholePlan, audience: Audience) -> int:
     """Count the issues that ``UnitSplitter`` proposes for ``plan``, if none of its files or its work exists yet."""
     finder = ShareFinder(plan, whole, find_units(whole.text), audience)
     shares = finder.list_shares({}, ())
-    _join_and_order_shares(shares, finder, whole, audience)
+    _join_and_arrange_shares(shares, finder, whole, audience)
     return len(shares)
 
 
-def _join_and_order_shares(shares: list[Share], finder: ShareFinder, whole: WholePlan, audience: Audience) -> LineOrder:
+def _join_and_arrange_shares(
+    shares: list[Share], finder: ShareFinder, whole: WholePlan, audience: Audience
+) -> LineSequence:
     open_items = {line: [*filter(audience.work.is_open, items)] for line, items in finder.items_by_line.items()}
-    line_order = renumber_order(finder.plan_lines.order, cache(whole.find_line_at))
-    return order_shares(shares, line_order, {line: items for line, items in open_items.items() if items})
+    line_sequence = renumber_sequence(finder.plan_lines.sequence, cache(whole.find_line_at))
+    return arrange_shares(shares, line_sequence, {line: items for line, items in open_items.items() if items})
 
 
 class UnitSplitter:
@@ -83,18 +85,18 @@ class UnitSplitter:
         """Propose an issue for each share. The lines that resemble ``similar_work`` are listed last."""
         similar = {number: similar_work[line] for line, number in self._line_by_id.items() if line in similar_work}
         shares = self._finder.list_shares(files, similar)
-        order = _join_and_order_shares(shares, self._finder, self._whole, self._audience)
-        cycles = order.break_cycles()
+        sequence = _join_and_arrange_shares(shares, self._finder, self._whole, self._audience)
+        cycles = sequence.break_cycles()
         shares.sort(key=lambda share: share.destination.apart in similar)
         keys = {share.group: f"N{number}" for number, share in enumerate(shares, start=1)}
         titles = Counter(map(self._plan_lines.read_repo_and_title, self._finder.start_by_task.values()))
         issues = _number_equal_titles(
-            replace(self._make_issue(keys[share.group], share, titles), needs=self._list_needs(share, order, keys))
+            replace(self._make_issue(keys[share.group], share, titles), needs=self._list_needs(share, sequence, keys))
             for share in shares
         )
         held = [share.group for share in shares if self._is_held_back(share)]
         held += (group for group, _ in cycles)
-        waiting = order.list_groups_waiting_for(held)
+        waiting = sequence.list_groups_waiting_for(held)
         needless = [
             share.group for share in shares if share.destination.exists or self._finder.is_leftover_check(share)
         ]
@@ -120,9 +122,9 @@ class UnitSplitter:
         starts = self._list_starts(share)
         return share.destination.is_postponed or any(map(self._plan_lines.is_held_back, starts))
 
-    def _list_needs(self, share: Share, order: LineOrder, keys: Mapping[LineGroup, str]) -> tuple[str, ...]:
-        needs = [keys[group] for group in order.list_groups_before(share.group) if group in keys]
-        items = order.list_items_before(share.group)
+    def _list_needs(self, share: Share, sequence: LineSequence, keys: Mapping[LineGroup, str]) -> tuple[str, ...]:
+        needs = [keys[group] for group in sequence.list_groups_before(share.group) if group in keys]
+        items = sequence.list_items_before(share.group)
         if share.unit.after:  # Of a chain of filed units, the last one is enough.
             list_awaited = self._audience.work.list_awaited_items
             implied = {other for item in items for other in find_reachable(item, list_awaited)}

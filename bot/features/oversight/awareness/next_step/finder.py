@@ -26,7 +26,7 @@ from bot.findings.finding import Finding
 from bot.findings.kinds import Weight
 from bot.findings.stored import drop_outdated_objections, list_pull_findings
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, is_repair_given_up, list_repair_causes

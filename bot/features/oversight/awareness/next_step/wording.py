@@ -13,7 +13,7 @@ from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.features.pulls.merging.texts import PLAN_COMMAND, describe_harm, describe_stage, explain_halt, explain_omission
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_merge_request
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref

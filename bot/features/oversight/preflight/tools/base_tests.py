@@ -105,7 +105,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
             if test.is_running or (test.has_problem and view.now - base.changed_at <= RESULT_LIFETIME):
                 yield base.job
 
-    async def build_order(self, caller: Caller, lease: Lease) -> BaseState | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> BaseState | None:
         return base.state if (base := self._find_base(lease)) else None
 
     async def record_result(self, caller: Caller, lease: Lease, result: BaseTestResult) -> bool:

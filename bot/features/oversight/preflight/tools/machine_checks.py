@@ -17,7 +17,7 @@ from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.preflight.time_limit import compute_check_seconds
 from bot.runner_api.jobs import MACHINE_PROFILE
 from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
-from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineOrder, MachineReport
+from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineCheckInput, MachineReport
 from bot.system.tasks import wait_for
 
 SECONDS_TO_REPORT = 5
@@ -44,14 +44,14 @@ class MachineChecks:
         self._base_tests = base_tests
         self._checks: dict[tuple[str, tuple[str, ...], bool, tuple[str, ...]], _Check] = {}
 
-    async def check_machines(self, caller: Caller, order: MachineOrder) -> Preflight:
+    async def check_machines(self, caller: Caller, job_input: MachineCheckInput) -> Preflight:
         """Return the machines' part of a preflight. This waits only for runners that are there to take a job."""
         now = caller.ports.now()
         self._base_tests.drop_outdated()
         self._checks = {key: check for key, check in self._checks.items() if now - check.posted_at < UNREAD_LIFETIME}
-        repos = {name: resolve_repository(name, caller.state).id for name in order.repositories}
-        shares = self._share_repositories(order, repos)
-        checks = await asyncio.gather(*(self._run_check(owner, order, share) for owner, share in shares.items()))
+        repos = {name: resolve_repository(name, caller.state).id for name in job_input.repositories}
+        shares = self._share_repositories(job_input, repos)
+        checks = await asyncio.gather(*(self._run_check(owner, job_input, share) for owner, share in shares.items()))
         reports = [check.report for check in checks if check.report]
         faults = (PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", check.fault) for check in checks if check.fault)
         started = {(base.test.profile, base.test.repository) for report in reports for base in report.bases}
@@ -64,7 +64,9 @@ class MachineChecks:
             reviewers=tuple(dict.fromkeys(row for report in reports for row in report.reviewers)),
         )
 
-    def _share_repositories(self, order: MachineOrder, repos: Mapping[str, RepoId]) -> dict[str, Mapping[str, RepoId]]:
+    def _share_repositories(
+        self, job_input: MachineCheckInput, repos: Mapping[str, RepoId]
+    ) -> dict[str, Mapping[str, RepoId]]:
         """Say whom to ask about which repositories: each agent about those in which it works.
 
         The operator's machine answers for all its profiles, since it reads them anew. Without anybody to ask,
@@ -75,17 +77,17 @@ class MachineChecks:
         shares: dict[str, Mapping[str, RepoId]] = {MACHINE_PROFILE: repos} if has_machine else {}
         for taker in takers:
             share = {name: repo for name, repo in repos.items() if repo in taker.works}
-            is_to_be_asked = share and taker.agent in order.profiles and not (has_machine and taker.is_operators)
+            is_to_be_asked = share and taker.agent in job_input.profiles and not (has_machine and taker.is_operators)
             if is_to_be_asked and find_job_obstacle(_build_job("", taker.agent, share), taker) is None:
                 shares[taker.agent] = share
         return shares or {MACHINE_PROFILE: repos}
 
-    async def _run_check(self, owner: str, order: MachineOrder, repos: Mapping[str, RepoId]) -> _Check:
+    async def _run_check(self, owner: str, job_input: MachineCheckInput, repos: Mapping[str, RepoId]) -> _Check:
         """Post the check of ``owner``, or join the same one, and return it as it is after the wait."""
-        key = owner, tuple(repos), order.test_bases, order.scripts
+        key = owner, tuple(repos), job_input.test_bases, job_input.scripts
         check = self._checks.get(key)
         if check is None or (check.has_ended.is_set() and (check.report is None or self._has_runner(check))):
-            check = self._checks[key] = self._post_check(owner, replace(order, repositories=tuple(repos)), repos)
+            check = self._checks[key] = self._post_check(owner, replace(job_input, repositories=tuple(repos)), repos)
         if self._has_runner(check):
             seconds = compute_check_seconds(len(repos)) + SECONDS_TO_REPORT
             try:
@@ -99,11 +101,11 @@ class MachineChecks:
     def _has_runner(self, check: _Check) -> bool:
         return self._board.wake_runner is not None or self._board.explain_wait(check.job) is None
 
-    def _post_check(self, owner: str, order: MachineOrder, repos: Mapping[str, RepoId]) -> _Check:
+    def _post_check(self, owner: str, job_input: MachineCheckInput, repos: Mapping[str, RepoId]) -> _Check:
         check = _Check(_build_job(self._board.name_subject(PREFLIGHT_KIND), owner, repos), self._calls.ports.now())
 
         def record_report(reported: MachineReport, taker: Taker) -> None:
-            report = check.report = select_rows(reported, order, None if taker.is_operators else taker.agent)
+            report = check.report = select_rows(reported, job_input, None if taker.is_operators else taker.agent)
             for planned in report.commands:
                 if not (planned.setup or planned.test):
                     self._base_tests.forget_test(planned.profile, planned.repository)
@@ -115,7 +117,9 @@ class MachineChecks:
             check.fault = failure.detail or "its runner has stopped"
             check.has_ended.set()
 
-        OneResultJob(self._board, check.job, order, MachineReport, on_result=record_report, on_failure=record_failure)
+        OneResultJob(
+            self._board, check.job, job_input, MachineReport, on_result=record_report, on_failure=record_failure
+        )
         return check
 
 

@@ -19,7 +19,7 @@ class OneResultJob(Generic[Result]):
         self,
         board: JobBoard,
         job: Job,
-        order: object,
+        job_input: object,
         result_type: type[Result],
         *,
         on_result: Callable[[Result, Taker], None],
@@ -30,7 +30,7 @@ class OneResultJob(Generic[Result]):
         self._on_result = on_result
         self._on_failure = on_failure
         self._posted = PostedJob(
-            job=job, order=order, result_type=result_type, on_change=self._end_if_done, uses_agent=uses_agent
+            job=job, job_input=job_input, result_type=result_type, on_change=self._end_if_done, uses_agent=uses_agent
         )
         self._posting = ExitStack()
         self._posting.enter_context(board.post(self._posted))

@@ -16,7 +16,7 @@ from bot.orchestrator.jobs.posted import JobFailure
 from bot.preflight.texts import describe_search
 from bot.record.draft import CrewFault
 from bot.runner_api.preflight import CommandSearch, SearchRequest
-from bot.runner_api.preflight_jobs import COMMAND_SEARCH_KIND, SearchOrder, SearchResult, name_search
+from bot.runner_api.preflight_jobs import COMMAND_SEARCH_KIND, CommandSearchInput, SearchResult, name_search
 
 _FAULTS = {
     CrewFault.AGENT_PAUSED: "{name} is paused: `ecos run resume {name}` ends the pause",
@@ -75,7 +75,7 @@ class CommandSearches:
         self._jobs[subject] = OneResultJob(
             self._board,
             job,
-            SearchOrder(name),
+            CommandSearchInput(name),
             SearchResult,
             on_result=partial(self._record_result, request),
             on_failure=partial(self._record_failure, request),

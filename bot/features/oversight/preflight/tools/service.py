@@ -47,7 +47,7 @@ from bot.runner_api.preflight import (
     ProposedCommands,
     SearchRequest,
 )
-from bot.runner_api.preflight_jobs import MachineOrder
+from bot.runner_api.preflight_jobs import MachineCheckInput
 from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.model import State
@@ -82,7 +82,9 @@ class PreflightService:
         self._checks = MachineChecks(calls, self.base_tests)
         self._board = calls.ports.job_board
         self._searches = CommandSearches(self._board)
-        self._check_machine = leader.wrap("preflight.machine", MachineOrder, Preflight, self._checks.check_machines)
+        self._check_machine = leader.wrap(
+            "preflight.machine", MachineCheckInput, Preflight, self._checks.check_machines
+        )
         self._fetch_results = leader.wrap("preflight.results", Nothing, LaterResults, self._list_results)
         self.list_base_tests = leader.wrap("preflight.base_tests", Nothing, tuple[BaseTest, ...], self._list_tests)
         self.handle_search = leader.wrap(
@@ -121,7 +123,7 @@ class PreflightService:
         if not (repos and expects_runner):
             return Preflight()
         agents = tuple(PlannedAgent(row.name, row.limits, row in connected) for row in connected or profiles)
-        order = MachineOrder(
+        job_input = MachineCheckInput(
             repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
             test_bases=params.test_bases,
             profiles=tuple(agent.profile for agent in agents),
@@ -129,7 +131,9 @@ class PreflightService:
             scripts=tuple(sorted(filter(None, scripts))),
         )
         if connected or self.editor or leaves_job:
-            of_github, of_machine = await asyncio.gather(_check_github(caller, repos), self._ask_runner(caller, order))
+            of_github, of_machine = await asyncio.gather(
+                _check_github(caller, repos), self._ask_runner(caller, job_input)
+            )
         else:
             of_github = await _check_github(caller, repos)
             of_machine = Preflight()
@@ -146,9 +150,9 @@ class PreflightService:
         )
         return replace(
             of_machine,
-            repositories=order.repositories,
+            repositories=job_input.repositories,
             agents=agents,
-            scripts=order.scripts,
+            scripts=job_input.scripts,
             findings=tuple(await drop_unneeded_rights([*dict.fromkeys(findings)], caller, repos, plan)),
         )
 
@@ -158,9 +162,9 @@ class PreflightService:
             return await self._fetch_results(caller, Nothing())
         return LaterResults()
 
-    async def _ask_runner(self, caller: Caller, order: MachineOrder) -> Preflight:
+    async def _ask_runner(self, caller: Caller, job_input: MachineCheckInput) -> Preflight:
         try:
-            return await self._check_machine(caller, order)
+            return await self._check_machine(caller, job_input)
         except Outage as outage:
             return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", str(outage)),))
 

@@ -12,9 +12,9 @@ from bot.basics.vocabulary import FactId, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.answers import Match, build_matches
 from bot.crews.brief import UNSAID, Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds, is_withheld
+from bot.crews.due_steps import build_crew_result
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result
-from bot.crews.step_order import build_crew_result
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, COMPARISON_STEP
 from bot.features.plans.drafts.table import ApprovedSection
 from bot.orchestrator.say.audience import Audience

@@ -16,7 +16,7 @@ from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.record.draft import DraftAuthorKind
 from bot.text.templates import Markdown, TemplateMacros
 
-FINDING_ORDER = (
+STATUS_SEQUENCE = (
     PlanItemStatus.CONTRADICTION,
     PlanItemStatus.DOUBT,
     PlanItemStatus.MISSING,
@@ -55,7 +55,7 @@ def render_comparison_section(
     all_link_rows = [writer.render_new_link(work, line) for work, line in _find_new_links(brief, findings).items()]
     news = [found for found in findings if not found.is_known_to_readers]
     all_rows: dict[PlanItemStatus, list[FindingRow]] = {}
-    for found in sorted(news, key=lambda found: FINDING_ORDER.index(found.finding)):
+    for found in sorted(news, key=lambda found: STATUS_SEQUENCE.index(found.finding)):
         all_rows.setdefault(found.finding, []).append(writer.render_row(found))
     rows_by_status, link_rows = _keep_what_fits(all_rows, all_link_rows, max_chars)
     omitted_count = len(news) + len(all_link_rows) - sum(map(len, (*rows_by_status.values(), link_rows)))
@@ -72,7 +72,7 @@ def render_comparison_section(
     other_words = count_words(title, search_note, *link_list[:1], *last_paragraphs)
     lists = render_lists(rows_by_status, MAX_UNFOLDED_WORDS - other_words, say)
     paragraphs = [title]
-    for status in FINDING_ORDER:
+    for status in STATUS_SEQUENCE:
         if status is PlanItemStatus.DONE:
             paragraphs.append("\n".join(link_list))
         paragraphs.append(lists.get(status, ""))
@@ -88,7 +88,7 @@ def _keep_what_fits(
     kept_rows: dict[PlanItemStatus, list[FindingRow]] = {}
     kept_links: list[str] = []
     room = max_chars
-    for status in FINDING_ORDER:
+    for status in STATUS_SEQUENCE:
         if status is PlanItemStatus.DONE:
             kept_links = take_rows_that_fit(link_rows, room)
             room -= sum(len(row) + 1 for row in kept_links)

@@ -33,9 +33,9 @@ def _list_earlier_on_base(candidate: MergeCandidate) -> list[PinnedPull]:
     pinned = candidate.pinned
     waiting = candidate.request.waiting_pulls
     on_base = [other for other in waiting if (other.pull.repo, other.base) == (pinned.pull.repo, pinned.base)]
-    order = [other.pull for other in on_base]
+    sequence = [other.pull for other in on_base]
     # A prediction also judges the pull requests around its own, which would each get a request for itself.
-    return on_base[: order.index(pinned.pull)] if pinned.pull in order else []
+    return on_base[: sequence.index(pinned.pull)] if pinned.pull in sequence else []
 
 
 async def _fetch_conflicting_paths(

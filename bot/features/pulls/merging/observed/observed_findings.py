@@ -14,7 +14,7 @@ from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import has_state

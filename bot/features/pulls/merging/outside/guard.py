@@ -17,7 +17,7 @@ from bot.state.feature_tables.merge_tests import (
     find_last_user_test_entry,
     list_tests_of_user,
 )
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, OutsideUser, PinnedPull, UserTestOrder
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, OutsideUser, PinnedPull, UserTestRequest
 from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
@@ -44,8 +44,8 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
         files = FilesAfterMerges(candidate, waiting, send, base_commit)
         test = await _find_current_test(user, waiting, files, candidate)
         if test is None:
-            order = _build_order(user, reaching, state)
-            return Halt(MergeStage.WAITING, MergeNote(MergeCause.TEST_DUE, user_test=order))
+            test_request = _build_test_request(user, reaching, state)
+            return Halt(MergeStage.WAITING, MergeNote(MergeCause.TEST_DUE, user_test=test_request))
         if test.outcome is MergeTestOutcome.FAILED:
             stopping.append(replace(user, failed_at=test.entry, failures=test.failures, gap=None))
         elif test.gap and not test.gap.is_covered_by(user.gap):
@@ -71,12 +71,12 @@ async def _find_current_test(
     return None
 
 
-def _build_order(user: OutsideUser, reaching: Sequence[PinnedPull], state: State) -> UserTestOrder:
+def _build_test_request(user: OutsideUser, reaching: Sequence[PinnedPull], state: State) -> UserTestRequest:
     uses = list_uses(state)
     changed = {pinned.pull.repo for pinned in reaching}
     downstream = {repo for library in changed for repo in find_followers(library, uses)} - {user.repo}
     between = {repo for repo in downstream if user.repo in find_followers(repo, uses)}
-    return UserTestOrder(
+    return UserTestRequest(
         user=user.repo,
         tester=user.tester,
         libraries=tuple(sorted(changed | between)),

@@ -27,7 +27,7 @@ from bot.features.pulls.merging.testing.testers import mark_late_tests, preview_
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import MergeStep, compute_merge_order_around, is_pull
+from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence_around, is_pull
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
@@ -149,7 +149,7 @@ def _imagine_request(
     """Return the stored facts of a new request. For a pull request, it also has those around it."""
     state = audience.state
     waivers = waivers or _find_waivers_in_force(item, state)
-    around = compute_merge_order_around(item, audience).free if is_pull(item, audience) and not is_alone else ()
+    around = compute_merge_sequence_around(item, audience).free if is_pull(item, audience) and not is_alone else ()
     pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
     pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
     request = MergeRequest(

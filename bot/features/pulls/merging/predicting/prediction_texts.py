@@ -6,31 +6,33 @@ from bot.features.pulls.merging.request.prediction_data import MergePrediction, 
 from bot.features.pulls.merging.request.selection import find_open_pulls, list_pulls_in_cycle
 from bot.features.pulls.merging.texts import TEXTS, explain_cycle, explain_halt, explain_omission
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import MergeOrder, MergeStep, compute_merge_order_around, is_pull
+from bot.orchestrator.say.merge_sequence import MergeSequence, MergeStep, compute_merge_sequence_around, is_pull
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.text.templates import Markdown
 
 
 @dataclass(frozen=True, slots=True)
-class ExplainedOrder:
+class ExplainedSequence:
     """The merge order around an item, in which only what will merge is free."""
 
-    order: MergeOrder
+    sequence: MergeSequence
     remarks: dict[IssueId, Markdown]
     """What holds a pull request, unless the list of its dependencies says it all."""
     merged: tuple[MergeStep, ...]
-    """The pull requests that ecos has merged, but not read since. They are not in ``order``."""
+    """The pull requests that ecos has merged, but not read since. They are not in ``sequence``."""
 
 
-def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience, language: Language) -> ExplainedOrder:
+def explain_sequence(
+    item: IssueId, prediction: MergePrediction, audience: Audience, language: Language
+) -> ExplainedSequence:
     """Arrange the pull requests of a plan, or those around a pull request, as ``prediction`` says."""
-    order = compute_merge_order_around(item, audience)
-    steps = {step.item: step for step in (*order.free, *order.stopped)}
+    sequence = compute_merge_sequence_around(item, audience)
+    steps = {step.item: step for step in (*sequence.free, *sequence.stopped)}
     merged = tuple(steps.pop(pull) for pull in [*steps] if _is_merged_by_request(pull, audience))
     refused = [row for row in prediction.left_out if row.why is not OmissionReason.WAITS or row.unreadable]
     remarks = {row.pull: explain_omission(row, audience, language, "") for row in refused}
     if is_pull(item, audience):
-        listed = [step.item for step in order.free if step.item in steps and step.item not in remarks]
+        listed = [step.item for step in sequence.free if step.item in steps and step.item not in remarks]
     else:
         listed = [pull for pull in prediction.listed if pull in steps]
         elsewhere = TEXTS[language].omission(why="elsewhere", names="", command="")
@@ -40,7 +42,9 @@ def explain_order(item: IssueId, prediction: MergePrediction, audience: Audience
     }
     free = [pull for pull in listed if not prediction.will_stop(pull)]
     stopped = tuple(step for pull, step in steps.items() if pull not in free)
-    return ExplainedOrder(replace(order, free=tuple(steps[pull] for pull in free), stopped=stopped), remarks, merged)
+    return ExplainedSequence(
+        replace(sequence, free=tuple(steps[pull] for pull in free), stopped=stopped), remarks, merged
+    )
 
 
 def _is_merged_by_request(pull: IssueId, audience: Audience) -> bool:
@@ -48,7 +52,9 @@ def _is_merged_by_request(pull: IssueId, audience: Audience) -> bool:
     return found is not None and found[1].stage is MergeStage.MERGED
 
 
-def explain_stop(pull: IssueId, explained: ExplainedOrder, audience: Audience, language: Language) -> Markdown | None:
+def explain_stop(
+    pull: IssueId, explained: ExplainedSequence, audience: Audience, language: Language
+) -> Markdown | None:
     """Say why ``pull`` will not merge, unless the list of its dependencies says it all."""
-    cycle = list_pulls_in_cycle(pull, explained.order, audience)
+    cycle = list_pulls_in_cycle(pull, explained.sequence, audience)
     return explained.remarks.get(pull) or (explain_cycle(cycle, audience, language) if cycle else None)

@@ -11,7 +11,7 @@ from bot.features.pulls.merging.request.arguments import MergedPull, MergeSummar
 from bot.features.pulls.merging.request.dependencies import list_items_finished_by
 from bot.features.pulls.merging.request.selection import find_parts
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.views import get_issue_ref

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.features.pulls.merging.request.dependencies import list_merge_obstacles, list_visible_dependencies
 from bot.features.pulls.merging.request.prediction_data import LeftOut, OmissionReason
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import MergeOrder, compute_merge_order, is_pull, list_contributing_items
+from bot.orchestrator.say.merge_sequence import MergeSequence, compute_merge_sequence, is_pull, list_contributing_items
 from bot.state.model import State
 from bot.work.graph import find_reachable
 
@@ -62,8 +62,8 @@ def select_pulls(
 
 def sort_for_merging(pulls: Collection[IssueId], audience: Audience) -> list[IssueId]:
     """Sort ``pulls`` into merge order. Those that cannot merge come last."""
-    order = compute_merge_order(pulls, audience)
-    return [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
+    sequence = compute_merge_sequence(pulls, audience)
+    return [step.item for step in (*sequence.free, *sequence.stopped) if step.item in pulls]
 
 
 def is_by_outsider(pull: IssueId, state: State) -> bool:
@@ -79,9 +79,9 @@ def is_by_outsider(pull: IssueId, state: State) -> bool:
     return author.bot or bool(newest and not newest.provenance.right.is_at_least(Permission.WRITE))
 
 
-def list_pulls_in_cycle(pull: IssueId, order: MergeOrder, audience: Audience) -> list[IssueId]:
+def list_pulls_in_cycle(pull: IssueId, sequence: MergeSequence, audience: Audience) -> list[IssueId]:
     """List the other pull requests with which ``pull`` is in a cycle of dependencies."""
-    members = {item for cycle in order.circles if pull in cycle for item in cycle}
+    members = {item for cycle in sequence.circles if pull in cycle for item in cycle}
     return sorted(item for item in members - {pull} if is_pull(item, audience))
 
 

@@ -27,7 +27,14 @@ from bot.state.feature_tables.merge_tests import (
     has_fault_since,
     list_finished_tests,
 )
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, MergeTestOrder, MergeTestPlan, PinnedPull
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    MergeTestPlan,
+    MergeTestRequest,
+    PinnedPull,
+)
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.work.graph import find_reachable
 
@@ -39,8 +46,8 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     """Return the wait for the test of the candidate's merge or the stop after it, or ``None`` to go on.
 
     The candidate may be any waiting pull request: it is judged with what the merges of its dependencies will give.
-    ``base_commit`` is the newest commit of its base, if the caller has read that. A runner gets the order once
-    the wait is stored as the candidate's own note.
+    ``base_commit`` is the newest commit of its base, if the caller has read that. A runner gets the request for the
+    test once the wait is stored as the candidate's own note.
     """
     pinned = candidate.pinned
     state = candidate.audience.state
@@ -74,14 +81,14 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
             )
     if not plan.profile and await _may_skip_file_check(candidate, outlook):
         return None
-    order = MergeTestOrder(
+    test_request = MergeTestRequest(
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
         commits_before_plan=await fetch_commits_before_plan(candidate, send),
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
-    return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=order))
+    return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=test_request))
 
 
 async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, send: Send) -> bool:

@@ -24,8 +24,8 @@ from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
     MergeRequest,
     MergeStage,
-    MergeTestOrder,
     MergeTestPlan,
+    MergeTestRequest,
     PinnedPull,
     UntestedReason,
     find_merge_request,
@@ -202,12 +202,14 @@ def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
             return plan_merge_test(pull, head, state, is_trusted=is_trusted)
 
 
-def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull, MergeTestOrder]]:
-    """Map the pull requests whose merges wait for a test to their requests and orders."""
+def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull, MergeTestRequest]]:
+    """Map the pull requests whose merges wait for a test to their requests."""
     return {
-        pinned.pull: (request, pinned, order)
+        pinned.pull: (request, pinned, test_request)
         for _, request in sorted(MERGE_REQUESTS.of(state).items())
         for pinned in request.waiting_pulls
-        if pinned.note and (order := pinned.note.test) and order.after == find_last_test_entry(pinned.pull, state)
+        if pinned.note
+        and (test_request := pinned.note.test)
+        and test_request.after == find_last_test_entry(pinned.pull, state)
         if pinned.pull in state.items
     }

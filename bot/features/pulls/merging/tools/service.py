@@ -79,7 +79,7 @@ from bot.github.pulls import Send
 from bot.github.read_round import ReadRound
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_ordering import is_pull
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor

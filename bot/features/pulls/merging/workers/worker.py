@@ -182,7 +182,7 @@ async def _judge_waiting_pulls(
             next_move = await failures.judge_failure(candidate, culprit, reads)
         else:
             failures.forget(pinned.pull)
-        if next_move is None:  # GitHub does not answer. An earlier note still holds, and may have a runner's order.
+        if next_move is None:  # GitHub does not answer. An earlier note still holds, and may have a request for a test.
             if pinned.note is None:
                 await _log_step(MergeWaitChanged(item, request.at, pinned.pull, WAIT_FOR_GITHUB.note), context)
             continue

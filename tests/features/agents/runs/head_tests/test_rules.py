@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.features.agents.runs.head_tests.check import render_tests_check
-from bot.features.agents.runs.head_tests.orders import QUIET_TIME, is_push_to_test
+from bot.features.agents.runs.head_tests.requests import QUIET_TIME, is_push_to_test
 from bot.features.agents.runs.head_tests.result import HeadOutcome, cut_before_path, judge_head
 from bot.features.agents.runs.head_tests.scheduling import find_readiness
 from bot.findings.judged_commit import JudgedCommit
@@ -17,7 +17,7 @@ from bot.record.inbound import ItemChange, ItemWritten
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, NewFailures, SuiteCounts
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
-from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestOrder, MergedFiles, MergeTest, MergeTestOutcome
+from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestRequest, MergedFiles, MergeTest, MergeTestOutcome
 from tests.state.harness import API, DOCS, ISSUE, NOW, PULL, WEB, build_state
 
 
@@ -46,7 +46,7 @@ def test_only_a_new_head_from_the_same_repository_is_tested_and_only_with_the_ke
     [(False, 0, Readiness.READY), (True, 0, Readiness.BETTER_LATER), (True, QUIET_TIME, Readiness.READY)],
 )
 def test_push_that_follows_another_waits_for_a_quiet_time(follows_push, age, readiness):
-    order = HeadTestOrder("head", NOW - age, follows_push=follows_push)
+    order = HeadTestRequest("head", NOW - age, follows_push=follows_push)
 
     assert find_readiness(PULL, order, build_state(), NOW) is readiness
 

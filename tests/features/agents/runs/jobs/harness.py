@@ -38,7 +38,7 @@ class JobHarness(PlanHarness):
         needed = {plan.repo, *(self.get_item_id(f"{name}#1").repo for name in repos)}
         usual = {"owners": (PROFILE,), "repos": frozenset(needed), "needs_grant": True}
         job = Job(kind="planning", subject="draft", item=plan, **usual | fields)
-        posted = PostedJob(job=job, order={"step": 1}, result_type=dict, on_change=lambda: None, uses_agent=True)
+        posted = PostedJob(job=job, job_input={"step": 1}, result_type=dict, on_change=lambda: None, uses_agent=True)
         self.board.posted.append(posted)
         return posted
 

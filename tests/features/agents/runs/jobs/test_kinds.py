@@ -37,7 +37,7 @@ async def test_agent_gets_no_review_of_a_plan_that_it_cannot_see():
     caller = await AccessHarness(build_state(*build_agent_rows(WEB_NAME))).build_caller()
     lease = Lease("lease", build_job(item=ISSUE), build_taker(PROFILE))
 
-    assert await PlanReviewJobs(None, None).build_order(caller, lease) is None
+    assert await PlanReviewJobs(None, None).build_input(caller, lease) is None
 
 
 @pytest.mark.parametrize("is_under_repair", [False, True])

@@ -74,7 +74,7 @@ class _EndlessJobs(JobKind):
     def list_jobs(self, view):
         return [Job(kind=self.name, subject=subject, owners=(PROFILE,), pause=self.pause) for subject in "abc"]
 
-    async def build_order(self, caller, lease):
+    async def build_input(self, caller, lease):
         return {}
 
 
@@ -93,7 +93,7 @@ def test_jobs_that_are_due_again_and_again_do_not_starve_a_later_one(harness):
 class _JobsWithBug(_EndlessJobs):
     pause = None
 
-    async def build_order(self, caller, lease):
+    async def build_input(self, caller, lease):
         return {"b": {}, "c": {}}[lease.job.subject]
 
 
@@ -210,7 +210,7 @@ def test_result_counts_only_for_the_newest_order_and_the_last_report_is_charged_
     with pytest.raises(UserMistake, match="no result of the kind planning"):
         harness.report_job(job, result=ANSWER)
     posted.result_type = dict
-    posted.give_order({"step": 2})
+    posted.give_input({"step": 2})
 
     outdated = harness.report_job(job, result=ANSWER)
 

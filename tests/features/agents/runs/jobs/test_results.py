@@ -27,8 +27,8 @@ from bot.state.feature_tables.merges import (
     MergeCause,
     MergeNote,
     MergeRequest,
-    MergeTestOrder,
     MergeTestPlan,
+    MergeTestRequest,
     PinnedPull,
 )
 from bot.state.feature_tables.pull_tests import (
@@ -64,7 +64,7 @@ def request_merge(head="head", **pinned):
 
 
 async def lease_merge_test(last_test_entry=0):
-    order = MergeTestOrder(((LIBRARY_PULL, "library"), (PULL, "head")), after=last_test_entry)
+    order = MergeTestRequest(((LIBRARY_PULL, "library"), (PULL, "head")), after=last_test_entry)
     state = build_state(
         *build_agent_rows(),
         request_merge(note=MergeNote(MergeCause.TEST_DUE, test=order), test_plan=MergeTestPlan(PROFILE)),
@@ -143,7 +143,7 @@ PINS = {
 @pytest.mark.parametrize(("library", "rows", "head"), PINS.values(), ids=list(PINS))
 async def test_pins_move_once_their_library_is_merged_and_its_branch_is_fine(library, rows, head):
     caller = await build_pinning_caller(*rows, library=ItemState(library))
-    order = await PinJobs(None, None).build_order(caller, PIN_LEASE)
+    order = await PinJobs(None, None).build_input(caller, PIN_LEASE)
     assert (order and order.head) == head
 
 
@@ -151,7 +151,7 @@ async def test_pin_job_has_the_named_release_and_only_commits_without_stand_ins_
     results = PullTests((CommitResult("earlier", "base", PROFILE), STOOD_IN))
     caller = await build_pinning_caller((PULL_TESTS, PULL, results), request_merge(pins=(replace(PIN, release="2"),)))
 
-    order = await PinJobs(None, None).build_order(caller, PIN_LEASE)
+    order = await PinJobs(None, None).build_input(caller, PIN_LEASE)
 
     assert (order.libraries[0].release, order.finished_commits) == ("2", ("earlier",))
 
@@ -190,7 +190,7 @@ async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows,
     passed = PassedTests(commit="head", base="base")
     report = ReportPins(PROFILE, "acme/api#9", "head", passed, kept=(KeptPin(WEB, "web"),))
 
-    assert (await kind.build_order(caller, PIN_LEASE)).accepts_old_pins is may_keep
+    assert (await kind.build_input(caller, PIN_LEASE)).accepts_old_pins is may_keep
     assert await kind.record_result(caller, PIN_LEASE, report) is may_keep
     assert [call.result.kept_pins for call in kind.calls.submitted] == [report.kept] * may_keep
 

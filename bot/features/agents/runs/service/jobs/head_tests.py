@@ -1,4 +1,4 @@
-"""Lists the tests of pull requests that a push or a person has ordered, and takes a person's order."""
+"""Lists the tests of pull requests that a push or a person has requested, and takes a person's request."""
 
 from collections.abc import Iterator
 
@@ -8,7 +8,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
-from bot.features.agents.runs.head_tests.orders import HeadTestAsked
+from bot.features.agents.runs.head_tests.requests import HeadTestAsked
 from bot.features.agents.runs.head_tests.scheduling import (
     HEAD_TEST_KIND,
     describe_head_job,
@@ -22,34 +22,36 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.runner_api.merge_tests import MergeTestJob
 from bot.state.feature_tables.branches import find_base
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, MergeTest, find_head_order
-from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, MergeTest, find_head_test_request
+from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import list_tried_heads
 from bot.state.feature_tables.standing_back import is_standing_back
 
 
 class HeadTestJobs(MergeTestJobs):
-    """The tests of merges for a ``HeadTestOrder``. An older runner, which gives no verdict, gets none."""
+    """The tests of merges for a ``HeadTestRequest``. An older runner, which gives no verdict, gets none."""
 
     name = HEAD_TEST_KIND
 
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         for pull in list_due_pulls(state):
-            order = HEAD_TEST_ORDERS.of(state)[pull]
-            readiness = find_readiness(pull, order, state, view.now)
-            if readiness and (job := describe_head_job(pull, order.head, state)):
+            test_request = HEAD_TEST_REQUESTS.of(state)[pull]
+            readiness = find_readiness(pull, test_request, state, view.now)
+            if readiness and (job := describe_head_job(pull, test_request.head, state)):
                 yield replace(job, readiness=readiness)
 
-    async def build_order(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
         state = caller.state
         pull = lease.item
-        order = find_head_order(pull, state)
-        if order is None or not self.is_wanted(caller, lease):
+        test_request = find_head_test_request(pull, state)
+        if test_request is None or not self.is_wanted(caller, lease):
             return None
-        plan = plan_merge_test(pull, order.head, state, is_trusted=True)
-        test_order = MergeTestOrder(list_tried_heads(pull, order.head, state), order.entry)
-        return build_test_job(PinnedPull(pull, order.head, "", test_plan=plan), test_order, order.entry, caller)
+        plan = plan_merge_test(pull, test_request.head, state, is_trusted=True)
+        merge_test_request = MergeTestRequest(list_tried_heads(pull, test_request.head, state), test_request.entry)
+        return build_test_job(
+            PinnedPull(pull, test_request.head, "", test_plan=plan), merge_test_request, test_request.entry, caller
+        )
 
     def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
         return replace(test, unrequested_at=caller.ports.now(), base=find_base(pull, caller.state))

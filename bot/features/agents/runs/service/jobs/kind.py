@@ -31,7 +31,7 @@ class JobKind(Generic[Result]):
         """List the jobs that follow from the state."""
         raise NotImplementedError
 
-    async def build_order(self, caller: Caller, lease: Lease) -> object | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> object | None:
         """Return what the runner needs to know, or None if the job cannot begin after all. An agent is booked here."""
         raise NotImplementedError
 

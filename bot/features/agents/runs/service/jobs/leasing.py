@@ -147,9 +147,9 @@ class JobService:
         return leased
 
     async def describe_lease(self, caller: Caller, lease: Lease) -> types.LeasedJob | None:
-        """Return the job of ``lease`` with its order and its allowance, or None if it cannot begin."""
+        """Return the job of ``lease`` with its input and its allowance, or None if it cannot begin."""
         agent = await build_taker_caller(caller, lease.taker.agent)
-        if (order := await self._get_kind(lease).build_order(agent, lease)) is None:
+        if (job_input := await self._get_kind(lease).build_input(agent, lease)) is None:
             return None
         booking = find_job_booking(lease.token, caller.state)
         return types.LeasedJob(
@@ -157,7 +157,7 @@ class JobService:
             kind=lease.job.kind,
             subject=lease.job.subject,
             profile=lease.taker.profile,
-            order=types.JobOrder(_get_order_number(lease), to_plain(order)),
+            order=types.JobInput(_get_input_number(lease), to_plain(job_input)),
             seconds=booking.use.most_time / 1000 if booking else 0,
             dollars=compute_remaining(booking.use.most_cost, 0, MICROS_PER_DOLLAR) if booking else None,
         )
@@ -181,7 +181,7 @@ class JobService:
         lease.silent_checks = 0
         kind = self._get_kind(lease)
         is_recorded = False
-        if report.result is not None and report.order_number == _get_order_number(lease):
+        if report.result is not None and report.order_number == _get_input_number(lease):
             await self._record_use(caller, report, has_ended=False)  # The result may end the job.
             is_recorded = await kind.record_result(agent, lease, self._read_result(lease, report.result))
         await self._record_use(caller, report, has_ended=report.is_last)
@@ -195,10 +195,10 @@ class JobService:
                 posted.end(CrewFault.AGENT_FAILED if report.fault else CrewFault.AGENT_STOPPED, report.fault)
         if report.is_last or is_paused or not kind.is_wanted(agent, lease):
             return types.ReportResult(is_recorded=is_recorded)
-        order = None
-        if posted and posted.order_number != report.order_number:
-            order = types.JobOrder(posted.order_number, to_plain(posted.build_order()))
-        return types.ReportResult(may_go_on=True, is_recorded=is_recorded, order=order)
+        job_input = None
+        if posted and posted.input_number != report.order_number:
+            job_input = types.JobInput(posted.input_number, to_plain(posted.build_input()))
+        return types.ReportResult(may_go_on=True, is_recorded=is_recorded, order=job_input)
 
     async def _record_use(self, caller: Caller, report: types.ReportJob, *, has_ended: bool) -> None:
         if booking := find_job_booking(report.lease, caller.state):
@@ -220,8 +220,8 @@ class JobService:
             raise UserMistake(f"this is no result of the kind {lease.job.kind}: {str(error)[:200]}") from None
 
 
-def _get_order_number(lease: Lease) -> int:
-    return lease.posted.order_number if lease.posted else 1
+def _get_input_number(lease: Lease) -> int:
+    return lease.posted.input_number if lease.posted else 1
 
 
 def _is_agent_paused(caller: Caller, lease: Lease) -> bool:

@@ -34,7 +34,7 @@ from bot.state.feature_tables.merge_tests import (
     has_fault_since,
     list_tests_of_head,
 )
-from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
 from bot.state.feature_tables.repairs import find_issue_for_repair
 from bot.state.feature_tables.run_requests import find_script
@@ -47,15 +47,15 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         due_tests = map_due_tests(state)
-        for pull, (request, pinned, order) in due_tests.items():
+        for pull, (request, pinned, test_request) in due_tests.items():
             plan = pinned.test_plan
-            dependencies = [other for other, _ in order.heads[:-1]]
+            dependencies = [other for other, _ in test_request.heads[:-1]]
             job = describe_test_job(pull, plan.job_owner, state, dependencies)
             repository = str(state.repositories[pull.repo].snapshot.name)
             yield replace(
                 job,
                 commands=job.commands or TestedCommands(repository, plan.commands_digest),
-                version=repr((request.entry, order)),
+                version=repr((request.entry, test_request)),
                 # Without a runner, a merge goes on without the check of its files.
                 awaited_since=request.at if plan.profile else None,
             )
@@ -64,18 +64,18 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
             if profile and pinned.pull not in due_tests and not request.skips_tests(pinned):
                 yield replace(describe_test_job(pinned.pull, profile, state), readiness=Readiness.COMING)
 
-    async def build_order(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
         due = map_due_tests(caller.state).get(lease.item)
         if due is None:
             return None
-        request, pinned, order = due
-        number = max(request.entry, order.after)
-        return build_test_job(pinned, order, number, caller, script_task=_read_script_task(pinned, caller))
+        request, pinned, test_request = due
+        number = max(request.entry, test_request.after)
+        return build_test_job(pinned, test_request, number, caller, script_task=_read_script_task(pinned, caller))
 
     async def record_result(self, caller: Caller, lease: Lease, result: types.ReportMergeTest) -> bool:
         if result.files.repository_id != lease.item.repo:
             raise UserMistake(f"`files` must be those of the repository of {lease.job.subject}")
-        job = await self.build_order(caller, lease)
+        job = await self.build_input(caller, lease)
         if job is None or job.order != result.order or result.files.commits[-1] != job.heads[-1].commit:
             return False
         if result.outcome == "fault" and has_fault_since(lease.item, Index(job.order), caller.state):
@@ -107,7 +107,7 @@ def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
 
 
 def build_test_job(
-    pinned: PinnedPull, order: MergeTestOrder, number: int, caller: Caller, *, script_task: str | None = None
+    pinned: PinnedPull, test_request: MergeTestRequest, number: int, caller: Caller, *, script_task: str | None = None
 ) -> types.MergeTestJob:
     """Describe the test of ``pinned`` for its runner. ``number`` tells it from earlier ones."""
     state = caller.state
@@ -123,7 +123,9 @@ def build_test_job(
         profile=pinned.test_plan.job_owner,
         base=pinned.base,
         heads=tuple(
-            types.PullHead(other.repo, other.number, head) for other, head in order.heads if other.repo in caller.sees
+            types.PullHead(other.repo, other.number, head)
+            for other, head in test_request.heads
+            if other.repo in caller.sees
         ),
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
@@ -132,7 +134,7 @@ def build_test_job(
         keeps_pins=bool(pinned.rehearsal and pinned.rehearsal.do_old_pins_pass and not pinned.awaits_pins),
         awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
-        commits_before_plan=tuple(row for row in order.commits_before_plan if row[0] in caller.sees),
+        commits_before_plan=tuple(row for row in test_request.commits_before_plan if row[0] in caller.sees),
         takes_proof=True,
         judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),

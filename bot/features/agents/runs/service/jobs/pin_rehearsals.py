@@ -15,7 +15,7 @@ from bot.runner_api.merge_tests import MergeTestJob
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
-from bot.state.feature_tables.merges import MergeTestOrder, PinnedPull
+from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_rehearsal_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
@@ -47,13 +47,13 @@ class PinRehearsalJobs(MergeTestJobs):
                     version=repr((heads, find_last_test_entry(pull, state))),
                 )
 
-    async def build_order(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
         state = caller.state
         if (pinned := _find_due_rehearsal(lease.item, state)) is None:
             return None
         after = find_last_test_entry(pinned.pull, state)
-        order = MergeTestOrder(list_tried_heads(pinned.pull, pinned.head, state), after)
-        return build_test_job(pinned, order, after, caller)
+        test_request = MergeTestRequest(list_tried_heads(pinned.pull, pinned.head, state), after)
+        return build_test_job(pinned, test_request, after, caller)
 
 
 def _find_due_rehearsal(pull: IssueId, state: State) -> PinnedPull | None:

@@ -75,7 +75,7 @@ class PinJobs(JobKind[types.ReportPins]):
                 job = describe_pull_job(self.name, pinned.pull, coming.profile, state)
                 yield replace(job, readiness=Readiness.COMING)
 
-    async def build_order(self, caller: Caller, lease: Lease) -> types.PinJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> types.PinJob | None:
         due = _find_due_pins(lease.item, caller.state)
         return _build_job(lease.item, *due, caller) if due else None
 

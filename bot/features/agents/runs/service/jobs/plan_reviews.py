@@ -63,13 +63,13 @@ class PlanReviewJobs(JobKind[ModelReview]):
                     version=repr((heads, PLAN_REVIEWS.of(state).get(plan))),
                 )
 
-    async def build_order(self, caller: Caller, lease: Lease) -> PlanReviewJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> PlanReviewJob | None:
         pause = build_budget(caller.holder.agent, caller.state, caller.ports.now()).pause
         if lease.item.repo not in caller.sees or pause == ProfilePause():
             return None
         if find_job_booking(lease.token, caller.state) is None:
             await self._begin_review(caller, lease)
-        return await _build_order(caller, lease.item) if find_job_booking(lease.token, caller.state) else None
+        return await _build_input(caller, lease.item) if find_job_booking(lease.token, caller.state) else None
 
     async def _begin_review(self, caller: Caller, lease: Lease) -> None:
         """Book the review, or record why it cannot begin."""
@@ -160,8 +160,8 @@ def _was_reviewer_asked(heads: PullHeads, view: JobView) -> bool:
     )
 
 
-async def _build_order(caller: Caller, plan: IssueId) -> PlanReviewJob | None:
-    """Return the order of a booked review, unless its plan or its rights have changed since."""
+async def _build_input(caller: Caller, plan: IssueId) -> PlanReviewJob | None:
+    """Return the input of a booked review, unless its plan or its rights have changed since."""
     if (review := PLAN_REVIEWS.of(caller.state).get(plan)) is None:
         return None
     issues = await material.list_issues(caller, plan, review)

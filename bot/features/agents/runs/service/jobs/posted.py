@@ -1,4 +1,4 @@
-"""Passes orders and results between a runner and the part of the bot that has posted its job."""
+"""Passes inputs and results between a runner and the part of the bot that has posted its job."""
 
 from typing import Any
 
@@ -15,8 +15,8 @@ from bot.state.feature_tables.attempts import find_job_booking
 class PostedJobs(JobKind[Any]):
     """Serves the posted jobs of all kinds, so that a new one needs no class."""
 
-    async def build_order(self, caller: Caller, lease: Lease) -> object | None:
-        """Return the newest order. If the agent may not work now, the job fails, since a person waits for it."""
+    async def build_input(self, caller: Caller, lease: Lease) -> object | None:
+        """Return the newest input. If the agent may not work now, the job fails, since a person waits for it."""
         posted = lease.posted
         assert posted
         taker = lease.taker
@@ -29,7 +29,7 @@ class PostedJobs(JobKind[Any]):
         posted.agent = taker.agent
         posted.covered_repos = frozenset(caller.state.repositories) if taker.is_operators else taker.works
         posted.on_change()
-        return posted.build_order()
+        return posted.build_input()
 
     async def record_result(self, caller: Caller, lease: Lease, result: Any) -> bool:
         if lease.posted is None or not self.is_wanted(caller, lease):

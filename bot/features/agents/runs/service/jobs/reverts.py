@@ -31,7 +31,7 @@ class RevertJobs(JobKind[ReportRevert]):
             job = describe_pull_job(self.name, pull, drop.profile, state)
             yield replace(job, version=version, awaited_since=drop.at)
 
-    async def build_order(self, caller: Caller, lease: Lease) -> RevertJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> RevertJob | None:
         state = caller.state
         pull = lease.item
         if (revert := _map_next_reverts(state).get(pull)) is None:

@@ -22,7 +22,7 @@ from bot.state.feature_tables.merge_tests import (
     NamedFailures,
     find_last_user_test_entry,
 )
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, UserTestOrder
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, UserTestRequest
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.visibility import may_show_code
@@ -35,9 +35,11 @@ class UserTestJobs(JobKind[ReportUserTest]):
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         due_tests = _map_due_tests(state)
-        for pull, (request, order) in due_tests.items():
-            job = describe_user_job(pull, order.user, order.tester, (other for other, _ in order.heads), state)
-            yield replace(job, version=_format_version(request, order), awaited_since=request.at)
+        for pull, (request, test_request) in due_tests.items():
+            job = describe_user_job(
+                pull, test_request.user, test_request.tester, (other for other, _ in test_request.heads), state
+            )
+            yield replace(job, version=_format_version(request, test_request), awaited_since=request.at)
         for request, pinned in list_moving_pulls(state, view.now):
             user = next(
                 (user for user in pinned.outside_users if user.tester and user.repo in state.repositories), None
@@ -46,14 +48,17 @@ class UserTestJobs(JobKind[ReportUserTest]):
                 job = describe_user_job(pinned.pull, user.repo, user.tester, (), state)
                 yield replace(job, readiness=Readiness.COMING)
 
-    async def build_order(self, caller: Caller, lease: Lease) -> UserTestJob | None:
+    async def build_input(self, caller: Caller, lease: Lease) -> UserTestJob | None:
         state = caller.state
-        if (order := _find_leased_order(lease, state)) is None:
+        if (test_request := _find_leased_request(lease, state)) is None:
             return None
         stood_in = {
-            other for pull, head in order.heads for row in list_stand_ins(pull, head, state) for other in row.pulls
+            other
+            for pull, head in test_request.heads
+            for row in list_stand_ins(pull, head, state)
+            for other in row.pulls
         }
-        pulls = sorted(stood_in.union(pull for pull, _ in order.heads))
+        pulls = sorted(stood_in.union(pull for pull, _ in test_request.heads))
 
         def describe_repository(repo: RepoId) -> SiblingRepository:
             numbers = tuple(pull.number for pull in pulls if pull.repo == repo)
@@ -63,21 +68,21 @@ class UserTestJobs(JobKind[ReportUserTest]):
             pull_request=lease.job.subject,
             repository=describe_repository(lease.item.repo).repository,
             number=lease.item.number,
-            profile=order.tester,
-            user=describe_repository(order.user),
-            libraries=tuple(map(describe_repository, _list_shown_libraries(order, caller))),
-            heads=tuple(PullHead(pull.repo, pull.number, head) for pull, head in order.heads),
+            profile=test_request.tester,
+            user=describe_repository(test_request.user),
+            libraries=tuple(map(describe_repository, _list_shown_libraries(test_request, caller))),
+            heads=tuple(PullHead(pull.repo, pull.number, head) for pull, head in test_request.heads),
             has_unmoved_pins=bool(stood_in),
         )
 
     async def record_result(self, caller: Caller, lease: Lease, result: ReportUserTest) -> bool:
-        if (order := _find_leased_order(lease, caller.state)) is None:
+        if (test_request := _find_leased_request(lease, caller.state)) is None:
             return False
         pull = lease.item
-        repos = (order.user, *order.libraries)
+        repos = (test_request.user, *test_request.libraries)
         if result.outcome in ("passed", "failed"):
             files = tuple(MergedFiles(RepoId(row.repository_id), row.commits, row.tree or "") for row in result.files)
-            if [row.repo for row in files] != [order.user, *_list_shown_libraries(order, caller)]:
+            if [row.repo for row in files] != [test_request.user, *_list_shown_libraries(test_request, caller)]:
                 raise UserMistake("`files` must be those of the user and of each library, in the job's order")
         else:
             files = tuple(MergedFiles(repo, ()) for repo in repos)
@@ -95,27 +100,31 @@ class UserTestJobs(JobKind[ReportUserTest]):
         return True
 
 
-def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, UserTestOrder]]:
+def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, UserTestRequest]]:
     return {
-        pinned.pull: (request, order)
+        pinned.pull: (request, test_request)
         for _, request in sorted(MERGE_REQUESTS.of(state).items())
         for pinned in request.waiting_pulls
-        if pinned.note and (order := pinned.note.user_test)
-        if pinned.pull in state.items and order.user in state.repositories
-        if order.after == find_last_user_test_entry(order.user, state)
+        if pinned.note and (test_request := pinned.note.user_test)
+        if pinned.pull in state.items and test_request.user in state.repositories
+        if test_request.after == find_last_user_test_entry(test_request.user, state)
     }
 
 
-def _format_version(request: MergeRequest, order: UserTestOrder) -> str:
-    return repr((request.entry, order))
+def _format_version(request: MergeRequest, test_request: UserTestRequest) -> str:
+    return repr((request.entry, test_request))
 
 
-def _find_leased_order(lease: Lease, state: State) -> UserTestOrder | None:
-    """Return the order for which ``lease`` was given, if that is still due."""
+def _find_leased_request(lease: Lease, state: State) -> UserTestRequest | None:
+    """Return the request for which ``lease`` was given, if that is still due."""
     due = _map_due_tests(state).get(lease.item)
     return due[1] if due and _format_version(*due) == lease.job.version else None
 
 
-def _list_shown_libraries(order: UserTestOrder, caller: Caller) -> list[RepoId]:
+def _list_shown_libraries(test_request: UserTestRequest, caller: Caller) -> list[RepoId]:
     """List the libraries whose code may go to the runner, and into a checkout of the user."""
-    return [repo for repo in order.libraries if repo in caller.sees and may_show_code(caller.state, repo, order.user)]
+    return [
+        repo
+        for repo in test_request.libraries
+        if repo in caller.sees and may_show_code(caller.state, repo, test_request.user)
+    ]

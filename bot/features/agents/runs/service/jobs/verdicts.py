@@ -44,15 +44,15 @@ class VerdictJobs(JobKind[None]):
         for pull in sorted(pulls):
             if not is_agent_pull(pull, state) or pull.repo in busy_repos or is_awaiting_merge(pull, state):
                 continue
-            if order := _find_order(pull, view):
-                job = describe_pull_job(self.name, pull, order.profile, state)
-                yield replace(job, code=(), commands=None, version=repr(order))
+            if job_input := _find_input(pull, view):
+                job = describe_pull_job(self.name, pull, job_input.profile, state)
+                yield replace(job, code=(), commands=None, version=repr(job_input))
 
-    async def build_order(self, caller: Caller, lease: Lease) -> VerdictJob | None:
-        return _find_order(lease.item, build_view(caller))
+    async def build_input(self, caller: Caller, lease: Lease) -> VerdictJob | None:
+        return _find_input(lease.item, build_view(caller))
 
 
-def _find_order(pull: IssueId, view: JobView) -> VerdictJob | None:
+def _find_input(pull: IssueId, view: JobView) -> VerdictJob | None:
     state = view.state
     language = resolve_settings(state, state.repositories[pull.repo].snapshot).language
     description = view.get_stored_text(state.items[pull].body) or ""

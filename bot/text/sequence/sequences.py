@@ -4,12 +4,18 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from bot.text.order.arrows import ARROW, ARROW_OR_THEN
-from bot.text.order.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex, may_state_dependency
-from bot.text.order.names import PHASE_WORDS, OrderNodes, OrderPair, WorkNameIndex, read_section_kind_and_number
-from bot.text.order.sections import LineOrCellPassage, PlanSection
+from bot.text.sequence.arrows import ARROW, ARROW_OR_THEN
+from bot.text.sequence.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex, may_state_dependency
+from bot.text.sequence.names import (
+    PHASE_WORDS,
+    SequenceNodes,
+    SequencePair,
+    WorkNameIndex,
+    read_section_kind_and_number,
+)
+from bot.text.sequence.sections import LineOrCellPassage, PlanSection
 
-_IN_ORDER = compile_line_wrapped_regex(
+_IN_SEQUENCE = compile_line_wrapped_regex(
     rf"""\b(?:in (?:(?:this|that|the|following|given|listed|strict|dependency|execution|merge) ){{0,2}}
     (?:order|sequence)(?: of (?:exec|depend)\w+)?|sequential(?:ly)?|ordered(?: by dep\w+)?
     |one after (?:the other|another)|dans (?:cet |l['’])ordre|sequentiel\w*|l['’]une? apres l['’]autre)
@@ -26,7 +32,7 @@ _ENTRY_AFTER_PREVIOUS = compile_line_wrapped_regex(
     (?:previous(?: one| task| step| issue)?|(?:tache |etape )?precedente?)\)"""
 )
 _THEN_TITLE = compile_line_wrapped_regex(r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*")
-_ORDER_TITLE = compile_line_wrapped_regex(
+_SEQUENCE_TITLE = compile_line_wrapped_regex(
     r"""(?:[\W\d]*|[\w -]{1,40}\()
     (?:(?:suggested|recommended|execution|implementation|merge|work|build|rollout|dependency) )*
     (?:order|ordering|sequence|sequencing|ordre)
@@ -42,7 +48,7 @@ _WORK_WORDS = compile_line_wrapped_regex(
 _UNNUMBERED_PHASE_WORD = compile_line_wrapped_regex(rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))")
 
 
-class SequentialOrderReader:
+class StepSequenceReader:
     """Reads the statements of one text that work is done in sequence. Each sequence counts once, however
     often it is stated.
     """
@@ -64,11 +70,11 @@ class SequentialOrderReader:
             for earlier, later in pairwise(child for child in section.children if child.work)
         }
 
-    def read_order_pairs(self, passage: LineOrCellPassage) -> Iterator[OrderPair]:
+    def read_sequence_pairs(self, passage: LineOrCellPassage) -> Iterator[SequencePair]:
         """Return each two consecutive steps of the sequence that ``passage`` states, as a pair of earlier and
         later work.
         """
-        steps = self._read_comma_separated_order(passage)
+        steps = self._read_comma_separated_sequence(passage)
         if len(steps) > 1:
             return pairwise(steps)
         steps = []
@@ -80,11 +86,11 @@ class SequentialOrderReader:
                 steps.append(nodes)
         return pairwise(steps)
 
-    def _read_comma_separated_order(self, passage: LineOrCellPassage) -> list[OrderNodes]:
+    def _read_comma_separated_sequence(self, passage: LineOrCellPassage) -> list[SequenceNodes]:
         """Read the steps of a line such as "Order: #3, #2". They need not follow the order of the list."""
         label, _, enumeration = passage.text.partition(":")
-        is_order = _ORDER_TITLE.fullmatch(label) or _IN_ORDER.search(label)
-        if not is_order or _NEGATION.search(passage.text) or passage.section.entry is not None:
+        is_sequence = _SEQUENCE_TITLE.fullmatch(label) or _IN_SEQUENCE.search(label)
+        if not is_sequence or _NEGATION.search(passage.text) or passage.section.entry is not None:
             return []
         if ARROW_OR_THEN.search(enumeration) or _PARALLEL.search(enumeration):
             return []
@@ -95,7 +101,7 @@ class SequentialOrderReader:
                 steps.append(groups[0].nodes)
         return steps
 
-    def _find_work_of_section(self, section: PlanSection) -> OrderNodes:
+    def _find_work_of_section(self, section: PlanSection) -> SequenceNodes:
         """Return the entries in ``section``, or else the first work that its title names."""
         if section.work:
             return tuple(section.work)
@@ -111,22 +117,22 @@ class SequentialOrderReader:
             return ()
         if ARROW_OR_THEN.search(passage.text) and len(self._names.find_work_name_groups(passage.text)) > 1:
             return ()  # "In this order: #3, then #2" is not about the order of the list.
-        if passage.is_title and _ORDER_TITLE.fullmatch(passage.text):
+        if passage.is_title and _SEQUENCE_TITLE.fullmatch(passage.text):
             return [child for child in section.children if child.number or _is_phase(child)]
         for sentence in SENTENCE_END.split(passage.text):
-            order_phrase = _IN_ORDER.search(sentence) or _AFTER_PREVIOUS.search(sentence)
+            sequence_phrase = _IN_SEQUENCE.search(sentence) or _AFTER_PREVIOUS.search(sentence)
             if (
-                order_phrase is None
-                or _NEGATION.search(sentence, 0, order_phrase.start())
-                or _WITHIN.search(sentence, 0, order_phrase.end())
+                sequence_phrase is None
+                or _NEGATION.search(sentence, 0, sequence_phrase.start())
+                or _WITHIN.search(sentence, 0, sequence_phrase.end())
             ):
                 continue
-            if order_phrase.re is _AFTER_PREVIOUS:
+            if sequence_phrase.re is _AFTER_PREVIOUS:
                 return (self._previous_phase[section], section) if section in self._previous_phase else ()
             if phase := _UNNUMBERED_PHASE_WORD.search(sentence):
                 kind = phase[1].lower()
                 return self._return_sections_once_per_key(kind, self._phases_by_kind[kind] or section.children)
-            if _WORK_WORDS.search(sentence) or sentence.endswith(("(", ", "), 0, order_phrase.start()):
+            if _WORK_WORDS.search(sentence) or sentence.endswith(("(", ", "), 0, sequence_phrase.start()):
                 if self._lists_dependencies(section):
                     return ()
                 return self._return_sections_once_per_key(section, section.children)

@@ -4,14 +4,14 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.basics.vocabulary import IssueId
-from bot.text.order.implied_order import TaskOrder
+from bot.text.sequence.implied_sequence import TaskSequence
 from bot.work.graph import find_reachable
 
 LineGroup = tuple[int, ...]
 """The offsets of the plan lines that make up one issue. A line that has an open issue already is a group of its own."""
 
 
-class LineOrder:
+class LineSequence:
     """The dependency graph among groups of plan lines, each of which stands for one issue.
 
     ``groups`` are the issues to propose. ``items`` has the open issues that lines have already, by the lines'
@@ -21,7 +21,7 @@ class LineOrder:
     def __init__(
         self,
         groups: Sequence[LineGroup],
-        order: TaskOrder,
+        sequence: TaskSequence,
         items: Mapping[int, Sequence[IssueId]],
         likely_done: Collection[LineGroup] = (),
     ) -> None:
@@ -35,11 +35,11 @@ class LineOrder:
         for group in {*all_groups}.difference(likely_done):
             for start in group:
                 self._groups_by_line[start].add(group)
-        self._predecessors = {group: self._find_open_predecessors(group, order.stated) for group in all_groups}
+        self._predecessors = {group: self._find_open_predecessors(group, sequence.stated) for group in all_groups}
         for group in groups:
             # The nearest come first, since they mostly wait for the others.
             reached = self.collect_with_dependencies(self._predecessors[group])
-            for earlier in sorted(self._find_open_predecessors(group, order.usual), reverse=True):
+            for earlier in sorted(self._find_open_predecessors(group, sequence.usual), reverse=True):
                 if earlier not in reached and group not in (
                     needed_by_earlier := self.collect_with_dependencies([earlier])
                 ):

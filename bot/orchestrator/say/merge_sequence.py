@@ -38,7 +38,7 @@ class MergeStep:
 
 
 @dataclass(frozen=True, slots=True)
-class MergeOrder:
+class MergeSequence:
     """The order in which a set of pull requests can merge, and what stops those that cannot."""
 
     free: tuple[MergeStep, ...]
@@ -51,19 +51,19 @@ class MergeOrder:
     """The dependency cycles that are partly merged."""
 
 
-def compute_merge_order_around(item: IssueId, audience: Audience) -> MergeOrder:
+def compute_merge_sequence_around(item: IssueId, audience: Audience) -> MergeSequence:
     """Return the merge order of a pull request and its dependents, or of the pull requests that work on an issue.
 
     The dependencies of all these are always included.
     """
     work = audience.work
     list_successors = _list_waiting_items if is_pull(item, audience) else list_contributing_items
-    return compute_merge_order([item, *find_reachable(item, partial(list_successors, work=work))], audience)
+    return compute_merge_sequence([item, *find_reachable(item, partial(list_successors, work=work))], audience)
 
 
-def compute_merge_order(
+def compute_merge_sequence(
     items: Iterable[IssueId], audience: Audience, rank: ItemSortKey = lambda item: item
-) -> MergeOrder:
+) -> MergeSequence:
     """Return the merge order of ``items`` and their dependencies. ``rank`` sorts those that can merge at the
     same time.
     """
@@ -79,7 +79,7 @@ def compute_merge_order(
     stopped.sort(key=lambda step: _waits_only_for_open_pulls(step, audience))
     cycles = find_cycles(blocked_items, lambda item: blocked_items.intersection(steps[item].first))
     pulls = filter(lambda item: is_pull(item, audience), steps)
-    return MergeOrder(
+    return MergeSequence(
         free=free,
         stopped=tuple(stopped),
         circles=tuple(islice(cycles, MAX_REPORTED_CYCLES)),

@@ -4,8 +4,14 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import OrderNodes, OrderPair, WorkNameGroup, WorkNameIndex, read_section_kind_and_number
-from bot.text.order.sections import LineOrCellPassage, PlanSection
+from bot.text.sequence.names import (
+    SequenceNodes,
+    SequencePair,
+    WorkNameGroup,
+    WorkNameIndex,
+    read_section_kind_and_number,
+)
+from bot.text.sequence.sections import LineOrCellPassage, PlanSection
 
 
 def compile_line_wrapped_regex(pattern: str) -> re.Pattern[str]:
@@ -23,7 +29,7 @@ _BEFORE_PHRASE = compile_line_wrapped_regex(
     r"""\b(?:before|(?:un)?blocks?|unlocks?|gates|precedes?|prerequis(?:ites?)? (?:for|pour)
     |avant|(?:de)?bloque(?:nt)?)\b"""
 )
-_ORDER_PHRASE = compile_line_wrapped_regex(
+_SEQUENCE_PHRASE = compile_line_wrapped_regex(
     rf"""(?:(?P<after>{AFTER_PHRASE.pattern})|{_BEFORE_PHRASE.pattern})
     [ :({{]*(?:(?:the|all|both|of|completion|starting|commencer|la|le|les|que|fin|de) |l['’])*"""
 )
@@ -43,7 +49,7 @@ _TRAILING_NEGATION = compile_line_wrapped_regex(
 )
 _TEXT_AFTER_ENTRY_NUMBER = compile_line_wrapped_regex(r" ?(?:$|[,;.)(—–]|(?:is|are|has|lands|est|sont)\b)")
 """Matches what may follow a bare number that names an entry. The number in "After 2 days" names none."""
-_OPTIONAL_ORDER = compile_line_wrapped_regex(
+_OPTIONAL_SEQUENCE = compile_line_wrapped_regex(
     r"\b(?:can|may|could|peut|peuvent) (?!not )[^,;]{0,30}\b(?:before|avant)\b|before or after|avant ou apres"
 )
 _RELATIVE_CLAUSE_START = compile_line_wrapped_regex(r" |,? (?:which|qui) ")
@@ -60,15 +66,15 @@ _BEFORE_SUBJECT = compile_lazily(r"(?:[^:]{0,40}:)?\W*(?:[Ii]l faut )?(?:\w+\W+)
 
 def may_state_dependency(text: str) -> bool:
     """Return whether :func:`read_dependency_phrases` may find anything in ``text``, which must have no accents."""
-    return bool(_ORDER_PHRASE.search(text) or _NOT_UNTIL.search(text))
+    return bool(_SEQUENCE_PHRASE.search(text) or _NOT_UNTIL.search(text))
 
 
-def read_dependency_phrases(passage: LineOrCellPassage, names: WorkNameIndex) -> Iterator[OrderPair]:
+def read_dependency_phrases(passage: LineOrCellPassage, names: WorkNameIndex) -> Iterator[SequencePair]:
     """Yield a pair of earlier and later work for each phrase in ``passage`` that puts work before or after
     other work.
     """
     for sentence in _list_clauses_except_questions_and_permissions(passage):
-        relations = [*_ORDER_PHRASE.finditer(sentence)]
+        relations = [*_SEQUENCE_PHRASE.finditer(sentence)]
         groups = names.find_work_name_groups(sentence, passage.section) if relations else []
         for relation in relations:
             object_group = next((group for group in groups if group.begin == relation.end()), None)
@@ -84,10 +90,10 @@ def read_dependency_phrases(passage: LineOrCellPassage, names: WorkNameIndex) ->
 
 def find_dependencies_on_missing_tasks(
     passage: LineOrCellPassage, names: WorkNameIndex
-) -> Iterator[tuple[OrderNodes, str]]:
+) -> Iterator[tuple[SequenceNodes, str]]:
     """Yield the work that is said to wait for a task which the plan lacks, together with the name of that task."""
     for sentence in _list_clauses_except_questions_and_permissions(passage):
-        relations = [*_ORDER_PHRASE.finditer(sentence)]
+        relations = [*_SEQUENCE_PHRASE.finditer(sentence)]
         for relation in relations:
             if not relation["after"] or _TRAILING_NEGATION.search(sentence, 0, relation.start()):
                 continue
@@ -108,7 +114,7 @@ def _is_dotted_task_number(name: re.Match[str]) -> bool:
 def _list_clauses_except_questions_and_permissions(passage: LineOrCellPassage) -> Iterator[str]:
     """Yield the clauses of ``passage``, except questions and those that only permit an order ("may start before")."""
     for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
-        if not (sentence.endswith("?") or _OPTIONAL_ORDER.search(sentence)):
+        if not (sentence.endswith("?") or _OPTIONAL_SEQUENCE.search(sentence)):
             yield sentence
 
 
@@ -117,7 +123,7 @@ def _split_clauses(text: str) -> Iterator[str]:
         sentence = _THEN_START.sub(r"\g<first> is done, \g<work>", raw_sentence)
         begin = 0
         for separator in _SEPARATOR_BEFORE_NEW_SUBJECT.finditer(sentence):
-            if _ORDER_PHRASE.search(sentence, begin, separator.start()):
+            if _SEQUENCE_PHRASE.search(sentence, begin, separator.start()):
                 yield sentence[begin : separator.start()]
                 begin = separator.end()
         yield sentence[begin:]
@@ -129,7 +135,7 @@ def _find_work_that_is_subject_of_phrase(
     relations: Sequence[re.Match[str]],
     relation: re.Match[str],
     groups: Sequence[WorkNameGroup],
-) -> OrderNodes:
+) -> SequenceNodes:
     """Return the work that is the subject of ``relation``: the line's own work, a name beside it, or the
     enclosing entry or phase.
     """

@@ -5,9 +5,9 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.dependency_phrases import AFTER_PHRASE
 from bot.text.plan.steps import is_postponed
 from bot.text.relations import strip_accents
+from bot.text.sequence.dependency_phrases import AFTER_PHRASE
 from bot.text.units.layout import Block, PlanLayout
 from bot.text.units.names import SectionKind, SectionName, list_section_names
 from bot.text.units.unit import Unit
@@ -37,11 +37,11 @@ _NARRATION = compile_lazily(r"\W*(?:after|apres) [^:]*[0-9],? (?:the|an?|we|it|l
 _EVERYTHING = compile_lazily(r"\b(?:all|every|tou(?:te)?s)\b", re.IGNORECASE)
 
 
-def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
+def arrange_units(units: Sequence[Unit], layout: PlanLayout) -> None:
     """Set what each of ``units`` waits for. Two that name the same file never run side by side."""
-    stated = _StatedOrderReader(units, layout).read_needs()
+    stated = _StatedSequenceReader(units, layout).read_needs()
     lines_of_units = {number for unit in units for number in unit.lines}
-    is_any_order = any(
+    is_any_sequence = any(
         _ALL_PARALLEL.match(strip_accents(block.words)) for block in layout.blocks if block.first not in lines_of_units
     )
     files = {unit: find_named_files(layout.join_lines(unit.lines - unit.attached)) for unit in units}
@@ -49,10 +49,10 @@ def order_units(units: Sequence[Unit], layout: PlanLayout) -> None:
     beside: list[Unit] = []
     for unit in units:
         block = layout.block_at[unit.first]
-        if not (beside and (is_any_order or runs_beside(block, layout.block_at[beside[-1].first]))):
+        if not (beside and (is_any_sequence or runs_beside(block, layout.block_at[beside[-1].first]))):
             earlier += beside
             beside = []
-        unit.states_order = unit in stated
+        unit.states_sequence = unit in stated
         unit.after = [*stated.get(unit, earlier)]
         unit.always_after = [other for other in (*earlier, *beside) if files[unit] & files[other]]
         if any(_NARRATION.match(strip_accents(inner.words)) for inner in block.below):
@@ -84,7 +84,7 @@ def _list_own_names(block: Block) -> Iterator[SectionName]:
     yield from (name for name in names if name.kind is SectionKind.STORY)
 
 
-class _StatedOrderReader:
+class _StatedSequenceReader:
     """Reads lines such as "Depends on: Task 2" in a unit, and "Story 2: depends on US1" outside."""
 
     def __init__(self, units: Sequence[Unit], layout: PlanLayout) -> None:

@@ -5,7 +5,7 @@ from itertools import permutations
 import pytest
 
 from bot.features.pulls.ci.base_comparison import rank_run
-from bot.features.pulls.ci.commit_order import list_own_commits, place_on_default_branch
+from bot.features.pulls.ci.commit_sequence import list_own_commits, place_on_default_branch
 from bot.github.files.comparison import ComparedCommit
 from bot.github.objects import parse_shape
 from bot.record.snapshots import RunKind, RunSnapshot

@@ -4,8 +4,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
-from bot.text.order.sections import LineOrCellPassage
+from bot.text.sequence.names import SequenceNodes, SequencePair, WorkNameIndex
+from bot.text.sequence.sections import LineOrCellPassage
 
 _FILE = compile_lazily(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
 _PATH = compile_lazily(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
@@ -32,7 +32,7 @@ class DependencyCellReader:
                 for path in _PATH.findall(passage.text):
                     self._paths_by_file_name[path.rpartition("/")[2]].append((path, position))
 
-    def read_order_pairs(self, passage: LineOrCellPassage) -> Iterator[OrderPair]:
+    def read_sequence_pairs(self, passage: LineOrCellPassage) -> Iterator[SequencePair]:
         """Yield a pair of earlier and later work for each dependency that the cell ``passage`` lists.
 
         A cell that offers a choice with "or" gives none.
@@ -45,7 +45,7 @@ class DependencyCellReader:
             if nodes and position not in nodes:
                 yield nodes, (position,)
 
-    def _resolve_dependency(self, words: str, passage: LineOrCellPassage) -> OrderNodes:
+    def _resolve_dependency(self, words: str, passage: LineOrCellPassage) -> SequenceNodes:
         """Return the work that ``words`` name, by a leading name such as ``A1``, or else by a file or a title."""
         if "#" not in words and not _PATH.fullmatch(words):
             groups = self._names.find_work_name_groups(words, passage.section)
@@ -53,7 +53,7 @@ class DependencyCellReader:
                 return groups[0].nodes
         return self.find_rows_by_file_or_title(words, passage)
 
-    def find_rows_by_file_or_title(self, words: str, passage: LineOrCellPassage) -> OrderNodes:
+    def find_rows_by_file_or_title(self, words: str, passage: LineOrCellPassage) -> SequenceNodes:
         """Return the rows that ``words`` name, either as the path of a file in their title or as their whole title."""
         position = passage.section.entry
         if position is None or not words or "#" in words:

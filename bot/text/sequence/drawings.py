@@ -9,9 +9,9 @@ Work flows to the right and down:
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.text.entries import OrderNode
+from bot.text.entries import SequenceNode
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
+from bot.text.sequence.names import SequenceNodes, SequencePair, WorkNameIndex
 
 GridPoint = tuple[int, int]
 """A row and a column of the drawing, or a step from one cell to the next."""
@@ -32,7 +32,7 @@ _REMARK_AFTER_NAME = compile_lazily(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
 """Matches the words after a name, which belong to the same node."""
 
 
-def read_order_from_ascii_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+def read_sequence_from_ascii_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, SequencePair]]:
     """Yield the earlier and later work that each drawn line across several rows connects, with the index of
     its last row.
 
@@ -52,8 +52,8 @@ def read_order_from_ascii_drawing(rows: Sequence[str], names: WorkNameIndex) -> 
     for start in strokes:
         if start in visited:
             continue
-        earlier: list[OrderNode] = []
-        later: list[OrderNode] = []
+        earlier: list[SequenceNode] = []
+        later: list[SequenceNode] = []
         reached_rows = set[int]()
         for cell, step in _follow_drawn_line_to_its_ends(start, strokes, visited):
             if nodes := _find_work_at_end_of_drawn_line(cell, step, work_by_cell):
@@ -66,9 +66,9 @@ def read_order_from_ascii_drawing(rows: Sequence[str], names: WorkNameIndex) -> 
             yield max(reached_rows), (tuple(earlier), tuple(later))
 
 
-def _map_grid_cells_to_named_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, OrderNodes]:
+def _map_grid_cells_to_named_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, SequenceNodes]:
     """Map each cell of the drawing that a name occupies to the work that the name means."""
-    work_by_cell: dict[GridPoint, OrderNodes] = {}
+    work_by_cell: dict[GridPoint, SequenceNodes] = {}
     for index, row in enumerate(rows):
         for words in re.finditer(r"\S+(?: \S+)*", row):  # Two blanks separate columns.
             for group in names.find_work_name_groups(words[0]):
@@ -103,8 +103,8 @@ def _follow_drawn_line_to_its_ends(
 
 
 def _find_work_at_end_of_drawn_line(
-    cell: GridPoint, step: GridPoint, work_by_cell: dict[GridPoint, OrderNodes]
-) -> OrderNodes:
+    cell: GridPoint, step: GridPoint, work_by_cell: dict[GridPoint, SequenceNodes]
+) -> SequenceNodes:
     """Return the work at the end of a drawn line. Neighbouring cells count too, since drawings are often off
     by a column.
     """

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
-from bot.text.order.sections import PlanSection
+from bot.text.sequence.names import SequenceNodes, SequencePair, WorkNameIndex
+from bot.text.sequence.sections import PlanSection
 
 ARROW = compile_lazily(
     r"(?<![-=─—–<])(?:[-=─—–]{1,99}[>►▶→]|[→⟶⇒⟹⇨↦➔➜➝➞➡►]|:arrow_right:"
@@ -21,11 +21,11 @@ _COMMA_BETWEEN_CHAINS = compile_lazily(r"([→>►⇒] ?[\w/#.-]+),(?= [\w/#.-]+
 _CLAUSE_END = compile_lazily(r"[:;.](?: |$)")
 
 
-def read_order_from_arrows(
-    text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, about_order: bool
-) -> Iterator[OrderPair]:
+def read_sequence_from_arrows(
+    text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, about_sequence: bool
+) -> Iterator[SequencePair]:
     """Yield the earlier and the later work for each arrow in ``text``. Bare numbers count only if the text is
-    ``about_order``.
+    ``about_sequence``.
     """
     if not ARROW_OR_THEN.search(text):
         return
@@ -37,23 +37,23 @@ def read_order_from_arrows(
     ends = [*(arrow.start() for arrow in arrows), len(text)]
     # An entry's own words often have arrows that mean a change: "#2 Rename a → b (#3)".
     is_strict = nearby_section is not None and nearby_section.entry is not None
-    left: OrderNodes = ()
+    left: SequenceNodes = ()
     for index, arrow in enumerate(arrows):
         before = text[begins[index] : ends[index]]
         after = text[begins[index + 1] : ends[index + 1]]
         preceding_work = _find_work_named_before_arrow(
-            before, names, nearby_section, allow_bare_names=about_order, strict=is_strict
+            before, names, nearby_section, allow_bare_names=about_sequence, strict=is_strict
         )
         # A chain goes on through a step that names no work: "#2 → review → #3".
         left = preceding_work or (() if is_strict or _CLAUSE_END.search(before) else left)
-        right = _find_work_named_after_arrow(after, names, nearby_section, allow_bare_names=about_order)
+        right = _find_work_named_after_arrow(after, names, nearby_section, allow_bare_names=about_sequence)
         if left and right:
             yield (right, left) if arrow["back"] else (left, right)
 
 
 def _find_work_named_before_arrow(
     text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, allow_bare_names: bool, strict: bool
-) -> OrderNodes:
+) -> SequenceNodes:
     """Find the work that ``text`` ends with."""
     groups = [
         group for group in names.find_work_name_groups(text, nearby_section) if allow_bare_names or not group.is_bare
@@ -65,7 +65,7 @@ def _find_work_named_before_arrow(
 
 def _find_work_named_after_arrow(
     text: str, names: WorkNameIndex, nearby_section: PlanSection | None, *, allow_bare_names: bool
-) -> OrderNodes:
+) -> SequenceNodes:
     """Find the work that ``text`` begins with."""
     groups = [
         group for group in names.find_work_name_groups(text, nearby_section) if allow_bare_names or not group.is_bare

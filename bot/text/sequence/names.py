@@ -8,11 +8,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from bot.text.entries import OrderNode
+from bot.text.entries import SequenceNode
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
-from bot.text.order.sections import PlanSection
 from bot.text.relations import GrammarSettings, normalize_words
+from bot.text.sequence.sections import PlanSection
 
 PHASE_WORDS = "phase|wave|stage|track|milestone|sprint|batch|lot|vague|jalon"
 _STEP_WORDS = "step|task|row|item|etape|tache|ligne"
@@ -39,8 +39,8 @@ _MAX_SECTIONS_PER_LABEL = 50
 _MAX_RANGE_LENGTH = 50
 """The maximum number of items between the two ends of a range."""
 
-OrderNodes = tuple[OrderNode, ...]
-OrderPair = tuple[OrderNodes, OrderNodes]
+SequenceNodes = tuple[SequenceNode, ...]
+SequencePair = tuple[SequenceNodes, SequenceNodes]
 """The work that comes earlier, and the work that comes later."""
 SectionLabel = tuple[str, str]
 """The kind and the number that name a section, such as ``("phase", "2")``. The kind is empty for ``A1`` and
@@ -52,7 +52,7 @@ for a bare number.
 class WorkNameGroup:
     """A list of names at ``text[begin:end]``, such as "A1, A2 and #7", with the work that they mean."""
 
-    nodes: OrderNodes
+    nodes: SequenceNodes
     begin: int
     end: int
     is_bare: bool
@@ -126,7 +126,7 @@ class WorkNameIndex:
             for number, entry in enumerate(entries, first_number):
                 self._sections_by_label.setdefault(("", str(number)), [entry])
 
-    def find_work_by_title(self, words: str) -> OrderNodes:
+    def find_work_by_title(self, words: str) -> SequenceNodes:
         """Return the work of the section whose title is exactly ``words``, or nothing unless there is exactly
         one such section.
         """
@@ -186,7 +186,7 @@ class WorkNameIndex:
             if any(section.level > 1 for section in sections)
         }
 
-    def _resolve_name(self, name: re.Match[str], kind: str, nearby_section: PlanSection | None) -> OrderNodes:
+    def _resolve_name(self, name: re.Match[str], kind: str, nearby_section: PlanSection | None) -> SequenceNodes:
         """Return the item or the entries that ``name`` means, or nothing if it is unknown or ambiguous."""
         if name["item"]:
             mention = parse_single_item_reference(name["item"], 0, self._grammar)
@@ -202,7 +202,7 @@ class WorkNameIndex:
         return tuple(position for section in sections for position in section.work)
 
 
-def _list_work_between_range_ends(first: OrderNode, last: OrderNode) -> Sequence[OrderNode]:
+def _list_work_between_range_ends(first: SequenceNode, last: SequenceNode) -> Sequence[SequenceNode]:
     """List the entries inside a range such as "A1–A4", or the items inside "#1–#4"."""
     if isinstance(first, int) and isinstance(last, int):
         return range(first + 1, last)

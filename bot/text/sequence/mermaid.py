@@ -7,8 +7,8 @@ from functools import cache
 from itertools import chain, islice, product
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.order.dependency_phrases import AFTER_PHRASE
-from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
+from bot.text.sequence.dependency_phrases import AFTER_PHRASE
+from bot.text.sequence.names import SequenceNodes, SequencePair, WorkNameIndex
 
 MAX_EDGES = 500
 """The maximum number of edges that are read. It is Mermaid's own default limit."""
@@ -22,7 +22,7 @@ _NON_ORDERING_LABEL = compile_lazily(r"relat|option|parall|part of|contains|\bse
 _ISSUE_NUMBER_KEY = compile_lazily(r"(?i:i|issue|n)?_?([0-9]+)")
 
 
-def read_order_from_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+def read_sequence_from_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, SequencePair]]:
     """Yield the earlier and later work of each edge, with the index of the edge's row. Other kinds of
     diagrams state no order.
     """
@@ -32,7 +32,7 @@ def read_order_from_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iter
     members = _read_subgraph_members(rows)
 
     @cache
-    def find_work_for_node_key(key: str) -> OrderNodes:
+    def find_work_for_node_key(key: str) -> SequenceNodes:
         inner = (_resolve_node_to_plan_work(member, labels.get(member, ""), names) for member in members.get(key, ()))
         return tuple(chain(*inner)) or _resolve_node_to_plan_work(key, labels.get(key, ""), names)
 
@@ -83,7 +83,7 @@ def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:
                     yield index, earlier.strip(), later.strip()
 
 
-def _resolve_node_to_plan_work(key: str, label: str, names: WorkNameIndex) -> OrderNodes:
+def _resolve_node_to_plan_work(key: str, label: str, names: WorkNameIndex) -> SequenceNodes:
     """Return the work that a node means, trying a name in its label, then the label as a title, and then the
     node's key.
     """

@@ -16,10 +16,10 @@ from bot.text.markdown.lists import (
     render_piece_as_plain_text,
 )
 from bot.text.mentions import find_line_mentions
-from bot.text.order.ids import expand_abbreviated_id_lists
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import GrammarSettings, strip_accents
 from bot.text.sentences.tables import find_column_index, group_cells_into_tables
+from bot.text.sequence.ids import expand_abbreviated_id_lists
 
 MAX_PASSAGE_CHARS = 1_000
 """The maximum number of code points of a line that are searched for an order."""

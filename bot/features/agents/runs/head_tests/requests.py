@@ -1,4 +1,4 @@
-"""Records which head of a pull request is to be tested. An order says that GitHub has vouched for its author."""
+"""Records which head of a pull request is to be tested. A request says that GitHub has vouched for its author."""
 
 from collections.abc import Iterator
 
@@ -17,7 +17,7 @@ from bot.record.inbound import FeatureInbound, Inbound, ItemWritten
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.branches import BranchesObserved, find_base, is_same_base
-from bot.state.feature_tables.merge_tests import HEAD_TEST_ORDERS, HeadTestOrder, has_changed_base
+from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest, has_changed_base
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -35,7 +35,7 @@ class TrustedHeadSeen(FeatureDetail):
     asked_at: Instant | None = None
     """If a person has asked for its test, GitHub's time of the pull request's last change."""
     new_branches: Branches | None = None
-    """The branches that GitHub has shown, if the base among them is new to ecos or to the last order."""
+    """The branches that GitHub has shown, if the base among them is new to ecos or to the last request."""
 
 
 @kind("head-test-asked")
@@ -47,17 +47,17 @@ class HeadTestAsked(FeatureInbound):
 
 
 @kind("head-test-ordered")
-class HeadTestOrdered(Fact):
-    """The pull request ``item`` has this order now, in place of any earlier one."""
+class HeadTestRequested(Fact):
+    """The pull request ``item`` has this request now, in place of any earlier one."""
 
     item: IssueId
-    order: HeadTestOrder
+    order: HeadTestRequest
 
 
 def find_new_branches(pull: IssueId, shown: Branches | None, state: State) -> Branches | None:
-    """Return ``shown`` if its base is not the one that ecos has read, or that the last order of ``pull`` is for."""
-    order = HEAD_TEST_ORDERS.of(state).get(pull)
-    known_bases = (find_base(pull, state), order.base if order else None)
+    """Return ``shown`` if its base is not the one that ecos has read, or that the last request of ``pull`` is for."""
+    test_request = HEAD_TEST_REQUESTS.of(state).get(pull)
+    known_bases = (find_base(pull, state), test_request.base if test_request else None)
     return shown if shown and not all(is_same_base(shown.base, base) for base in known_bases) else None
 
 
@@ -70,9 +70,9 @@ def is_push_to_test(written: ItemWritten, state: State) -> bool:
         return False
     if find_new_branches(pull, written.branches, state):
         return True
-    order = HEAD_TEST_ORDERS.of(state).get(pull)
-    if order and order.has_check:
-        return order.head != written.head
+    test_request = HEAD_TEST_REQUESTS.of(state).get(pull)
+    if test_request and test_request.has_check:
+        return test_request.head != written.head
     # A run of CI may have named the commit first, and gives it no time.
     return state.head_commits.get(pull) != written.head or not state.head_reported_at.get(pull)
 
@@ -87,15 +87,15 @@ async def _gather_trust(asked: GatherRequest, asking: GatherSources) -> Gathered
     return ((seen,) if is_trusted else ()), ()
 
 
-def order_head_test(inbound: Inbound, situation: Situation) -> Decision:
+def request_head_test(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, HeadTestAsked):
-        return Decision((*_list_order_facts(inbound.seen, situation), TerminalCommandAnswered(())))
+        return Decision((*_list_request_facts(inbound.seen, situation), TerminalCommandAnswered(())))
     heads = situation.observed.details.get_all(TrustedHeadSeen)
-    facts = tuple(fact for seen in heads for fact in _list_order_facts(seen, situation))
+    facts = tuple(fact for seen in heads for fact in _list_request_facts(seen, situation))
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[Fact]:
+def _list_request_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[Fact]:
     state = situation.known
     pull = seen.item
     if pull not in state.items or not state.items[pull].is_open_pull:
@@ -109,7 +109,7 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
     if is_fresh and seen.new_branches and seen.new_branches.base != base:
         base = seen.new_branches.base
         yield BranchesObserved(pull, seen.new_branches)
-    earlier = HEAD_TEST_ORDERS.of(state).get(pull)
+    earlier = HEAD_TEST_REQUESTS.of(state).get(pull)
     is_asked = seen.asked_at is not None
     # A late webhook may show a base that the pull request has left since.
     is_base_new = seen.new_branches is not None and (earlier is None or earlier.base != base)
@@ -117,7 +117,7 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
     if not head or (is_ordered and not is_asked):
         return
     is_hurried = is_ordered and is_head_test_due(pull, state)
-    order = HeadTestOrder(
+    test_request = HeadTestRequest(
         head=head,
         at=situation.now,
         is_asked=is_asked,
@@ -127,7 +127,7 @@ def _list_order_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator[F
         base=base,
         has_new_base=is_base_new or has_changed_base(pull, head, state),
     )
-    yield HeadTestOrdered(pull, order)
+    yield HeadTestRequested(pull, test_request)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -135,13 +135,13 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _store_order(branch: State, fact: HeadTestOrdered, index: Index, now: Instant) -> None:
-    HEAD_TEST_ORDERS.put(branch, fact.item, replace(fact.order, entry=fact.order.entry or index), index)
+def _store_request(branch: State, fact: HeadTestRequested, index: Index, now: Instant) -> None:
+    HEAD_TEST_REQUESTS.put(branch, fact.item, replace(fact.order, entry=fact.order.entry or index), index)
 
 
 NEEDS = DecisionNeeds(_list_read_keys, ask=_gather_trust)
-FOLD = FactFold(HeadTestOrdered, _store_order)
+FOLD = FactFold(HeadTestRequested, _store_request)
 LOG_DESCRIPTIONS = (
     LogDescription(HeadTestAsked, lambda call, log: f"the operator asked for a test of {log.format_item(call.item)}"),
-    LogDescription(HeadTestOrdered, lambda fact, log: f"the head of {log.format_item(fact.item)} is to be tested"),
+    LogDescription(HeadTestRequested, lambda fact, log: f"the head of {log.format_item(fact.item)} is to be tested"),
 )

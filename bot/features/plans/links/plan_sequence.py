@@ -25,7 +25,7 @@ from bot.work.status_inputs import find_items_to_read_for_status
 
 
 @kind("order-overruled")
-class OrderOverruled(Fact):
+class SequenceOverruled(Fact):
     """Records that the source of ``link`` need not wait for its target, although a plan's order says so."""
 
     link: Link
@@ -39,26 +39,29 @@ class OverrulingConfirmed(Message):
     link: Link
 
 
-def is_implied_only_by_order(link: Link, speaker: Speaker, state: State) -> bool:
+def is_implied_only_by_sequence(link: Link, speaker: Speaker, state: State) -> bool:
     """Return whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
     work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
     return any(
-        dependency.order and dependency.item == link.target for dependency in work.find_direct_dependencies(link.source)
+        dependency.sequence and dependency.item == link.target
+        for dependency in work.find_direct_dependencies(link.source)
     )
 
 
-def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iterator[str]:
-    """Yield the state keys that a decision must read for :func:`is_implied_only_by_order`."""
+def list_sequence_keys(command: Unlink, here: IssueId | None, state: State) -> Iterator[str]:
+    """Yield the state keys that a decision must read for :func:`is_implied_only_by_sequence`."""
     waiting_item = here
     if mention := command.target if command.inverse else command.source:
         repository = state.repositories.get(here.repo) if here else None
         resolved = name_lookup.look_up_mention(mention, repository.snapshot if repository else None, state)
         waiting_item = resolved[1] if resolved else None
-    if waiting_item is not None and build_work_for_readers(state, None).find_predecessors_in_plan_order(waiting_item):
+    if waiting_item is not None and build_work_for_readers(state, None).find_predecessors_in_plan_sequence(
+        waiting_item
+    ):
         yield from map(make_item_key, find_items_to_read_for_status(waiting_item, state))
 
 
-def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:
+def _fold_overruling(branch: State, fact: SequenceOverruled, index: Index, now: Instant) -> None:
     before = OVERRULED_PREDECESSORS.of(branch).get(fact.link.source, ())
     OVERRULED_PREDECESSORS.put(branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index)
 
@@ -71,9 +74,9 @@ def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> st
     )
 
 
-FOLD = FactFold(OrderOverruled, _fold_overruling)
+FOLD = FactFold(SequenceOverruled, _fold_overruling)
 RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
 DESCRIPTION = LogDescription(
-    OrderOverruled,
+    SequenceOverruled,
     lambda fact, log: f"{format_provenance(fact.provenance)} overruled the order by which {log.format_link(fact.link)}",
 )

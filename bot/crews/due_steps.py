@@ -12,7 +12,7 @@ from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pa
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
-from bot.crews.split import step_order as split
+from bot.crews.split import due_steps as split
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 

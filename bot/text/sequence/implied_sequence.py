@@ -13,16 +13,16 @@ from bot.basics.frozen import dataclass, field
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
-from bot.text.order.dependency_phrases import AFTER_PHRASE
-from bot.text.order.prerequisites import TaskPrerequisites, read_prerequisites
 from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME, STEP_NAME, TASK_TAG, read_task_number
 from bot.text.plan.steps import STATUS_MARK, read_phase_name
 from bot.text.plan.table import is_dependency_column
 from bot.text.relations import GrammarSettings, normalize_words, strip_accents
+from bot.text.sequence.dependency_phrases import AFTER_PHRASE
+from bot.text.sequence.prerequisites import TaskPrerequisites, read_prerequisites
 
 _PARALLEL_PHASE_WORDS = compile_lazily(r"\b(?:parallel\w*|independ\w+|any ?time)\b")
-_ANY_ORDER = compile_lazily(r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b")
+_ANY_SEQUENCE = compile_lazily(r"\b(?:in any order|in parallel|en parallele|n.importe quel ordre|independ[ae]nte?s?)\b")
 _PHASE_DEPENDENCY = compile_lazily(
     rf"{AFTER_PHRASE.pattern}[ :]*(?:la |the )?(phase [0-9]{{1,3}})\b(?!\.[0-9])", re.IGNORECASE
 )
@@ -37,7 +37,7 @@ TaskBatch = list[int]
 
 
 @dataclass(slots=True)
-class TaskOrder:
+class TaskSequence:
     """The stated and the implied dependencies of a plan's tasks. Every entry is identified by its start offset."""
 
     stated: defaultdict[int, set[int]] = field(default_factory=lambda: defaultdict(set))
@@ -56,11 +56,11 @@ class TaskOrder:
     """For each entry, the words that state a dependency but name nothing in the plan."""
 
 
-def infer_task_order(
+def infer_task_sequence(
     document: MarkdownDocument, grammar: GrammarSettings, outline: PlanOutline, places: Sequence[LineWithAncestors]
-) -> TaskOrder:
+) -> TaskSequence:
     """Return the dependencies that a plan states for its tasks, and those that its phases and numbers imply."""
-    return _TaskOrderBuilder(outline, places).build(read_prerequisites(document, grammar, outline, places))
+    return _TaskSequenceBuilder(outline, places).build(read_prerequisites(document, grammar, outline, places))
 
 
 def find_enclosing_phase(place: LineWithAncestors) -> LineWithAncestors | None:
@@ -72,15 +72,15 @@ def find_enclosing_phase(place: LineWithAncestors) -> LineWithAncestors | None:
     return next((phase for phase in phases if phase.level > 1), phases[0] if phases else None)
 
 
-class _TaskOrderBuilder:
-    """Builds the ``TaskOrder`` of one plan."""
+class _TaskSequenceBuilder:
+    """Builds the ``TaskSequence`` of one plan."""
 
     def __init__(self, outline: PlanOutline, places: Sequence[LineWithAncestors]) -> None:
         self._places = places
-        self._order = TaskOrder()
+        self._sequence = TaskSequence()
         self._ordered_groups: list[set[int]] = []
         """The groups of entries for which the plan states a common dependency."""
-        self._record_stated_order(outline)
+        self._record_stated_sequence(outline)
         starts = {entry.start for entry in outline.entries if not entry.goal or entry.step}
         self._tasks = [place for place in places if place.line.start in starts]
         self._has_tags = any(TASK_TAG.search(task.line.text) for task in self._tasks)
@@ -88,38 +88,38 @@ class _TaskOrderBuilder:
         for task in self._tasks:
             self._tasks_by_phase[find_enclosing_phase(task)].append(task)
 
-    def build(self, prerequisites_by_start: Mapping[int, TaskPrerequisites]) -> TaskOrder:
+    def build(self, prerequisites_by_start: Mapping[int, TaskPrerequisites]) -> TaskSequence:
         self._record_prerequisites(prerequisites_by_start)
         self._make_phases_wait_for_earlier_phases()
         for phase, tasks in self._tasks_by_phase.items():
             for batches in self._list_implied_task_sequences(phase, tasks):
                 for earlier, later in pairwise(batches):
-                    self._add_implied_order(earlier, later)
+                    self._add_implied_sequence(earlier, later)
         self._record_dependencies_on_missing_phases()
-        return self._order
+        return self._sequence
 
-    def _record_stated_order(self, outline: PlanOutline) -> None:
-        for ordering in outline.order:
+    def _record_stated_sequence(self, outline: PlanOutline) -> None:
+        for ordering in outline.sequence:
             earlier = {outline.entries[node].start for node in ordering.earlier if isinstance(node, int)}
             later = {outline.entries[node].start for node in ordering.later if isinstance(node, int)}
             self._ordered_groups.append(later)
             for start in later - earlier:
-                self._order.stated[start] |= earlier - later
+                self._sequence.stated[start] |= earlier - later
 
     def _record_prerequisites(self, prerequisites_by_start: Mapping[int, TaskPrerequisites]) -> None:
         for start, prerequisites in prerequisites_by_start.items():
             rows = prerequisites.rows
             if prerequisites.all_above:
                 rows = [task.line.start for task in self._tasks if task.line.start < start] + rows
-            self._add_implied_order(rows, [start])
-            self._order.in_cells[start] = rows
-            self._order.items[start] = prerequisites.items
-            self._order.unclear[start] += prerequisites.unclear
+            self._add_implied_sequence(rows, [start])
+            self._sequence.in_cells[start] = rows
+            self._sequence.items[start] = prerequisites.items
+            self._sequence.unclear[start] += prerequisites.unclear
 
-    def _add_implied_order(self, earlier: TaskBatch, later: TaskBatch) -> None:
+    def _add_implied_sequence(self, earlier: TaskBatch, later: TaskBatch) -> None:
         """Make each task of ``later`` wait for the nearest tasks of ``earlier``."""
         for start in later:
-            self._order.usual[start].update(earlier[-_MAX_PREDECESSORS:])
+            self._sequence.usual[start].update(earlier[-_MAX_PREDECESSORS:])
 
     def _make_phases_wait_for_earlier_phases(self) -> None:
         """Make each phase wait for all earlier phases.
@@ -136,7 +136,7 @@ class _TaskOrderBuilder:
                 parallel_tasks = []
             starts = [task.line.start for task in tasks]
             if self._has_tags or not self._has_explicit_phase_dependency(phase, starts):
-                self._add_implied_order(
+                self._add_implied_sequence(
                     earlier_tasks, [task.line.start for task in tasks if not _has_dependency_column(task)]
                 )
             parallel_tasks += starts
@@ -165,8 +165,8 @@ class _TaskOrderBuilder:
                 tasks_by_title[task.above[-1] if task.above else None].append(task)
         for title, entries in tasks_by_title.items():
             starts = [entry.line.start for entry in entries]
-            allows_any_order = title is not None and _ANY_ORDER.search(normalize_words(title.line.text))
-            if not allows_any_order and all(self._order.stated[start].isdisjoint(starts) for start in starts):
+            allows_any_sequence = title is not None and _ANY_SEQUENCE.search(normalize_words(title.line.text))
+            if not allows_any_sequence and all(self._sequence.stated[start].isdisjoint(starts) for start in starts):
                 yield [[start] for start in starts]
 
     def _record_dependencies_on_missing_phases(self) -> None:
@@ -186,16 +186,16 @@ class _TaskOrderBuilder:
                     if normalize_words(name) not in phase_names
                 ]
                 start = task.line.start
-                unclear = [words for words in self._order.unclear[start] if words not in missing]
-                self._order.unclear[start] = unclear if earlier_tasks else unclear + missing
+                unclear = [words for words in self._sequence.unclear[start] if words not in missing]
+                self._sequence.unclear[start] = unclear if earlier_tasks else unclear + missing
                 if missing and earlier_tasks:
-                    self._order.missing[start] = missing[0]
-                    self._add_implied_order(earlier_tasks, [start])
+                    self._sequence.missing[start] = missing[0]
+                    self._add_implied_sequence(earlier_tasks, [start])
             earlier_tasks += (task.line.start for task in tasks if phase)
 
     def _list_required_phase_names(self, task: LineWithAncestors, phase: LineWithAncestors | None) -> Iterator[str]:
         """Yield the names of the phases that ``task``, or the heading of its phase, says it waits for."""
-        for words in self._order.unclear[task.line.start]:
+        for words in self._sequence.unclear[task.line.start]:
             yield from re.findall(r"(?i)^phase [0-9]{1,3}$", words)
         for place in filter(None, (task, phase)):
             yield from _PHASE_DEPENDENCY.findall(strip_accents(place.line.text))

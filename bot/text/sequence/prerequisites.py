@@ -11,13 +11,13 @@ from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
 from bot.text.mentions import ItemMention
-from bot.text.order.dependency_cells import OR_SEPARATOR, DependencyCellReader, split_dependency_cell
-from bot.text.order.dependency_phrases import find_dependencies_on_missing_tasks
-from bot.text.order.names import WORK_NAME, WorkNameIndex
-from bot.text.order.sections import LineOrCellPassage, SectionTree
 from bot.text.plan.line_hierarchy import LineWithAncestors
 from bot.text.plan.numbering import PHASE_NAME
 from bot.text.relations import GrammarSettings, normalize_words
+from bot.text.sequence.dependency_cells import OR_SEPARATOR, DependencyCellReader, split_dependency_cell
+from bot.text.sequence.dependency_phrases import find_dependencies_on_missing_tasks
+from bot.text.sequence.names import WORK_NAME, WorkNameIndex
+from bot.text.sequence.sections import LineOrCellPassage, SectionTree
 
 _NO_DEPENDENCIES = compile_lazily(
     r"(?:(?:none|nothing|no|non|aucune?|rien|neant|sans|pas de|n ?a|nil|0)"
