@@ -1,6 +1,6 @@
 """Decides which steps of a crew run are due after those that are done, and what the run's result is.
 
-The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more round, except for a
+The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more pass, except for a
 summary or an update. The bot and the crew's process both apply these rules, so neither has to trust the other.
 """
 
@@ -22,27 +22,27 @@ MAX_ERROR_LENGTH = 500
 
 @dataclass(frozen=True, slots=True)
 class DueMatchingStep:
-    """One step of a matching crew that is due: which agent takes it, and in which round."""
+    """One step of a matching crew that is due: which agent takes it, and in which pass."""
 
     part: Part
-    round: int
+    pass_number: int
 
     @property
     def name(self) -> str:
-        return self.part if self.round == 1 else f"{self.part}-{self.round}"
+        return self.part if self.pass_number == 1 else f"{self.part}-{self.pass_number}"
 
 
-_ALL_STAGES = tuple(DueMatchingStep(part, round_number) for round_number in (1, 2) for part in Part)
-_PURPOSES_WITH_ONE_ROUND = (DraftPurpose.SUMMARY, DraftPurpose.UPDATES)
+_ALL_STAGES = tuple(DueMatchingStep(part, pass_number) for pass_number in (1, 2) for part in Part)
+_PURPOSES_WITH_ONE_PASS = (DraftPurpose.SUMMARY, DraftPurpose.UPDATES)
 
 
 def list_due_stages(done: Sequence[Step], brief: Brief) -> tuple[DueMatchingStep, ...]:
-    """Return the remaining steps of the current round, or an empty tuple if the matching is complete."""
-    rounds = 1 if brief.purpose in _PURPOSES_WITH_ONE_ROUND else 2
-    remaining = [stage for stage in _ALL_STAGES[len(done) :] if stage.round <= rounds]
+    """Return the remaining steps of the current pass, or an empty tuple if the matching is complete."""
+    passes = 1 if brief.purpose in _PURPOSES_WITH_ONE_PASS else 2
+    remaining = [stage for stage in _ALL_STAGES[len(done) :] if stage.pass_number <= passes]
     if done and not _parse_pairs_to_review_or_redo(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
         return ()
-    return tuple(stage for stage in remaining if stage.round == remaining[0].round)
+    return tuple(stage for stage in remaining if stage.pass_number == remaining[0].pass_number)
 
 
 def has_steps_left(done: Sequence[Step], brief: Brief) -> bool:
@@ -88,9 +88,9 @@ def collect_confirmed_pairs(done: Sequence[Step]) -> tuple[PlanWorkPair, ...] | 
     """Return the pairs that a review confirmed, or None if the first matches have not been reviewed yet."""
     if not done or (len(done) == 1 and parse_matched_pairs(done[0].answer)):
         return None
-    rounds = zip(done[::2], done[1::2], strict=False)
+    passes = zip(done[::2], done[1::2], strict=False)
     confirmed = (
-        parse_matched_pairs(matching.answer) & parse_reviewed_pairs(review.answer)[0] for matching, review in rounds
+        parse_matched_pairs(matching.answer) & parse_reviewed_pairs(review.answer)[0] for matching, review in passes
     )
     return tuple(sorted(frozenset().union(*confirmed)))
 
@@ -113,7 +113,7 @@ def build_crew_result(
     """Build the result of a crew run from the steps that are ``done``.
 
     The result has a split's last proposal, or the crew's confirmed pairs, even if there are none or a second
-    round failed. Only if the model has judged nothing, it has the pairs with similar words.
+    pass failed. Only if the model has judged nothing, it has the pairs with similar words.
     """
     error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
     if brief.text and (proposal := split.find_last_proposal(done)):

@@ -18,7 +18,7 @@ class Step:
     """One finished step of a crew run: an agent's answer and what it cost."""
 
     name: str
-    """The name of the agent, with ``-2`` appended in the second round."""
+    """The name of the agent, with ``-2`` appended in the second pass."""
     answer: str
     spent: ModelUsage = ModelUsage()
 

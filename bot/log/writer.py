@@ -18,10 +18,10 @@ from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Proposal
 
 MAX_PROPOSALS_PER_SYNC = 512
 """The most proposals that are written with one sync."""
-IDLE_ROUNDS_BEFORE_FLUSH = 2
-"""The number of event loop rounds without a new request after which the group is written.
+IDLE_TICKS_BEFORE_FLUSH = 2
+"""The number of event loop ticks without a new request after which the group is written.
 
-The loop reads from the sockets in one round, and handles what it read in the next. A round of an idle loop
+The loop reads from the sockets in one tick, and handles what it read in the next. A tick of an idle loop
 takes microseconds; in a busy loop, each request that joins a group saves a commit.
 """
 REQUESTS_BEFORE_FLUSH = 64
@@ -64,7 +64,7 @@ class GroupCommitWriter:
         self._now = now
         self._callbacks = callbacks
         self._collected_requests: list[AppendRequest] = []
-        self._idle_rounds = 0
+        self._idle_ticks = 0
         self._queue: SimpleQueue[list[AppendRequest] | None] = SimpleQueue()
         self._unwritten_requests: deque[AppendRequest] = deque()
         self._stopping = False
@@ -82,7 +82,7 @@ class GroupCommitWriter:
         if not self._collected_requests:
             self.loop.call_soon(self._flush_when_idle)
         self._collected_requests.append(request)
-        self._idle_rounds = 0
+        self._idle_ticks = 0
 
     def stop(self) -> None:
         """Tell the thread to write everything that was submitted before, and then to end."""
@@ -102,10 +102,10 @@ class GroupCommitWriter:
 
     def _flush_when_idle(self) -> None:
         """Pass the collected requests to the thread if no more arrive or there are enough; else check again
-        next round.
+        next tick.
         """
-        self._idle_rounds += 1
-        if self._idle_rounds >= IDLE_ROUNDS_BEFORE_FLUSH or len(self._collected_requests) >= REQUESTS_BEFORE_FLUSH:
+        self._idle_ticks += 1
+        if self._idle_ticks >= IDLE_TICKS_BEFORE_FLUSH or len(self._collected_requests) >= REQUESTS_BEFORE_FLUSH:
             self._flush_to_thread()
         else:
             self.loop.call_soon(self._flush_when_idle)

@@ -201,9 +201,9 @@ class ModelReview:
     """What the author answered to the findings."""
     seconds: float = 0
     dollars: float | None = None
-    """The cost of all rounds, if it is known."""
+    """The cost of all reviews, if it is known."""
     had_round: bool = False
-    """Whether the author was given its round to mend or to object."""
+    """Whether the author was given its chance to mend or to object."""
 
 
 class UnpublishedReason(StrEnum):

@@ -72,7 +72,7 @@ class SavedAttempt:
     reviews: SavedReviews | None = None
     before_mend: WorkBeforeMend | None = None
     answer_on_files: str | None = None
-    """Why the author has left files broken. It is ``None`` until the author has had its round for them."""
+    """Why the author has left files broken. It is ``None`` until the author has had its chance for them."""
 
     @property
     def has_ended_with_pull(self) -> bool:

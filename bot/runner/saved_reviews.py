@@ -16,7 +16,7 @@ class SavedReviews:
     tree: str = ""
     """The id of the files that ``newest`` is about."""
     answered: ModelReview | None = None
-    """The review for which the author has had its round, with its objection."""
+    """The review for which the author has had its chance, with its objection."""
     is_objection_unread: bool = False
     seconds: float = 0
     dollars: float | None = 0

@@ -20,9 +20,9 @@ TOLERANCE_MS = Duration(30_000)
 """The largest difference at which two clocks still agree. ``Date`` has whole seconds, and a response takes time."""
 COMPARISON_INTERVAL_SECONDS = 1.0
 """The time between two comparisons with the machine's clock."""
-FIRST_REQUEST_ROUNDS = (1, 2, 4, 8, 16, 32)
+FIRST_REQUEST_TICKS = (1, 2, 4, 8, 16, 32)
 """While the time is in doubt, GitHub is first asked for it after these numbers of comparisons."""
-ROUNDS_PER_REQUEST = 60
+TICKS_PER_REQUEST = 60
 """While the time stays in doubt, GitHub is asked for it again after each this many comparisons."""
 START_TIMEOUT_SECONDS = 5.0
 """How long a starting replica waits for GitHub's time."""
@@ -106,15 +106,15 @@ class CheckedClock:
 
         GitHub is asked until it has answered once, and for as long as the machine's clock is in doubt.
         """
-        rounds = 0
+        ticks = 0
         while True:
             await asyncio.sleep(COMPARISON_INTERVAL_SECONDS)
             if not self.has_github_answered:
                 self._adopt_log_time()
             self._update_doubt()
             self.on_tick()
-            rounds = rounds + 1 if self._is_in_doubt or not self.has_github_answered else 0
-            if rounds in FIRST_REQUEST_ROUNDS or (rounds and not rounds % ROUNDS_PER_REQUEST):
+            ticks = ticks + 1 if self._is_in_doubt or not self.has_github_answered else 0
+            if ticks in FIRST_REQUEST_TICKS or (ticks and not ticks % TICKS_PER_REQUEST):
                 await self.request_github_time()
             self.fault = None
 

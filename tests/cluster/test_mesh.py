@@ -26,7 +26,7 @@ RAW = ReplicaId("replica-9")
 @pytest.fixture
 def play(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
     monkeypatch.setattr(module, "PING_INTERVAL_SECONDS", 0.01)
-    monkeypatch.setattr(module, "MAX_SILENT_ROUNDS", 10**9)
+    monkeypatch.setattr(module, "MAX_SILENT_TICKS", 10**9)
 
     async def whole(story: Callable[[Meshes], Awaitable[None]]) -> None:
         async with open_meshes(tmp_path, "a", "b") as group:
@@ -217,7 +217,7 @@ def test_frozen_peer_has_a_bounded_send_queue_and_is_disconnected_after_timeout(
             sent += len(piece)
             assert sent < 4 * MAX_SEND_QUEUE_BYTES
             await asyncio.sleep(0)
-        monkeypatch.setattr(module, "MAX_SILENT_ROUNDS", 5)
+        monkeypatch.setattr(module, "MAX_SILENT_TICKS", 5)
         await until(lambda: RAW in lost)
         writer.transport.abort()
 

@@ -3,7 +3,7 @@
 import asyncio
 from inspect import CORO_CLOSED, getcoroutinestate
 
-from bot.github.read_round import run_in_turn
+from bot.github.shared_reads import run_in_turn
 
 
 def test_interrupted_run_closes_the_readers_that_have_not_begun():

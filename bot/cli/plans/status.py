@@ -167,7 +167,7 @@ def _build_overview_json(ledger: LedgerView, report: BotReport | None) -> dict[s
     extra_fields = {
         "served": list_served_accounts(ledger.state),
         "unserved": explain_why_nobody_is_served(ledger.state, report or {}),
-        "waits": (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_round(ledger, report)),
+        "waits": (*list_pending_work(ledger.state, ledger.history, report), *_describe_next_branch(ledger, report)),
         "polling": report.get("polling") if report else None,
         "stale": find_staleness(report, ledger.state),
         "privacy": list_privacy_warnings(ledger.state, ledger.history.get_text),
@@ -215,7 +215,7 @@ def _render_overview(
         yield f"              {row.cause}: {row.parked}", True
     for wait in list_pending_work(ledger.state, ledger.history, report):
         yield _render_wait(wait, report)
-    for sentence in _describe_next_round(ledger, report):
+    for sentence in _describe_next_branch(ledger, report):
         yield f"  waits       {sentence}", True
     for cycle in totals.circles:
         path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
@@ -253,7 +253,7 @@ def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:
     return f"{line}; you need not act", False
 
 
-def _describe_next_round(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
+def _describe_next_branch(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
     """Yield a sentence for each issue that waits for the next round of a plan whose issues run together."""
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
     for issue in finder.joint_runs.list_startable_blocked_issues():

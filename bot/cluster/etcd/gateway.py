@@ -22,7 +22,7 @@ _logger = structlog.get_logger()
 
 TRANSACTION_PATH = "kv/txn"
 INITIAL_TIMEOUT_SECONDS = 1.0
-"""The silence after which the next endpoint is asked. It doubles with each round in which all are silent."""
+"""The silence after which the next endpoint is asked. It doubles with each try in which all are silent."""
 MAX_TIMEOUT_SECONDS = 16.0
 RETRY_DELAY_SECONDS = 0.2
 """The delay before the endpoints are asked again, after all have failed."""

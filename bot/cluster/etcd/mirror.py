@@ -65,7 +65,7 @@ class LogMirror:
         self._last_read_revision = 0
         self._pending_batches: dict[str, tuple[Batch, StoredCallback]] = {}
         self._read_needed = asyncio.Event()
-        self._next_round = asyncio.Event()
+        self._next_read = asyncio.Event()
         self._copy_lock = asyncio.Lock()
         self._write_executor = ThreadPoolExecutor(1, thread_name_prefix="log-writer")
 
@@ -74,13 +74,13 @@ class LogMirror:
         await self._restore_position()
         while True:
             self._read_needed.clear()
-            this_round, self._next_round = self._next_round, asyncio.Event()
+            this_read, self._next_read = self._next_read, asyncio.Event()
             batch_count = await self._read_and_copy()
             while self.position.batches < batch_count:
                 await self._read_and_copy()
             self.synced_at = monotonic()
             self.ready.set()
-            this_round.set()
+            this_read.set()
             await wait_for_event(self._read_needed, POLL_INTERVAL_SECONDS)
 
     def on_watch_event(self, written: Stored | None) -> None:
@@ -93,7 +93,7 @@ class LogMirror:
     async def catch_up(self) -> None:
         """Wait until the ledger has everything that was committed before this call."""
         self._read_needed.set()
-        await self._next_round.wait()
+        await self._next_read.wait()
 
     async def commit_batch(
         self,

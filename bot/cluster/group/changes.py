@@ -14,7 +14,7 @@ from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 MAX_RAFT_MEMBERS = 7
 MAX_ETCD_MEMBERS = 32
 """The most members of a group that uses etcd. There is a limit since each member is connected to every other one."""
-MAX_POLL_ROUNDS = 100
+MAX_POLLS = 100
 """How many times to check whether a change has taken effect before giving up."""
 _TRANSFER_TOPIC = "transfer"
 
@@ -95,8 +95,8 @@ class GroupAdmin:
 
 
 async def _poll_until(is_done: Callable[[], bool]) -> bool:
-    """Call ``is_done`` once in each round until it is true, and return False if the rounds run out first."""
-    for _ in range(MAX_POLL_ROUNDS):
+    """Call ``is_done`` once in each tick until it is true, and return False if the ticks run out first."""
+    for _ in range(MAX_POLLS):
         if is_done():
             return True
         await asyncio.sleep(REPORT_INTERVAL_SECONDS)

@@ -192,11 +192,11 @@ class GroupMember:
                 )
 
     async def _run_leader_loop(self) -> None:
-        """Take one leader step in each round in which this member leads."""
+        """Take one leader step in each tick in which this member leads."""
         while True:
             fence = self.engine.fence
             if fence is not None and self._state.term == fence.term:  # else the roster may be old
-                with suppress(Outage):  # the next round, or the next leader, does it
+                with suppress(Outage):  # the next tick, or the next leader, does it
                     await self._take_leader_step()
             await asyncio.sleep(REPORT_INTERVAL_SECONDS)
 

@@ -30,7 +30,7 @@ async def keep_policy_in_sync(member: GroupMember, replica: Replica, policy: Pol
         await asyncio.sleep(REPORT_INTERVAL_SECONDS)
         differs = policy is not None and member.settings_hashes.policy != replica.state.policy_hash
         if differs and _has_policy_majority(member):
-            with suppress(Outage):  # the next round tries again
+            with suppress(Outage):  # the next tick tries again
                 await member.catch_up()
                 await replica.adopt_policy(policy)
 

@@ -11,8 +11,8 @@ from bot.record import codec
 from bot.record.group import SupportedLogVersions
 
 REPORT_TOPIC = "report"
-MAX_ROUNDS_WITHOUT_REPORT = 15
-"""A member counts as down after more rounds than this without a report."""
+MAX_TICKS_WITHOUT_REPORT = 15
+"""A member counts as down after more ticks than this without a report."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,7 +33,7 @@ class SettingsHashes:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """What a member tells the others about its own condition in each round."""
+    """What a member tells the others about its own condition in each tick."""
 
     release: str
     version: SupportedLogVersions
@@ -69,26 +69,26 @@ class ReportExchange:
         self.current: dict[ReplicaId, Report] = {}
         """The newest report of each member that is up, including this one."""
         self._peers = peers
-        self._last_report_round: dict[ReplicaId, int] = {}
-        self._round = 0
+        self._last_report_tick: dict[ReplicaId, int] = {}
+        self._tick_count = 0
         peers.register_message_handler(REPORT_TOPIC, self._receive_report)
         peers.on_member_lost(self._forget_report)
 
     def exchange(self, own_report: Report) -> None:
-        """Send ``own_report`` to all connected members, and forget stale reports. Call it once in each round."""
-        self._round += 1
+        """Send ``own_report`` to all connected members, and forget stale reports. Call it once in each tick."""
+        self._tick_count += 1
         self.current[self._peers.me.replica] = own_report
         body = codec.encode_document(own_report)
         for peer in self._peers.connected:
             self._peers.send_message(peer.replica, REPORT_TOPIC, body)
-        for replica, last_round in [*self._last_report_round.items()]:
-            if self._round - last_round > MAX_ROUNDS_WITHOUT_REPORT:
+        for replica, last_tick in [*self._last_report_tick.items()]:
+            if self._tick_count - last_tick > MAX_TICKS_WITHOUT_REPORT:
                 self._forget_report(replica)
 
     def _receive_report(self, peer: MemberIdentity, body: bytes) -> None:
         self.current[peer.replica] = codec.decode_document(Report, body)
-        self._last_report_round[peer.replica] = self._round
+        self._last_report_tick[peer.replica] = self._tick_count
 
     def _forget_report(self, replica: ReplicaId) -> None:
         self.current.pop(replica, None)
-        self._last_report_round.pop(replica, None)
+        self._last_report_tick.pop(replica, None)

@@ -54,8 +54,8 @@ class PeerConnection(asyncio.Protocol):
         self._buffer = bytearray()
         self.peer: MemberIdentity | None = None
         """The identity of the other side. It is set once its hello is accepted."""
-        self.silent_rounds = 0
-        """The number of mesh rounds since the other side last sent something."""
+        self.silent_ticks = 0
+        """The number of mesh ticks since the other side last sent something."""
         self.pending_requests: dict[int, asyncio.Future[Frame]] = {}
         """This member's requests that wait for an answer, by number."""
         self.handler_tasks: set[asyncio.Task[None]] = set()
@@ -71,7 +71,7 @@ class PeerConnection(asyncio.Protocol):
         self._on_close(self)
 
     def data_received(self, data: bytes) -> None:
-        self.silent_rounds = 0
+        self.silent_ticks = 0
         buffer = self._buffer
         buffer += data
         while len(buffer) >= FRAME_HEADER.size:

@@ -25,9 +25,9 @@ PROTOCOL_VERSION = "1"
 The first frame of each side is ``PROTOCOL_VERSION group replica``.
 """
 PING_INTERVAL_SECONDS = 0.25
-"""The length of a round: the time between two pings, and between two tries to connect."""
-MAX_SILENT_ROUNDS = 20
-"""The number of rounds after which a silent connection is closed.
+"""The length of a tick: the time between two pings, and between two tries to connect."""
+MAX_SILENT_TICKS = 20
+"""The number of ticks after which a silent connection is closed.
 
 Time in which this process stood still does not count.
 """
@@ -142,10 +142,10 @@ class Mesh:
             await asyncio.gather(asyncio.sleep(0), *self._connect_tasks.values(), return_exceptions=True)
 
     def _maintain_connections(self) -> None:
-        """Run one round: close silent connections, ping the others, and connect to the members that are missing."""
+        """Run one tick: close silent connections, ping the others, and connect to the members that are missing."""
         for connection in [*self._connections]:
-            connection.silent_rounds += 1
-            if connection.silent_rounds > MAX_SILENT_ROUNDS:
+            connection.silent_ticks += 1
+            if connection.silent_ticks > MAX_SILENT_TICKS:
                 connection.transport.abort()
             elif connection.peer:
                 connection.send(Frame(FrameKind.PING))

@@ -23,9 +23,9 @@ from bot.record.entry import CommittedEntry, Proposal
 __all__ = ["MemberBootstrap", "RaftEngine", "RaftRunnerSettings"]
 
 MAX_CONFIRM_TIMEOUT_FRACTION = 0.75
-"""The fraction of an election timeout that a round may take and still confirm the leadership."""
-MAX_CONFIRM_ROUNDS = 4
-"""How many rounds are tried to confirm the leadership once."""
+"""The fraction of an election timeout that a try may take and still confirm the leadership."""
+MAX_CONFIRM_TRIES = 4
+"""How many tries are made to confirm the leadership once."""
 
 
 class RaftEngine:
@@ -123,12 +123,12 @@ class RaftEngine:
     async def confirm_leadership(self, fence: Fence) -> None:
         """Confirm with a majority that this member still leads in the term of ``fence``, or raise NotCommitted.
 
-        A slow round is repeated: since the answers were sent, this process may have been frozen and another
+        A slow try is repeated: since the answers were sent, this process may have been frozen and another
         member elected.
         """
         loop = asyncio.get_running_loop()
         self._tail.raise_if_stopped()
-        for _ in range(MAX_CONFIRM_ROUNDS):
+        for _ in range(MAX_CONFIRM_TRIES):
             started_at = loop.time()
             if fence == self.fence:
                 await self.fetch_read_index()

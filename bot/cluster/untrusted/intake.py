@@ -86,19 +86,19 @@ class MissedWebhookSweeper:
         replica.on_delivery_fetched = self.deliveries.add_delivery
         state = replica.state
         self._since = Instant((state.reconciled_until or state.recorded_at or now()) - 1_000)
-        self._round = 0
-        self._due_by_round = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
+        self._tick_count = 0
+        self._due_by_tick = defaultdict[int, list[tuple[DeliveryAttempt, int]]](list)
 
     async def run(self) -> None:
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self.deliveries.run(self._timeouts.poll, self._timeouts.sweep))
             while True:
                 await asyncio.sleep(self._timeouts.sweep)
-                self._round += 1
-                for attempt, tries in self._due_by_round.pop(self._round, ()):
+                self._tick_count += 1
+                for attempt, tries in self._due_by_tick.pop(self._tick_count, ()):
                     if await self._try_to_recover(attempt, tries) and tries < MAX_RECOVERY_TRIES:
-                        due_round = self._round + compute_backoff(1, tries)
-                        self._due_by_round[due_round].append((attempt, tries + 1))
+                        due_tick = self._tick_count + compute_backoff(1, tries)
+                        self._due_by_tick[due_tick].append((attempt, tries + 1))
 
     def _schedule_delivery_check(self, attempt: DeliveryAttempt) -> None:
         """Schedule a check whether a newly listed delivery has reached the log.
@@ -107,7 +107,7 @@ class MissedWebhookSweeper:
         get a whole period to commit it.
         """
         if attempt.at >= self._since and has_translator(attempt.event, attempt.action):
-            self._due_by_round[self._round + 2].append((attempt, 0))
+            self._due_by_tick[self._tick_count + 2].append((attempt, 0))
 
     async def _try_to_recover(self, attempt: DeliveryAttempt, tries: int) -> bool:
         """Pass a missing delivery to the endpoint, and return whether it should be checked again later.

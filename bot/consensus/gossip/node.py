@@ -25,7 +25,7 @@ class GossipNode:
         self._piece_store = piece_store
         self._random_bits = random_bits
         self._process_id = self.ticket = random_bits()
-        self._incarnation = self._counter = self._now = self._next_round_at = 0
+        self._incarnation = self._counter = self._now = self._next_tick_at = 0
         self._length_changes = LengthChangeLog(self._process_id)
         self._pulls = PullTracker(piece_store, random_bits)
         self._presence = m.Presence(name, m.NO_STAMP, b"")
@@ -47,14 +47,14 @@ class GossipNode:
             self._send_heartbeat(newly_connected)
 
     def tick(self) -> None:
-        """Run the timers, and send heartbeats and pulls when a new round begins. Call it several times in
-        each round.
+        """Run the timers, and send heartbeats and pulls when a new tick begins. Call it several times in
+        each tick.
         """
         self._pulls.expire_pulls(self._connected_names, self._now)
         for peer in self._peers.values():
             peer.update_health(self._now)
-        if self._now >= self._next_round_at:
-            self._next_round_at = self._now + HEARTBEAT_INTERVAL_MS
+        if self._now >= self._next_tick_at:
+            self._next_tick_at = self._now + HEARTBEAT_INTERVAL_MS
             self._send_heartbeat(self._connected_names)
             self._pushed_lengths = {
                 stream: length

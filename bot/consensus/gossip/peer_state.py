@@ -5,7 +5,7 @@ from bot.consensus.gossip.port import Health
 from bot.consensus.gossip.stream_lengths import PeerLengths
 
 HEARTBEAT_INTERVAL_MS = 500
-"""The length of a round: the time between two heartbeats."""
+"""The length of a tick: the time between two heartbeats."""
 SUSPECT_AFTER_MS = 2_000
 """The time without a heartbeat after which a member is suspected."""
 SUSPICION_TIMEOUT_MS = 3_000
@@ -42,7 +42,7 @@ class PeerState:
         return is_current and self.health != Health.DEAD
 
     def is_directly_reachable(self, now: int) -> bool:
-        """Return whether a message has arrived from the member itself within the last two rounds."""
+        """Return whether a message has arrived from the member itself within the last two ticks."""
         return self.last_message_at is not None and now - self.last_message_at < 2 * HEARTBEAT_INTERVAL_MS
 
     def build_pulse(self, now: int) -> Pulse:

@@ -58,7 +58,7 @@ from bot.crews.split.planner_task import (
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.text.mentions import count_possible_mentions
 
-MAX_TOOL_ROUNDS = 24
+MAX_TOOL_STEPS = 24
 """How often the planner may call tools. It may call several at once."""
 MAX_ANSWER_RETRIES = 1
 """How often an agent without tools may correct an answer that cannot be read."""
@@ -67,7 +67,7 @@ TOOL_RESERVE_TOKENS = 2_000
 TOKENS_PER_ISSUE = 330
 """The estimated size of one proposed issue. The planner is asked for no more issues than fit into one answer."""
 
-_RESEARCH = f"{PROMPTS['research']} {PROMPTS['tool_use'].format(rounds=MAX_TOOL_ROUNDS)}"
+_RESEARCH = f"{PROMPTS['research']} {PROMPTS['tool_use'].format(rounds=MAX_TOOL_STEPS)}"
 _TOOL_ARGUMENTS = {
     LookupKind.REPOSITORIES: {},
     LookupKind.README: {"repository": "Its name."},
@@ -207,7 +207,7 @@ class _SplitRun:
     def _has_room(self, *additions: str) -> bool:
         """Return whether the planner's conversation may go on with ``additions`` in it.
 
-        It must fit the context. The budget must cover the next round and the answer, and then a review and a
+        It must fit the context. The budget must cover the next step and the answer, and then a review and a
         revision without lookups.
         """
         prompt = self._render_task_description(SplitRole.PLANNER, _RESEARCH, {}, [*self.exchanges, *additions])
@@ -318,7 +318,7 @@ class _SplitRun:
             **PROMPTS["agents"][role],
             llm=llm.set_stop_condition(self._must_stop_tool_calls) if tools else llm,
             tools=[*tools],
-            max_iter=MAX_TOOL_ROUNDS if tools else 2,
+            max_iter=MAX_TOOL_STEPS if tools else 2,
             max_retry_limit=0,
             allow_delegation=False,
             cache=False,

@@ -10,7 +10,7 @@ from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import CommentId, Duration, Index, InstallationId, Instant, IssueId, RepoId, RepoName, UserId
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
-from bot.github.read_round import RunConcurrently, run_in_turn
+from bot.github.shared_reads import RunConcurrently, run_in_turn
 from bot.record.action import Action, ActionId
 from bot.record.detail import Details
 

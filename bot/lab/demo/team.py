@@ -20,7 +20,7 @@ from bot.runner_api.agent_tools import AgentRow
 
 PLAN, FOR_GUESTS = "shop/api#1", "shop/docs#2"
 AGENTS = ("ada", "ben", "cleo", "dex")
-ROUNDS = 30
+TURNS = 30
 """The team gives up after so many, and the audit says what is left."""
 
 
@@ -59,12 +59,12 @@ class Team(Players):
         await self._discover()
         await self._rejected_pull()
         await self.outlast_short_claims("the claims of silent agents expire")
-        await self._round()
+        await self._take_turns()
         for act, line in endings:
             if self._is_assigned(act.by, f"{act.repo}#{act.number}"):
                 await self.act(act, line)
-        for _ in range(ROUNDS):
-            await self._round()
+        for _ in range(TURNS):
+            await self._take_turns()
             if not self.held:
                 break
         return await self._conclude(await play_obstacles(self))
@@ -127,7 +127,7 @@ class Team(Players):
             closed = acts.CloseIssue("marie", ref.repo, pull)
             await self.act(closed, "closes that pull request without merging it")
 
-    async def _round(self) -> None:
+    async def _take_turns(self) -> None:
         """Each agent that is awake finishes its issue, and asks for the next."""
         for name in ("ada", "ben", "dex"):
             if name == "dex" and self.stalled:

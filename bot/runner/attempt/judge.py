@@ -12,7 +12,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.question import post_question
-from bot.runner.attempt.reviewing.mending import MendingRound
+from bot.runner.attempt.reviewing.mending import MendingChance
 from bot.runner.attempt.reviewing.reviewer import MAX_REVIEWS, WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
 from bot.runner.folder import Stage
@@ -45,7 +45,7 @@ LONG_PUSH_SECONDS = 60
 MAX_JOINT_PUSH_TRIES = 20
 """How often the work is tested and a push is tried on a plan's branch, to which other machines push too."""
 MENDING_TRIES = 2
-"""The further tries for a round of the author: one for its mend, and one for the work from before it."""
+"""The further tries for the author's chance to mend: one for its mend, and one for the work from before it."""
 
 
 class WorkJudge:
@@ -61,12 +61,12 @@ class WorkJudge:
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
         self._reviewer = WorkReviewer(parts, claim, branch_lock)
-        self._round = MendingRound(parts, claim, tester)
+        self._mending_chance = MendingChance(parts, claim, tester)
 
     async def clean_up_interrupted_review(self, workspace: Workspace) -> None:
         """End the reviewer, or take back the half-done mend, that a stopped or killed runner has left."""
         await self._reviewer.end_leftover_processes(workspace)
-        await self._round.take_back_if_interrupted(workspace)
+        await self._mending_chance.take_back_if_interrupted(workspace)
 
     async def judge_work(
         self,
@@ -90,7 +90,7 @@ class WorkJudge:
         if self._parts.profile.reviewer_profile:
             tries = max(tries, MAX_REVIEWS + 1)  # The last try needs no review, in which the branch could move again.
         try:
-            while tries + self._round.count * MENDING_TRIES > 0:
+            while tries + self._mending_chance.count * MENDING_TRIES > 0:
                 tries -= 1
                 await self._branch_lock.acquire(workspace)
                 self._claim.begin_stage(stage, "testing")
@@ -176,8 +176,8 @@ class WorkJudge:
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
         passed = await self._test_commit(workspace, commit or changes.commit, surroundings, is_built=bool(commit))
         if isinstance(passed, AttemptResult):
-            return None if await self._round.take_back(workspace, passed.detail) else passed
-        self._round.keep_mend()
+            return None if await self._mending_chance.take_back(workspace, passed.detail) else passed
+        self._mending_chance.keep_mend()
         if needs_only_tests:
             return AttemptResult(
                 AgentAttemptEnding.PULL_REQUEST,
@@ -188,9 +188,9 @@ class WorkJudge:
         review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
         own_commit = commit or workspace.published_commit
         files = await self._tester.check_files(workspace, own_commit) if own_commit else None
-        if changes.edited and (complaints := await self._round.find_due_complaints(review, files)):
+        if changes.edited and (complaints := await self._mending_chance.find_due_complaints(review, files)):
             await self._branch_lock.release()
-            await self._round.run(workspace, surroundings, context, complaints)
+            await self._mending_chance.run(workspace, surroundings, context, complaints)
             return None
         if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
             self._claim.begin_stage("push", "pushing")
@@ -204,7 +204,7 @@ class WorkJudge:
             overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
             unpublished=unpublished,
             review=review,
-            files=files and self._round.add_answer(files),
+            files=files and self._mending_chance.add_answer(files),
             merged_onto=workspace.head_commit if is_clean_merge else "",
             parent=workspace.head_commit if commit else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
@@ -296,7 +296,7 @@ class WorkJudge:
         try:
             is_pushed = await workspace.publish(changes, commit)
         except ContentRefused as refusal:
-            if not await self._round.take_back_refused(workspace, str(refusal)):
+            if not await self._mending_chance.take_back_refused(workspace, str(refusal)):
                 raise
             is_pushed = False
         if not is_pushed:

@@ -50,6 +50,6 @@ def add_remaining_faults(own: FileCheck, earlier: FileCheck, of_branch: FileChec
 
 
 def has_new_faults(check: FileCheck, earlier: FileCheck | None) -> bool:
-    """Return whether ``check`` has a kind of fault in a file, for which the agent has not had its round yet."""
+    """Return whether ``check`` has a kind of fault in a file, for which the agent has not had its chance yet."""
     known = {(file.path, file.fault) for file in earlier.broken} if earlier else set()
     return any((file.path, file.fault) not in known for file in check.broken)

@@ -25,7 +25,7 @@ class FolderCleaner:
         self._lock = asyncio.Lock()
         self._items_still_open: set[str] = set()
         self._items_not_removed: set[str] = set()
-        self._round_failures: set[str] = set()
+        self._pass_failures: set[str] = set()
         self._shrunk_tokens: dict[str, int] = {}
         """For each workspace that has to stay, the token of the attempt after which it lost its packages."""
 
@@ -41,7 +41,7 @@ class FolderCleaner:
                 workspaces = await asyncio.to_thread(self._parts.workspaces.list_with_files)
                 clones = await asyncio.to_thread(self._parts.workspaces.list_clones)
             except OSError as error:
-                self._report_failed_round(error)
+                self._report_failed_pass(error)
                 return
             for workspace in workspaces:
                 try:
@@ -87,7 +87,7 @@ class FolderCleaner:
             items = tuple(workspaces.keys() - self._items_still_open)[:_MAX_WORKSPACES_PER_CLEANUP]
             ended = (await parts.bot.call(LIST, runs.List(items))).ended if items else ()
         except (Outage, OSError) as error:
-            self._report_failed_round(error)
+            self._report_failed_pass(error)
             return
         for item in ended:
             try:
@@ -108,9 +108,9 @@ class FolderCleaner:
         if workspace.set_aside_location:
             self._report_notice(f"Unpublished work on {item} is kept in {workspace.set_aside_location}")
 
-    def _report_failed_round(self, error: Exception) -> None:
-        if str(error) not in self._round_failures:
-            self._round_failures.add(str(error))
+    def _report_failed_pass(self, error: Exception) -> None:
+        if str(error) not in self._pass_failures:
+            self._pass_failures.add(str(error))
             self._report_notice(f"Old workspaces were not removed: {error}")
 
     def _report_failure(self, item: str, error: Exception) -> None:

@@ -19,8 +19,8 @@ from bot.toolchains.toolchain import ProjectFiles
 _MAX_MANIFESTS = 60
 """The most manifests that are read of one branch, from the root down. Each takes a request."""
 _MAX_SCRIPTS = 20
-"""The most files that are read of one branch in each round, because a check would start them."""
-_MAX_ROUNDS = 4
+"""The most files that are read of one branch in each pass, because a check would start them."""
+_MAX_PASSES = 4
 _MAX_PLAN_BRANCHES = 3
 _PARALLEL_REQUESTS = 4
 
@@ -83,7 +83,7 @@ async def fetch_proposal(
     plan_heads = await list_open_heads(github, repo, JOINT_BRANCH_PREFIX)
     branches += [await reader.fetch_branch(commit) for commit in plan_heads[:_MAX_PLAN_BRANCHES]]
     selection = select_commands([branch.files for branch in branches], has_program, accepted)
-    for _ in range(_MAX_ROUNDS):
+    for _ in range(_MAX_PASSES):
         if not selection.unread_paths:
             break
         for branch in branches:

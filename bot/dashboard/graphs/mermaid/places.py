@@ -10,8 +10,8 @@ from bot.dashboard.graphs.mermaid.layers import Layers
 
 APART = 22.0
 """The least space between two neighbours in a row."""
-ROUNDS = 25
-"""Odd, so that the last round goes down: nodes are then right below a single parent."""
+SWEEPS = 25
+"""Odd, so that the last sweep goes down: nodes are then right below a single parent."""
 JOINT = 10.0
 
 
@@ -49,7 +49,7 @@ def _across(layers: Layers, broad: Sequence[float]) -> list[float]:
     at = [0.0] * layers.count
     for row in layers.rows:
         _settle(row, [0.0] * len(row), broad, at)
-    for turn in range(ROUNDS):
+    for turn in range(SWEEPS):
         for row in layers.rows if turn % 2 == 0 else layers.rows[::-1]:
             wanted = [
                 sum(at[other] for other in near[place]) / len(near[place]) if near[place] else at[place]

@@ -52,7 +52,7 @@ CLAIMING = Feature(
         filing.FILING_TIMES,
         PROFILES,
         offers.OFFERS,
-        offers.OFFER_ROUNDS,
+        offers.APPLIED_ASSIGNMENTS,
     ),
     message_renderers=(*MESSAGE_RENDERERS, *hold_texts.MESSAGE_RENDERERS),
     log_descriptions=(

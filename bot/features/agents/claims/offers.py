@@ -39,7 +39,7 @@ class Offer:
 
 
 @dataclass(frozen=True, slots=True)
-class OfferRound:
+class AppliedAssignment:
     """One assignment that was applied with ``--apply``, whose offers are kept up to date until the time ``until``."""
 
     algorithm: AssignmentAlgorithm
@@ -49,7 +49,7 @@ class OfferRound:
 
 
 OFFERS = FeatureTable("offers", IssueId, Offer)
-OFFER_ROUNDS = FeatureTable("offer-rounds", IssueId, OfferRound, whole=True)
+APPLIED_ASSIGNMENTS = FeatureTable("offer-rounds", IssueId, AppliedAssignment, whole=True)
 """The applied assignments, keyed by the issue whose work was assigned, or by :data:`ALL_WORK`."""
 
 
@@ -74,11 +74,11 @@ class OfferSet(Fact):
 
 
 @kind("offer-round-set")
-class RoundSet(Fact):
+class AssignmentSet(Fact):
     """The applied assignment for ``plan`` is stored, or removed if ``round`` is None."""
 
     plan: IssueId
-    round: OfferRound | None
+    round: AppliedAssignment | None
 
 
 @kind("profile-set")
@@ -94,7 +94,7 @@ class StaffingChanged(FeatureInbound):
     """A request to change offers, applied assignments or workers' profiles."""
 
     offers: tuple[OfferSet, ...] = ()
-    rounds: tuple[RoundSet, ...] = ()
+    rounds: tuple[AssignmentSet, ...] = ()
     profiles: tuple[ProfileSet, ...] = ()
     item: IssueId = ALL_WORK
     """All of these inbounds have the same item, which keeps them in order."""
@@ -160,13 +160,16 @@ def _describe_offer_set(fact: OfferSet, log: LogFormatter) -> str:
 
 FOLDS = (
     FactFold(OfferSet, lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index)),
-    FactFold(RoundSet, lambda state, fact, index, _: _put_or_drop(OFFER_ROUNDS, state, fact.plan, fact.round, index)),
+    FactFold(
+        AssignmentSet,
+        lambda state, fact, index, _: _put_or_drop(APPLIED_ASSIGNMENTS, state, fact.plan, fact.round, index),
+    ),
     FactFold(ProfileSet, lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index)),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(StaffingChanged, lambda inbound, log: "offers, skills or a capacity are to change"),
     LogDescription(OfferSet, _describe_offer_set),
-    LogDescription(RoundSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"),
+    LogDescription(AssignmentSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"),
     LogDescription(
         ProfileSet, lambda fact, log: f"skills and capacity of {fact.name} are {'set' if fact.profile else 'reset'}"
     ),

@@ -14,8 +14,8 @@ from bot.basics.errors import UserMistake
 from bot.features.agents.teams.model import AssignableTask, AssignableWorker, Distances, Team, TeamCriteria, TeamGoal
 from bot.features.agents.teams.score import CandidateGroup, TeamScorer
 
-MAX_FIT_BOUND_ROUNDS = 60
-"""The maximum number of rounds for tightening the upper bound on fit."""
+MAX_FIT_BOUND_ITERATIONS = 60
+"""The maximum number of iterations for tightening the upper bound on fit."""
 MAX_FIT_BOUND_OPERATIONS = 5_000_000
 """The maximum number of operations for tightening the upper bound on fit."""
 
@@ -55,7 +55,7 @@ def _compute_fit_upper_bounds(scorer: TeamScorer, target_size: int) -> list[int]
     best_fits = [max(kind_fits) for kind_fits in zip(*rows, strict=True)]
     bounds = [sum(best_fits)] * (len(rows) + 1)
     thresholds = [best_fit // 2 for best_fit in best_fits]
-    for round_number in range(min(MAX_FIT_BOUND_ROUNDS, MAX_FIT_BOUND_OPERATIONS // (len(rows) * len(best_fits)))):
+    for iteration in range(min(MAX_FIT_BOUND_ITERATIONS, MAX_FIT_BOUND_OPERATIONS // (len(rows) * len(best_fits)))):
         gains = [
             sum(fit - threshold for fit, threshold in zip(row, thresholds, strict=True) if fit > threshold)
             for row in rows
@@ -72,7 +72,7 @@ def _compute_fit_upper_bounds(scorer: TeamScorer, target_size: int) -> list[int]
                 max(
                     0,
                     threshold
-                    + round(best_fit * 0.15 * 0.93**round_number * (sum(fit > threshold for fit in kind_fits) - 1)),
+                    + round(best_fit * 0.15 * 0.93**iteration * (sum(fit > threshold for fit in kind_fits) - 1)),
                 ),
             )
             for threshold, best_fit, *kind_fits in zip(thresholds, best_fits, *chosen_rows, strict=True)

@@ -14,12 +14,12 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import DAY, Instant, IssueId, IssueRef
 from bot.features.agents.claims.offers import (
     ALL_WORK,
-    OFFER_ROUNDS,
+    APPLIED_ASSIGNMENTS,
     OFFERS,
+    AppliedAssignment,
+    AssignmentSet,
     Offer,
-    OfferRound,
     OfferSet,
-    RoundSet,
     StaffingChanged,
     list_ended_offers,
 )
@@ -81,55 +81,60 @@ class StaffingService:
     async def update_offers(self) -> None:
         """End the offers that are over, and assign again if the roster has changed or somebody is overbooked."""
         await self._end_outdated_offers()
-        if not (rounds := sorted(OFFER_ROUNDS.of(self._access.state()).items())):
+        if not (assignments := sorted(APPLIED_ASSIGNMENTS.of(self._access.state()).items())):
             return
         staleness = self._freshness.find_staleness(self._access.state().repositories)
         if staleness and not staleness.is_lasting:
             return
         roster_digest = _hash_roster(self._access.state())
-        if any(offer_round.roster != roster_digest for _, offer_round in rounds):
-            await self._reassign_rounds(
-                {plan: replace(offer_round, roster=roster_digest) for plan, offer_round in rounds}
+        if any(applied.roster != roster_digest for _, applied in assignments):
+            await self._recompute_assignments(
+                {plan: replace(applied, roster=roster_digest) for plan, applied in assignments}
             )
 
-    async def _reassign_rounds(self, rounds: Mapping[IssueId, OfferRound]) -> None:
-        """Compute the assignments of ``rounds`` again, and record the offers that change.
+    async def _recompute_assignments(self, assignments: Mapping[IssueId, AppliedAssignment]) -> None:
+        """Compute ``assignments`` again, and record the offers that change.
 
-        The rounds are computed as one assignment, since they compete for the same capacity. If that is too
+        They are computed as one, since they compete for the same capacity. If that is too
         large, they are computed one by one.
         """
-        team_input = await self._build_team_input(*rounds)
-        newest_round = max(rounds.values(), key=lambda offer_round: offer_round.until)
+        team_input = await self._build_team_input(*assignments)
+        newest_applied = max(assignments.values(), key=lambda applied: applied.until)
         skills = {skill for task in team_input.tasks for skill in task.skills}
-        if len(rounds) > 1 and (team_input.left_out_count or len(skills) > MAX_SKILLS):
-            for plan, offer_round in rounds.items():
-                await self._reassign_rounds({plan: offer_round})
+        if len(assignments) > 1 and (team_input.left_out_count or len(skills) > MAX_SKILLS):
+            for plan, applied in assignments.items():
+                await self._recompute_assignments({plan: applied})
             return
-        assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, newest_round.algorithm)
+        assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, newest_applied.algorithm)
         await self._record_changes(
-            _list_offer_changes(team_input, assignment, rounds), *map(RoundSet, rounds, rounds.values())
+            _list_offer_changes(team_input, assignment, assignments),
+            *map(AssignmentSet, assignments, assignments.values()),
         )
 
     async def _end_outdated_offers(self) -> None:
-        """Remove the offers that have expired or whose item is no longer ready, and the rounds that have expired."""
+        """Remove the offers that have expired or whose item is no longer ready, and the assignments that
+        have expired.
+        """
         state = self._access.state()
         now = self._ports.now()
-        expired_rounds = (
-            RoundSet(plan, None) for plan, offer_round in OFFER_ROUNDS.of(state).items() if offer_round.until <= now
+        expired_assignments = (
+            AssignmentSet(plan, None) for plan, applied in APPLIED_ASSIGNMENTS.of(state).items() if applied.until <= now
         )
-        await self._record_changes(sorted(list_ended_offers(state, now), key=lambda fact: fact.item), *expired_rounds)
+        await self._record_changes(
+            sorted(list_ended_offers(state, now), key=lambda fact: fact.item), *expired_assignments
+        )
 
-    async def _record_changes(self, offers: Sequence[OfferSet], *rounds: RoundSet) -> None:
-        """Write the changed offers to the log in batches, and then the changed rounds.
+    async def _record_changes(self, offers: Sequence[OfferSet], *assignments: AssignmentSet) -> None:
+        """Write the changed offers to the log in batches, and then the changed assignments.
 
-        The rounds come last, so that after a crash they still show that the offers must be updated.
+        The assignments come last, so that after a crash they still show that the offers must be updated.
         """
         for start in range(0, len(offers), OFFERS_PER_LOG_ENTRY):
             await self.roster.calls.submit_and_await_decision(
                 StaffingChanged(tuple(offers[start : start + OFFERS_PER_LOG_ENTRY]))
             )
-        if rounds:
-            await self.roster.calls.submit_and_await_decision(StaffingChanged(rounds=rounds))
+        if assignments:
+            await self.roster.calls.submit_and_await_decision(StaffingChanged(rounds=assignments))
 
     async def _build_team_input(self, *plans: IssueId) -> TeamInput:
         candidates = await self.roster.list_candidates()
@@ -178,18 +183,20 @@ class StaffingService:
             until = Instant(self._ports.now() + OFFER_DURATION)
             team_input = await self._build_team_input(plan)
             assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, params.algorithm)
-            new_round = OfferRound(params.algorithm, until, roster_digest)
-            changes = _list_offer_changes(team_input, assignment, {plan: new_round})
+            new_applied = AppliedAssignment(params.algorithm, until, roster_digest)
+            changes = _list_offer_changes(team_input, assignment, {plan: new_applied})
             renewed = [
                 OfferSet(item, Offer(team_input.offers[item], until))
                 for item in sorted(team_input.offers.keys() - {change.item for change in changes})
             ]
-            last_round = OFFER_ROUNDS.of(caller.state).get(plan)
+            last_applied = APPLIED_ASSIGNMENTS.of(caller.state).get(plan)
             is_repeated_request = (
-                last_round and last_round.algorithm is params.algorithm and until - last_round.until < REPEAT_WINDOW_MS
+                last_applied
+                and last_applied.algorithm is params.algorithm
+                and until - last_applied.until < REPEAT_WINDOW_MS
             )
             if params.apply and (changes or not is_repeated_request) and team_input.workers:
-                await self._record_changes([*changes, *renewed], RoundSet(plan, new_round))
+                await self._record_changes([*changes, *renewed], AssignmentSet(plan, new_applied))
         skill_names = await self._fetch_skill_names(team_input)
         tasks = {task.name: task for task in team_input.tasks}
 
@@ -256,12 +263,12 @@ def _summarise_input(caller: Caller, plan: IssueId, team_input: TeamInput) -> Js
 
 
 def _list_offer_changes(
-    team_input: TeamInput, assignment: AssignmentResult, rounds: Mapping[IssueId, OfferRound]
+    team_input: TeamInput, assignment: AssignmentResult, assignments: Mapping[IssueId, AppliedAssignment]
 ) -> list[OfferSet]:
     """Return the facts that turn the existing offers into those of ``assignment``."""
 
     def find_offer_expiry(item: IssueId) -> Instant:
-        return max(offer_round.until for plan, offer_round in rounds.items() if item in team_input.items_by_plan[plan])
+        return max(applied.until for plan, applied in assignments.items() if item in team_input.items_by_plan[plan])
 
     worker_by_item = {team_input.item_by_task_name[match.task]: match.worker for match in assignment.matches}
     return [

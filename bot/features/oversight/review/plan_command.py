@@ -20,7 +20,7 @@ from bot.features.pulls.checks.rendering import (
     find_head_commit,
 )
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
-from bot.features.pulls.merging.commands import is_new_comment_by_person, make_read_round, make_thread_audience
+from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
 from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
@@ -124,7 +124,7 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     audience = make_thread_audience(item, asked)
     if command.target and (named := look_up_mention(command.target, audience.where, state)):
         item = named[1]
-    reads = make_read_round(asked, asking)
+    reads = make_shared_reads(asked, asking)
     details: list[FeatureDetail] = []
     if item not in state.items or not audience.can_see_item(item):
         return (), ()
@@ -147,7 +147,7 @@ async def _may_request_test(
         return False
     if not await is_new_comment_by_person(written, asked, asking):
         return False
-    return await may_merge(written.comment.author, [item], state, make_read_round(asked, asking))
+    return await may_merge(written.comment.author, [item], state, make_shared_reads(asked, asking))
 
 
 async def _read_proofs(pull: IssueId, asked: GatherRequest, asking: GatherSources) -> TextLookup:

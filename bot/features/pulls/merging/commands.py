@@ -51,7 +51,7 @@ from bot.findings.finding import Finding
 from bot.github.objects import to_instant
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -250,12 +250,12 @@ def make_thread_audience(item: IssueId, asked: GatherRequest, get_text: TextLook
     return Audience(asked.state, get_text, "", repository, asked.now)
 
 
-def make_read_round(asked: GatherRequest, asking: GatherSources) -> ReadRound:
+def make_shared_reads(asked: GatherRequest, asking: GatherSources) -> SharedReads:
     async def send(call: Call) -> Outcome:
         (outcome,) = await ask_github(asking, (call,), asked.own)
         return outcome
 
-    return ReadRound(send, run_in_turn)
+    return SharedReads(send, run_in_turn)
 
 
 async def _fetch_listing_for_comment(
@@ -270,7 +270,7 @@ async def _fetch_listing_for_comment(
     if not isinstance(written, CommentWritten) or not await is_new_comment_by_person(written, asked, asking):
         return ()
 
-    send = make_read_round(asked, asking)
+    send = make_shared_reads(asked, asking)
     item = written.item.id
     comment = written.comment
     if item not in state.items:
@@ -289,7 +289,7 @@ async def _read_listing(
     written: CommentWritten,
     asked: GatherRequest,
     asking: GatherSources,
-    send: ReadRound,
+    send: SharedReads,
     texts: list[Text],
 ) -> tuple[MergeListed, ...]:
     """Read what the comment would merge outside the ``unreadable`` repositories. Raises Outage."""

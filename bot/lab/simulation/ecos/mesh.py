@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from bot.basics.vocabulary import ReplicaId
-from bot.cluster.mesh.mesh import MAX_SILENT_ROUNDS, PING_INTERVAL_SECONDS
+from bot.cluster.mesh.mesh import MAX_SILENT_TICKS, PING_INTERVAL_SECONDS
 from bot.cluster.raft import wire
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.messages import RequestVoteResponse
@@ -49,7 +49,7 @@ class Connections:
         self._lost: list[Callable[[ReplicaId], None]] = []
         self._addresses: Mapping[str, str] = {}
         self._revoked: Collection[str] = ()
-        events.call_later(0, self._round)
+        events.call_later(0, self._tick)
 
     @property
     def connected(self) -> Collection[MemberIdentity]:
@@ -122,12 +122,12 @@ class Connections:
         self._send(other, _HELLO)
         return True
 
-    def _round(self) -> None:
+    def _tick(self) -> None:
         """There are no pings: the reports of members keep a connection open."""
-        self._events.call_later(PING_INTERVAL_SECONDS, self._round)
+        self._events.call_later(PING_INTERVAL_SECONDS, self._tick)
         for replica in [*self._routes]:
             self._silent[replica] += 1
-            if self._silent[replica] > MAX_SILENT_ROUNDS:
+            if self._silent[replica] > MAX_SILENT_TICKS:
                 self.drop(replica)
         busy = {self.me.name, *(one.name for one in self.connected)}
         for name, address in self._addresses.items():

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 MIN_REPEATS = 10
 """How many calls in a row must repeat earlier ones."""
-MIN_ROUNDS = 4
+MIN_REPETITIONS = 4
 """How often one call must be among them. An agent that has lost its context reads many files again, but only once."""
 LONG_CALL_SECONDS = 10
 """A call that takes this long has waited for something, unless it has come to an outcome, as a test suite does."""
@@ -114,7 +114,7 @@ class LoopRule:
             is_restart = self._seen_at_task_start == len(self._seen)
             self._task_started_at = -math.inf if is_restart else call.ended_at
             self._seen_at_task_start = len(self._seen)
-        return self._repeats.total() >= MIN_REPEATS and self._repeats[key] >= MIN_ROUNDS
+        return self._repeats.total() >= MIN_REPEATS and self._repeats[key] >= MIN_REPETITIONS
 
     def _is_waiting(self, call: ToolCall, result: str) -> bool:
         has_outcome = (call.has_failed or _OUTCOME.search(result)) and not _TIMEOUT.search(result)

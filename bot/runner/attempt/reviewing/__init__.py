@@ -1,1 +1,1 @@
-"""Has an issue's tested work reviewed by an agent before the push, and gives its author one round to answer."""
+"""Has an issue's tested work reviewed by an agent before the push, and gives its author one chance to answer."""

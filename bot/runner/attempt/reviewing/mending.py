@@ -1,4 +1,4 @@
-"""Gives an author one round to answer a review or to mend broken files, and takes back a mend that fails."""
+"""Gives an author one chance to answer a review or to mend broken files, and takes back a mend that fails."""
 
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -67,7 +67,7 @@ A subject or title is for the whole work. Your new summary replaces this one, so
 
 @dataclass(frozen=True, slots=True)
 class Complaints:
-    """What an author gets a round for. At least one of the two is there."""
+    """What an author gets a chance for. At least one of the two is there."""
 
     review: ModelReview | None
     files: FileCheck | None
@@ -84,15 +84,15 @@ class Complaints:
         return task
 
 
-class MendingRound:
-    """The round in which the author of an attempt's work answers complaints: one for a review, and one for files.
+class MendingChance:
+    """The chance for the author of an attempt's work to answer complaints: one for a review, and one for files.
 
     If both are due at once, they share it.
     """
 
     def __init__(self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester) -> None:
         self.count = 0
-        """How many rounds this attempt has begun."""
+        """How many chances this attempt has begun."""
         self._parts = parts
         self._claim = claim
         self._tester = tester
@@ -102,7 +102,7 @@ class MendingRound:
         self._before_tested_mend: tuple[WorkBeforeMend, SavedReviews | None] | None = None
 
     async def find_due_complaints(self, review: ModelReview | None, files: FileCheck | None) -> Complaints | None:
-        """Return the complaints for which the author has its round left, with time and money."""
+        """Return the complaints for which the author has its chance left, with time and money."""
         saved = self._files.read_saved_attempt()
         is_review_due = review and saved.reviews and not saved.reviews.answered and has_objections(review)
         are_files_due = files and saved.answer_on_files is None and has_new_faults(files, get_earlier_check(self._job))
@@ -232,7 +232,7 @@ class MendingRound:
         self._files.update_attempt(unpushed_turn=None, reviews=reviews and replace(reviews, tree=""))
 
     def _save_answer(self, complaints: Complaints, objection: str) -> None:
-        """Save that the author has had its round for ``complaints``."""
+        """Save that the author has had its chance for ``complaints``."""
         if complaints.files:
             self._files.update_attempt(answer_on_files=objection)
         if complaints.review and (reviews := self._files.read_saved_attempt().reviews):

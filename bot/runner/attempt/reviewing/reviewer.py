@@ -25,7 +25,7 @@ from bot.runner.saved_reviews import SavedReviews
 from bot.runner_api.agent_tools import ContextReport
 
 MAX_REVIEWS = 3
-"""The reviews of one attempt: one before the author's round, one after it, and one after a person's push."""
+"""The reviews of one attempt: one before the author's chance, one after it, and one after a person's push."""
 
 
 class WorkReviewer:

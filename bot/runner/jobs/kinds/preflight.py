@@ -17,7 +17,7 @@ from bot.github import reader
 from bot.github.files.git_objects import read_tree_entries
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
-from bot.github.read_round import MAX_READERS_AT_ONCE
+from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.rights import check_token_scopes
 from bot.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles

@@ -10,7 +10,7 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import DAY, HOUR
 from bot.cli.agents.crewai import _render_team
 from bot.config.policy import compute_policy_hash
-from bot.features.agents.claims.offers import OFFER_ROUNDS, OFFERS
+from bot.features.agents.claims.offers import APPLIED_ASSIGNMENTS, OFFERS
 from bot.features.agents.teams.fit import validate_and_sort_input
 from bot.features.agents.teams.model import AssignableTask, AssignTasks, FormTeam, ProfileChange, TeamCriteria
 from bot.lab.sandbox import acts
@@ -117,7 +117,7 @@ def test_offers_expire_after_a_day_and_are_no_longer_recomputed(harness: AgentHa
     harness.request_staffing(ProfileChange("bob", capacity="5"))
 
     assert (list_offers(harness), read_offer_events(harness, "bob")) == ({}, ["made", "expired"])
-    assert not OFFER_ROUNDS.of(harness.state)
+    assert not APPLIED_ASSIGNMENTS.of(harness.state)
 
 
 def test_profile_changes_recompute_offers_but_keep_claims(harness: AgentHarness) -> None:
@@ -226,7 +226,7 @@ def test_applying_the_same_assignment_again_extends_the_offers(harness: AgentHar
     harness.wait(HOUR)
     assert harness.request_staffing(APPLY)["new_offers"] == 0
     ends = {offer.until for offer in OFFERS.of(harness.state).values()}
-    assert ends == {assignment_round.until for assignment_round in OFFER_ROUNDS.of(harness.state).values()}
+    assert ends == {assignment_round.until for assignment_round in APPLIED_ASSIGNMENTS.of(harness.state).values()}
     assert min(ends) >= first + HOUR
     assert read_offer_events(harness, "bob") == ["made"]
 

@@ -9,7 +9,7 @@ from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.port import GitHubAnswer
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved, RepositoryObserved
 from bot.record.link import Link, LinkAddedByCommand, Provenance
@@ -146,4 +146,4 @@ class CannedDesk:
     def judge(self, pull=LIB):
         """Return the worker's next step."""
         merge = collect_stored_facts(self.request, self.audience, self.now)
-        return asyncio.run(FactReader(merge, self.audience, ReadRound(self.send, run_in_turn)).fetch_next_move(pull))
+        return asyncio.run(FactReader(merge, self.audience, SharedReads(self.send, run_in_turn)).fetch_next_move(pull))

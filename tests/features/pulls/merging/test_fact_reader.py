@@ -21,7 +21,7 @@ from bot.features.pulls.merging.request.candidate import (
 )
 from bot.features.pulls.merging.texts import explain_halt
 from bot.features.pulls.merging.tools.service import fetch_judged_listing
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.orchestrator.say.replies import render_reply
 from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
@@ -335,7 +335,7 @@ def test_plan_names_the_pull_requests_whose_merge_may_still_fail_its_test(had_te
 
 def predict(desk, item, **options):
     async def fetch():
-        reads = ReadRound(desk.send, run_in_turn)
+        reads = SharedReads(desk.send, run_in_turn)
         listing = await fetch_merge_listing(item, desk.audience, reads)
         return await fetch_prediction(item, listing, desk.audience, reads, **options)
 

@@ -11,7 +11,7 @@ from bot.features.pulls.merging.predicting.prediction import fetch_prediction
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_listing
 from bot.features.pulls.merging.tools.service import describe_merge, fetch_judged_listing
 from bot.github.files.comparison import MAX_COMPARISON_FILES
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, show_pull
@@ -75,7 +75,7 @@ def test_stored_reach_counts_only_for_the_listed_head(read_head, reach, comparis
 def test_files_are_compared_once_and_only_if_somebody_could_be_named(has_user, unread, base, comparisons):
     desk = make_desk(show_comparison(SETTINGS), has_user=has_user, unread=unread)
     desk.answers["lib/pulls/9"] = show_pull(base=base)
-    reads = ReadRound(desk.send, run_in_turn)
+    reads = SharedReads(desk.send, run_in_turn)
 
     asyncio.run(read_ahead_for_listing([LIB], desk.audience, reads))
     assert count_comparisons(desk) == comparisons
@@ -91,7 +91,7 @@ def test_listing_that_names_no_users_compares_no_files():
 
 def test_failed_comparison_does_not_make_its_repository_count_as_failing():
     desk = make_desk(502)
-    reads = ReadRound(desk.send, run_in_turn)
+    reads = SharedReads(desk.send, run_in_turn)
     asyncio.run(read_ahead_for_listing([LIB], desk.audience, reads))
     assert (count_comparisons(desk), reads.list_failed_calls()) == (1, [])
 

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.workers.landing_worker import _is_obsolete
 from bot.features.pulls.merging.workers.worker import _add_next_move, _advance_request
 from bot.features.pulls.merging.workers.write import MergePull, _record_outcome, _record_refusal
 from bot.github.port import Call, GitHubAnswer, NoAnswer
-from bot.github.read_round import run_in_turn
+from bot.github.shared_reads import run_in_turn
 from bot.github.writes.task import EarlierAttempts, TimedOutcome, WriteTask
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
 from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeStage, find_merge_request

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.predicting.prediction import fetch_prediction, p
 from bot.features.pulls.merging.request.candidate import Halt
 from bot.features.pulls.merging.testing.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
 from bot.features.pulls.merging.testing.testers import must_test_later, plan_merge_test
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.record.pins import KeptPin, PinRehearsal
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.branches import BRANCHES
@@ -152,7 +152,7 @@ def build_desk_with_tests(tests, plan=None, **request):
 
 def list_predictions(desk):
     async def fetch(**options):
-        reads = ReadRound(desk.send, run_in_turn)
+        reads = SharedReads(desk.send, run_in_turn)
         listing = await fetch_merge_listing(LIB, desk.audience, reads)
         return await fetch_prediction(LIB, listing, desk.audience, reads, requester=desk.request.by, **options)
 

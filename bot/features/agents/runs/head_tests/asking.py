@@ -3,7 +3,7 @@
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.requests import TrustedHeadSeen, find_new_branches
 from bot.features.pulls.checks.reruns import find_pulls_at_commit
-from bot.features.pulls.merging.commands import make_read_round
+from bot.features.pulls.merging.commands import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
 from bot.features.pulls.merging.testing.testers import plan_merge_test
@@ -43,7 +43,7 @@ async def _gather_reruns(asked: GatherRequest, asking: GatherSources) -> Gathere
     if source.repository is None or source.sender.bot:
         return (), ()
     state = asked.state
-    reads = make_read_round(asked, asking)
+    reads = make_shared_reads(asked, asking)
     heads: list[TrustedHeadSeen | None] = []
     for pull in find_pulls_at_commit(source.repository.id, rerun.commit, state):
         shown = await _fetch_own_open_pull(pull, state, reads)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
-from bot.features.pulls.merging.commands import make_read_round
+from bot.features.pulls.merging.commands import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -82,7 +82,7 @@ async def _gather_trust(asked: GatherRequest, asking: GatherSources) -> Gathered
     if not (isinstance(written, ItemWritten) and written.head and is_push_to_test(written, asked.state)):
         return (), ()
     pull = written.item.id
-    is_trusted = await may_merge(written.item.author, [pull], asked.state, make_read_round(asked, asking))
+    is_trusted = await may_merge(written.item.author, [pull], asked.state, make_shared_reads(asked, asking))
     seen = TrustedHeadSeen(pull, written.head, new_branches=find_new_branches(pull, written.branches, asked.state))
     return ((seen,) if is_trusted else ()), ()
 

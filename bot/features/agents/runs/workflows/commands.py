@@ -10,7 +10,7 @@ from bot.features.agents.runs.workflows.comment import TEXTS, WorkflowDiffsShown
 from bot.features.agents.runs.workflows.facts import ShownDiff, approve_shown_diffs
 from bot.features.agents.runs.workflows.waiting import identify_diff, list_waiting_issues
 from bot.features.agents.split.rights import fetch_write_rights
-from bot.features.pulls.merging.commands import is_new_comment_by_person, make_read_round, make_thread_audience
+from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.shown import fetch_earlier_own_comments
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, build_claim_holder
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
@@ -58,7 +58,7 @@ async def _gather_shown_diffs(asked: GatherRequest, asking: GatherSources) -> Ga
         return (), ()
     thread = written.item.id
     waiting = list_waiting_issues(thread, make_thread_audience(thread, asked).work) if thread in state.items else []
-    bodies = await fetch_earlier_own_comments(written, state, make_read_round(asked, asking)) if waiting else []
+    bodies = await fetch_earlier_own_comments(written, state, make_shared_reads(asked, asking)) if waiting else []
     shown = [issue for issue in waiting if any(has_shown_diff(body, issue, state) for body in bodies)]
     asked.wanted.update(map(make_item_key, shown))
     repos = sorted({issue.repo for issue in shown})

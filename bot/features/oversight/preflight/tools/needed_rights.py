@@ -9,8 +9,8 @@ from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.features.oversight.preflight.tools.repositories import list_proposals
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.files.contents import build_contents_call
-from bot.github.read_round import MAX_READERS_AT_ONCE
 from bot.github.reader import require_answer
+from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.runner_api.preflight import PreflightFinding, Problem
 from bot.system.tasks import wait_for

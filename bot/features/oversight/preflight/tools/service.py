@@ -28,7 +28,7 @@ from bot.features.oversight.preflight.tools.repositories import (
 from bot.features.oversight.preflight.tools.searches import CommandSearches
 from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
-from bot.github.read_round import MAX_READERS_AT_ONCE
+from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.preflight.rights import check_app_permissions, check_token_scopes

@@ -21,7 +21,7 @@ from bot.features.pulls.merging.observed.outdated_copies import fetch_copy_findi
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.findings.kinds import FindingKind
 from bot.github.limits import MINUTE
-from bot.github.read_round import ReadRound, run_in_turn
+from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.adoption import is_adopted
@@ -162,7 +162,7 @@ class OutlookWatcher(FeatureWorker):
         threads = list_threads(plan, audience)
         if (cached := self._cache.get(plan)) and cached.threads == threads:
             return cached.findings
-        reads = ReadRound(partial(context.send, background=True), run_in_turn)
+        reads = SharedReads(partial(context.send, background=True), run_in_turn)
         try:
             findings = (
                 *list_comment_findings(await fetch_comment_report(plan, audience, reads)),

@@ -15,7 +15,7 @@ from bot.github.changes import ListEndpoint, Review
 from bot.github.feedback import LIST_UNAVAILABLE, MAX_PAGES, FeedbackReader, LineComment
 from bot.github.objects import Comment, to_actor, to_instant
 from bot.github.own.agent_mark import has_agent_mark
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.inputs.correction import get_recorded_mistakes
 from bot.record.link import Origin
 from bot.record.snapshots import ReviewStance
@@ -31,7 +31,7 @@ class _RepositoryComment(Comment):
 class ThreadFetcher:
     """Fetches what is neither resolved nor dismissed, once."""
 
-    def __init__(self, state: State, get_text: TextLookup, reads: ReadRound) -> None:
+    def __init__(self, state: State, get_text: TextLookup, reads: SharedReads) -> None:
         self.comments: dict[IssueId, list[ThreadComment]] = {}
         """The oldest first."""
         self.incomplete = set[IssueId]()

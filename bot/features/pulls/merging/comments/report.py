@@ -16,7 +16,7 @@ from bot.features.pulls.merging.comments.rule import (
 )
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
@@ -61,7 +61,7 @@ class CommentReport:
 
 
 async def fetch_comment_report(
-    item: IssueId, audience: Audience, reads: ReadRound, unreadable: Collection[RepoId] = ()
+    item: IssueId, audience: Audience, reads: SharedReads, unreadable: Collection[RepoId] = ()
 ) -> CommentReport:
     """Judge the comments on the work of ``item``, without that in ``unreadable``. Raises Outage."""
     state = audience.state
@@ -78,7 +78,7 @@ async def fetch_comment_report(
 
 
 async def _keep_standing_words(
-    comments: Sequence[ThreadComment], thread: Thread, state: State, reads: ReadRound
+    comments: Sequence[ThreadComment], thread: Thread, state: State, reads: SharedReads
 ) -> list[ThreadComment]:
     """Return what people with triage rights have said, and not withdrawn. Raises Outage."""
     remote = find_remote_repository(thread.item.repo, state, reads)

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.files.comparison import CommitComparison, build_comparison_call, read_comparison
 from bot.github.files.patch_conflicts import list_conflicting_paths, list_paths
-from bot.github.read_round import forget_failure
+from bot.github.shared_reads import forget_failure
 from bot.state.feature_tables.merges import PinnedPull
 
 MAX_NAMED_PATHS = 5

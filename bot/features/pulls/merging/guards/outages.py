@@ -18,8 +18,8 @@ from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.github.port import Call
 from bot.github.pulls import Send
-from bot.github.read_round import ReadRound
 from bot.github.reader import build_repository_path
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
@@ -46,7 +46,7 @@ def select_called_repos(calls: Collection[Call], repos: Iterable[RepoId], state:
 
 
 async def read_without_failing_repos(
-    item: IssueId, audience: Audience, reads: ReadRound, read: Callable[[Collection[RepoId]], Awaitable[ResultT]]
+    item: IssueId, audience: Audience, reads: SharedReads, read: Callable[[Collection[RepoId]], Awaitable[ResultT]]
 ) -> ResultT:
     """Repeat ``read``, which gets the repositories to leave out, until it succeeds. Raises Outage.
 

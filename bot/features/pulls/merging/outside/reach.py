@@ -9,7 +9,7 @@ from bot.features.pulls.merging.outside.texts import map_unread_repos
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
 from bot.github.files.comparison import build_comparison_call, read_comparison
 from bot.github.pulls import Send
-from bot.github.read_round import forget_failure
+from bot.github.shared_reads import forget_failure
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.branch_work import find_comparison_reach
 from bot.state.feature_tables.branch_inspections import get_branch_inspection

@@ -29,7 +29,7 @@ from bot.features.pulls.merging.request.dependencies import (
 from bot.features.pulls.merging.testing.tested import judge_merge_test
 from bot.github.objects import to_instant
 from bot.github.pulls import Send
-from bot.github.read_round import ReadRound, bypass_round
+from bot.github.shared_reads import SharedReads, bypass_shared_reads
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import BranchHealth
 from bot.state.feature_tables.merges import MergeStage
@@ -37,9 +37,9 @@ from bot.state.feature_tables.pull_tests import find_commit_result
 
 
 class FactReader:
-    """Renews the facts of ``merge`` in place. Like its round of reads, it is kept only for a moment."""
+    """Renews the facts of ``merge`` in place. Like its shared reads, it is kept only for a moment."""
 
-    def __init__(self, merge: MergeFacts, audience: Audience, reads: ReadRound) -> None:
+    def __init__(self, merge: MergeFacts, audience: Audience, reads: SharedReads) -> None:
         self._merge = merge
         self._audience = audience
         self._reads = reads
@@ -118,11 +118,11 @@ class FactReader:
             case FactGroup.LATER_WORDS:
                 return replace(facts, later_word=await judge_unread_words(candidate, remote))
             case FactGroup.LAST_LOOK:
-                return await _take_last_look(facts, candidate, _bypass_round(remote))
+                return await _take_last_look(facts, candidate, _bypass_shared_reads(remote))
 
 
-def _bypass_round(remote: RemoteRepository) -> RemoteRepository:
-    return replace(remote, send=bypass_round(remote.send))
+def _bypass_shared_reads(remote: RemoteRepository) -> RemoteRepository:
+    return replace(remote, send=bypass_shared_reads(remote.send))
 
 
 def _convert_pull(remote_pull: MergeablePull) -> PullState:
@@ -159,7 +159,7 @@ async def _find_announced_commit(
 ) -> AnnouncedCommit | None:
     """Return the step that covers the new head ``commit``, if it has only what the requester was told of."""
     pinned = candidate.pinned
-    remote = _bypass_round(remote)  # The commit may be newer than the round's answers.
+    remote = _bypass_shared_reads(remote)  # The commit may be newer than the shared answers.
     if await _is_announced_pin(commit, candidate, remote):
         return AnnouncedCommit(commit)
     if pinned.may_update and await merges_only_base(remote, pinned.head, commit, pinned.base):

@@ -37,7 +37,7 @@ from bot.features.pulls.merging.request.selection import (
 from bot.features.pulls.merging.testing.testers import mark_late_tests, plan_merge_test
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.snapshots import Actor
@@ -187,7 +187,7 @@ def _leave_out_unreadable(
 
 
 async def add_observed_findings(
-    item: IssueId, listing: MergeListing, audience: Audience, send: ReadRound, written_at: Instant = FOREVER
+    item: IssueId, listing: MergeListing, audience: Audience, send: SharedReads, written_at: Instant = FOREVER
 ) -> MergeListing:
     """Return ``listing`` with the findings that only GitHub can tell. Raises Outage."""
     state = audience.state

@@ -24,7 +24,7 @@ from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftO
 from bot.features.pulls.merging.request.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
 from bot.features.pulls.merging.testing.tested import judge_outcome
 from bot.features.pulls.merging.testing.testers import mark_late_tests, preview_merge_test
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence_around, is_pull
@@ -65,7 +65,7 @@ async def fetch_prediction(
     item: IssueId,
     listing: MergeListing,
     audience: Audience,
-    reads: ReadRound,
+    reads: SharedReads,
     *,
     requester: Actor | None = None,
     waivers: Waivers | None = None,
@@ -123,12 +123,12 @@ async def fetch_prediction(
     )
 
 
-async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: ReadRound) -> bool:
+async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:
     remote = find_remote_repository(pull.repo, audience.state, reads)
     return bool(remote and pull in listing.pulls and await fetch_changed_workflows(listing.pulls[pull], remote))
 
 
-async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: ReadRound) -> MergePrediction:
+async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: SharedReads) -> MergePrediction:
     """List and predict a merge of ``item`` for ``ecos plan``. Raises Outage."""
 
     async def read(unreadable: Collection[RepoId]) -> MergePrediction:

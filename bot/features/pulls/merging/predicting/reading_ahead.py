@@ -19,14 +19,14 @@ from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.features.pulls.merging.testing.tested import judge_merge_test
 from bot.github import ci
 from bot.github.objects import to_actor
-from bot.github.read_round import Reader, ReadRound
+from bot.github.shared_reads import Reader, SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import Landing
 from bot.state.model import State
 
 
 async def read_ahead_for_listing(
-    pulls: Sequence[IssueId], audience: Audience, reads: ReadRound, *, with_findings: bool = True
+    pulls: Sequence[IssueId], audience: Audience, reads: SharedReads, *, with_findings: bool = True
 ) -> None:
     """Fetch what is needed to list ``pulls``."""
     state = audience.state
@@ -55,7 +55,7 @@ async def read_ahead_for_listing(
 
 
 async def read_ahead_for_judging(
-    candidates: Iterable[MergeCandidate], reads: ReadRound, further: Sequence[Reader] = ()
+    candidates: Iterable[MergeCandidate], reads: SharedReads, further: Sequence[Reader] = ()
 ) -> None:
     """Fetch what is needed to judge ``candidates`` up to their merge, and run the ``further`` readers meanwhile."""
     basics: list[Reader] = []
@@ -81,7 +81,7 @@ async def read_ahead_for_judging(
     await reads.read_ahead(guards)
 
 
-async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, reads: ReadRound) -> None:
+async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, reads: SharedReads) -> None:
     """Fetch what is needed for the first look at a default branch after ecos has merged ``pull`` into it."""
     findings = landing.findings
     remote = find_remote_repository(pull.repo, state, reads)

@@ -97,7 +97,7 @@ class RemoteRepository:
 
     async def fetch_pull(self, number: int, *, again: bool = False) -> MergeablePull | None:
         call = changes.build_pull_call(self.installation, IssueRef(self.name, number))
-        if again:  # A round of reads would answer an equal call from memory.
+        if again:  # Shared reads would answer an equal call from memory.
             call = dataclasses.replace(call, etag=_UNMATCHED_ETAG)
         return reader.parse_if_present(await self.send(call), MergeablePull, "a pull request")
 

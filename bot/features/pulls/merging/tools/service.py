@@ -76,7 +76,7 @@ from bot.features.pulls.merging.tools.stored_listing import list_merge_from_stat
 from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
@@ -144,7 +144,7 @@ async def judge_checks_for_terminal(caller: Caller, arguments: JudgeChecks) -> J
     """Judge the checks of pull requests, and the merge of a plan, for ``ecos plan``. Raises UserMistake."""
     audience = make_audience(caller)
     item = caller.resolve_item(arguments.item) if arguments.item else None
-    reads = _start_round(choose_sender(item, audience, caller.ports) if item else caller.ports.github.send)
+    reads = _start_shared_reads(choose_sender(item, audience, caller.ports) if item else caller.ports.github.send)
     pulls = [*map(caller.resolve_item, arguments.pulls)]
     summaries: dict[IssueId, CheckSummary | None] = {}
 
@@ -320,7 +320,7 @@ async def request_merge(
         raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):
         raise UserMistake(STANDS_BACK_MESSAGE)
-    reads = _start_round(send)
+    reads = _start_shared_reads(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience, reads, with_findings=False)
     listing = await read_without_failing_repos(
         item, audience, reads, lambda unreadable: fetch_merge_listing(item, audience, reads, unreadable=unreadable)
@@ -407,7 +407,7 @@ async def fetch_judged_listing(
     item: IssueId, audience: Audience, send: Send, waivers: Waivers | None = None, *, requester: Actor | None = None
 ) -> JudgedListing:
     """Fetch what a merge of ``item`` would take, with its warnings, and what would come of it."""
-    reads = _start_round(send)
+    reads = _start_shared_reads(send)
     await read_ahead_for_listing(sorted(find_open_pulls(item, audience)), audience, reads)
 
     async def read(unreadable: Collection[RepoId]) -> JudgedListing:
@@ -418,8 +418,8 @@ async def fetch_judged_listing(
     return await read_without_failing_repos(item, audience, reads, read)
 
 
-def _start_round(send: Send) -> ReadRound:
-    return ReadRound(send, lambda coroutines: asyncio.gather(*coroutines))
+def _start_shared_reads(send: Send) -> SharedReads:
+    return SharedReads(send, lambda coroutines: asyncio.gather(*coroutines))
 
 
 def make_audience(caller: Caller) -> Audience:

@@ -8,7 +8,7 @@ from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_l
 from bot.features.pulls.merging.request.facts import RESULT_RETENTION
 from bot.features.pulls.merging.request.landing_facts import LandingInspected
 from bot.features.pulls.merging.workers.worker import MAX_POLL_INTERVAL_MS, MIN_POLL_INTERVAL_MS
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -80,7 +80,7 @@ class LandingWatcher(FeatureWorker):
         planned = self._next_looks.get(pull)
         if planned and planned.news == news and context.now < planned.at:
             return planned
-        reads = ReadRound(context.send, context.scheduler.run_concurrently)
+        reads = SharedReads(context.send, context.scheduler.run_concurrently)
         await read_ahead_for_landing(pull, landing, state, reads)
         try:
             findings = await inspect_landing(pull, landing, state, reads, context.now)

@@ -10,7 +10,7 @@ from bot.features.pulls.merging.predicting.prediction import fetch_prediction
 from bot.features.pulls.merging.request.check_waivers import Waivers
 from bot.features.pulls.merging.request.ended_stops import can_recheck, list_stops, recheck_stops
 from bot.features.pulls.merging.request.facts import RESULT_RETENTION, MergeWaitChanged
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
@@ -86,7 +86,7 @@ class StopWatcher(FeatureWorker):
         context = self._context
         state = context.state
         audience = Audience(state, context.words, context.pages, None, context.now)
-        reads = ReadRound(context.send, context.scheduler.run_concurrently)
+        reads = SharedReads(context.send, context.scheduler.run_concurrently)
         listing = await fetch_merge_listing(item, audience, reads, compares_files=False)
         if any(shown.mergeable is None for shown in listing.pulls.values()):
             return  # GitHub has yet to look for conflicts.

@@ -28,7 +28,7 @@ from bot.features.pulls.merging.request.candidate import (
 )
 from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.workers.write import is_merge_under_way, list_pending_merges
-from bot.github.read_round import ReadRound
+from bot.github.shared_reads import SharedReads
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute
@@ -121,7 +121,7 @@ async def _advance_request(item: IssueId, failures: FailureTracker, context: Wor
         if not has_unread_landing(item, state, since=Instant(context.now - MAX_FAILING_TIME)):
             await _log_step(MergeReportDue(item), context)
         return
-    # The first look at a new default branch takes a moment, and would outdate this round.
+    # The first look at a new default branch takes a moment, and would outdate these shared reads.
     is_landing = has_unread_landing(item, state, since=Instant(context.now - MIN_POLL_INTERVAL_MS))
     if not (is_landing or _is_other_merge_under_way(request, state)):
         await _judge_waiting_pulls(item, request, failures, context)
@@ -161,7 +161,7 @@ async def _judge_waiting_pulls(
     unread = set() if is_over else _find_unread_repos(request, audience, context)
     candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
     candidates.sort(key=lambda candidate: failures.is_failing(candidate.pinned.pull))
-    reads = ReadRound(context.send, context.scheduler.run_concurrently)
+    reads = SharedReads(context.send, context.scheduler.run_concurrently)
     await read_ahead_for_judging(_select_next_to_merge(candidates), reads)
     merge = collect_stored_facts(request, audience, context.now)
     reader = FactReader(merge, audience, reads)

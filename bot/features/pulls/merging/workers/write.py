@@ -38,8 +38,8 @@ from bot.features.pulls.merging.request.candidate import (
 from bot.features.pulls.merging.request.facts import find_pinned_pull, store_pinned_pull
 from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.github.port import Call, Outcome
-from bot.github.read_round import ReadRound
 from bot.github.reader import build_repository_path
+from bot.github.shared_reads import SharedReads
 from bot.github.writes.classify import MIN_RETRY_DELAY, RetryLater, compute_retry_delay, postpone_or_give_up
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -119,7 +119,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
         times_since_last_look.append(response.at)
         return response.outcome
 
-    reads = ReadRound(send_and_record_time, task.run_concurrently)
+    reads = SharedReads(send_and_record_time, task.run_concurrently)
     remote = RemoteRepository(reads, task.installation, task.repo)
     if not (action.is_draft or action.is_behind):
         await read_ahead_for_judging([candidate], reads, [partial(_prepare_step, action, candidate, remote)])
@@ -151,7 +151,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     return await send_step(task)
 
 
-async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, reads: ReadRound) -> WriteResult | None:
+async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, reads: SharedReads) -> WriteResult | None:
     """End a step that keeps failing while GitHub answers for others, since they all wait behind it."""
     assert isinstance(task.action, MergePull), "no other action is written here"
     has_lasted = task.tries.postponed > 1 and candidate.now - task.action.judged_at > MAX_PAUSE_BEFORE_WRITE
@@ -165,7 +165,7 @@ async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, rea
     return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
 
 
-async def _judge_again(candidate: MergeCandidate, reads: ReadRound) -> NextMove:
+async def _judge_again(candidate: MergeCandidate, reads: SharedReads) -> NextMove:
     """Repeat the watcher's judgement with new facts. Raises Outage."""
     pull = candidate.pinned.pull
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)

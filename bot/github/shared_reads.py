@@ -23,7 +23,7 @@ async def run_in_turn(coroutines: Sequence[Coroutine[Any, Any, None]]) -> None:
             coroutine.close()
 
 
-class ReadRound:
+class SharedReads:
     """A function that sends calls, and answers a repeated GET from memory. Keep it only for a moment."""
 
     def __init__(self, send: _Send, run_concurrently: RunConcurrently) -> None:
@@ -50,7 +50,9 @@ class ReadRound:
         del self._outcomes[call]
 
     async def read_ahead(self, readers: Sequence[Reader]) -> None:
-        """Run ``readers``, which use this round, side by side, so that the answers are there when they are needed."""
+        """Run ``readers``, which use these shared reads, side by side, so that the answers are there when they are
+        needed.
+        """
         errors = []
 
         async def run_reader(read: Reader) -> None:
@@ -69,11 +71,11 @@ class ReadRound:
 
 
 def forget_failure(call: Call, send: _Send) -> None:
-    """Keep ``call`` from counting as failed, if ``send`` is a round."""
-    if isinstance(send, ReadRound) and call in send.list_failed_calls():
+    """Keep ``call`` from counting as failed, if ``send`` shares its reads."""
+    if isinstance(send, SharedReads) and call in send.list_failed_calls():
         send.forget(call)
 
 
-def bypass_round(send: _Send) -> _Send:
-    """Return the function that really asks GitHub, also if ``send`` is a round."""
-    return send.send_afresh if isinstance(send, ReadRound) else send
+def bypass_shared_reads(send: _Send) -> _Send:
+    """Return the function that really asks GitHub, also if ``send`` shares its reads."""
+    return send.send_afresh if isinstance(send, SharedReads) else send
