@@ -98,7 +98,7 @@ def _list_open_pulls(lab: Lab) -> list[Issue]:
 def _merge_each(lab: Lab) -> None:
     """Merge on GitHub, which takes no time."""
     lab.person.merges = True
-    lab.person.look()
+    lab.person.act()
     lab.person.merges = False
 
 

@@ -40,7 +40,7 @@ ANSWER_TIMEOUT_SECONDS = 30.0
 """How long the terminal waits for its answer."""
 NEW_ITEM_WAIT_SECONDS = 4
 """How long the terminal waits for an item that may have been opened since the last poll."""
-_LOOKS_PER_SECOND = 10
+_POLLS_PER_SECOND = 10
 MAX_LISTED_LINKS = 100
 
 
@@ -196,10 +196,10 @@ class OperatorHandlers:
         item = IssueId(RepoId(params.repository_id), params.await_item)
         if self.replica.contact.is_polling_only:
             self.replica.contact.request_poll(item.repo)
-            for _look in range(NEW_ITEM_WAIT_SECONDS * _LOOKS_PER_SECOND):
+            for _poll in range(NEW_ITEM_WAIT_SECONDS * _POLLS_PER_SECOND):
                 if item in self.replica.state.items:
                     break
-                await asyncio.sleep(1 / _LOOKS_PER_SECOND)
+                await asyncio.sleep(1 / _POLLS_PER_SECOND)
         return {"done": item in self.replica.state.items}
 
     async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:

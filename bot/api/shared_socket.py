@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from bot.api.server import HttpServer
 from bot.webhooks.endpoint import LaggingMember
 
-_LOOK = 0.02
+_POLL_SECONDS = 0.02
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +27,6 @@ class SharedSocket:
         while member is not None and member.starting:
             if server.should_exit:
                 return
-            await asyncio.sleep(_LOOK)
+            await asyncio.sleep(_POLL_SECONDS)
         with self.listening.dup() as own:
             await server.serve(sockets=[own])

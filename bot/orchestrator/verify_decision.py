@@ -91,8 +91,8 @@ class DecisionVerifier:
     async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return await self.send(calls)
 
-    async def read_texts(self, look: TextRequest) -> ParsedTexts:
-        return await self.context.read_texts(look)
+    async def read_texts(self, text_request: TextRequest) -> ParsedTexts:
+        return await self.context.read_texts(text_request)
 
     def _has_earlier_undecided_cause(self, cause: str) -> bool:
         """Return whether an earlier cause in the same lane is neither decided nor parked."""

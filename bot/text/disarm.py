@@ -28,24 +28,24 @@ _QUOTE_BREAKING_PATTERN = re.compile(r"<(?=[A-Za-z/!?])|\[(?=!)|(?<=\]):")
 
 HTML can end the quote, ``[!NOTE]`` turns it into the author's own words, and ``[name]:`` defines a link.
 """
-_LOOK_ALIKES = str.maketrans("#-/@:.(&[_<", "＃‑／＠：．（＆［＿＜", "\\")
+_LOOKALIKES = str.maketrans("#-/@:.(&[_<", "＃‑／＠：．（＆［＿＜", "\\")
 
 
 def disarm_words(words: str) -> str:
     """Return ``words`` changed so that they mention nobody, link and close no issue, and do not skip CI."""
-    return _TRIGGER_PATTERN.sub(_replace_with_look_alike, strip_invisible_characters(words))
+    return _TRIGGER_PATTERN.sub(_replace_with_lookalike, strip_invisible_characters(words))
 
 
 def disarm_text(text: str) -> str:
     """Return ``text`` changed as by ``disarm_words``, and so that none of its lines is a command to a bot."""
-    return _SLASH_COMMAND_PATTERN.sub(_replace_with_look_alike, "\n".join(disarm_words(text).splitlines()))
+    return _SLASH_COMMAND_PATTERN.sub(_replace_with_lookalike, "\n".join(disarm_words(text).splitlines()))
 
 
 def quote_disarmed(text: str) -> str:
     """Return ``text`` disarmed, as a block quote that nothing in it can end."""
-    lines = _QUOTE_BREAKING_PATTERN.sub(_replace_with_look_alike, disarm_text(text)).splitlines()
+    lines = _QUOTE_BREAKING_PATTERN.sub(_replace_with_lookalike, disarm_text(text)).splitlines()
     return "\n".join(f"> {line}".rstrip() for line in lines)
 
 
-def _replace_with_look_alike(match: re.Match[str]) -> str:
-    return match[0].translate(_LOOK_ALIKES)
+def _replace_with_lookalike(match: re.Match[str]) -> str:
+    return match[0].translate(_LOOKALIKES)

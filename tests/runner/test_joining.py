@@ -364,7 +364,7 @@ async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_f
     await plan_together(machine, table, page)
     await machine.run_once(OWN_FILE)
     lab.person.reviews[table] = "Add a column."
-    lab.person.look()
+    lab.person.act()
     same_length = "test $(cat ../api/issue-* | wc -l) = $(cat issue-* | wc -l)"
     test = f"test ! -d ../api || {same_length}" if breaks else "true"
 

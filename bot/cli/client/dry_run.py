@@ -137,9 +137,9 @@ class DryRun:
         """Send the calls to GitHub one after the other, and return their outcomes."""
         return tuple(self.outcome(call) for call in calls)
 
-    async def read_texts(self, look: TextRequest) -> ParsedTexts:
+    async def read_texts(self, text_request: TextRequest) -> ParsedTexts:
         """Parse the texts that the request names."""
-        return fetch_and_parse_texts(look, self.read_text)
+        return fetch_and_parse_texts(text_request, self.read_text)
 
 
 def run_without_event_loop(coroutine: Coroutine[None, None, Result]) -> Result:

@@ -311,7 +311,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
             if not options.once:
                 mark_ready = stack.enter_context(_announce_demo(options, folder, demo))
                 mark_ready()
-                _print_where_to_look(script, lab)
+                _print_addresses(script, lab)
             failures = await _run_until_stopped(stop, script.play())
             if failures is None:
                 return EXIT_INTERRUPTED if options.once else 0
@@ -325,7 +325,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
     return 0 if report.holds else 1
 
 
-def _print_where_to_look(script: Script, lab: Lab) -> None:
+def _print_addresses(script: Script, lab: Lab) -> None:
     demo = lab.stage
     if isinstance(script, from_github.FromGitHub):
         _print_to_stderr(f"Look at  {page_of(demo.world.store, lab.issue(script.plan), demo.box.url)}")

@@ -59,7 +59,7 @@ async def add_branches(
     else:
         for row, pull in pulls:
             _add_links(row, pull, builder)
-    _compare_with_last_look(pulls, builder.progress, is_look=not request.twin)
+    _compare_with_last_visit(pulls, builder.progress, is_visit=not request.twin)
 
 
 def _add_links(row: PullRow, pull: IssueId, builder: DiffBuilder) -> None:
@@ -152,10 +152,10 @@ def _is_shown_by_commit(row: PullRow) -> bool:
     return all(file.filename in paths for file in row.diff.files)
 
 
-def _compare_with_last_look(
-    pulls: Sequence[tuple[PullRow, IssueId]], progress: ViewerProgress, *, is_look: bool
+def _compare_with_last_visit(
+    pulls: Sequence[tuple[PullRow, IssueId]], progress: ViewerProgress, *, is_visit: bool
 ) -> None:
-    if is_look:
+    if is_visit:
         with suppress(Outage):  # A full disk must not keep anybody from reading.
             progress.record_review({pull: row.head for row, pull in pulls if row.head and row.diff})
     if seen_heads := progress.load_seen_heads():

@@ -1,4 +1,4 @@
-"""The pages beside a review: one diff or one file of it, and all that is new since the viewer's last look."""
+"""The pages beside a review: one diff or one file of it, and all that is new since the viewer's last visit."""
 
 from contextlib import suppress
 from dataclasses import dataclass
@@ -29,7 +29,7 @@ class _PullDiff:
     diff: Diff | None = None
     """None if GitHub did not give it."""
     since: str = ""
-    """In a diff of new changes, the head at the last look. Empty if the whole pull request is new."""
+    """In a diff of new changes, the head at the last visit. Empty if the whole pull request is new."""
     new_commits: tuple[CommitRow, ...] = ()
 
 
@@ -65,7 +65,7 @@ async def _show_diff(viewer: Viewer, request: Request) -> _DiffPage:
         changes = await builder.fetcher.fetch_diff(pull.repo, commit)
     elif "since" in query:
         since = query["since"]
-        # After a force-push, the head at the last look is no commit of the pull request.
+        # After a force-push, the head at the last visit is no commit of the pull request.
         seen_head = builder.progress.load_seen_heads().get(pull)
         if since not in ("", seen_head) and branch.find_commit(since) is None:
             raise NotFound(_FOREIGN_COMMIT_TEXT)

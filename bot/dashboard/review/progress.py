@@ -1,4 +1,4 @@
-"""Remembers how far a viewer has read a review: the viewed files, and the heads at the last look."""
+"""Remembers how far a viewer has read a review: the viewed files, and the heads at the last visit."""
 
 import re
 from collections.abc import Mapping
@@ -18,7 +18,7 @@ _HASH = re.compile(r"[0-9a-f]{16,64}")
 
 
 @dataclass
-class _Look:
+class _Visit:
     pull: IssueId
     since: str
     """The head after which changes are new."""
@@ -28,7 +28,7 @@ class _Look:
 class _Progress:
     marks: list[str] = field(default_factory=list)
     """The oldest first."""
-    looks: list[_Look] = field(default_factory=list)
+    looks: list[_Visit] = field(default_factory=list)
 
 
 _PROGRESS = NoteKind("progress", _Progress)
@@ -46,8 +46,8 @@ class ViewerProgress:
         return frozenset(self._load().marks)
 
     def load_seen_heads(self) -> dict[IssueId, str]:
-        """Return for each pull request the head after which changes are new. It is empty before the first look."""
-        return {look.pull: look.since for look in self._load().looks}
+        """Return for each pull request the head after which changes are new. It is empty before the first visit."""
+        return {visit.pull: visit.since for visit in self._load().looks}
 
     def set_mark(self, mark: str, *, viewed: bool) -> None:
         progress = self._load()
@@ -63,8 +63,8 @@ class ViewerProgress:
 
     def mark_as_read(self, heads: Mapping[IssueId, str]) -> None:
         progress = self._load()
-        seen_heads = {look.pull: look.since for look in progress.looks} | dict(heads)
-        progress.looks = [_Look(pull, head) for pull, head in seen_heads.items()]
+        seen_heads = {visit.pull: visit.since for visit in progress.looks} | dict(heads)
+        progress.looks = [_Visit(pull, head) for pull, head in seen_heads.items()]
         self._save(progress)
 
     def _load(self) -> _Progress:

@@ -52,7 +52,7 @@ class PullRow(PullReview):
     more_commits: int = 0
     """The number of commits that GitHub left out."""
     has_new_commits: bool = False
-    """Whether its head is another than at the viewer's last look."""
+    """Whether its head is another than at the viewer's last visit."""
     shown_by_commit: bool = False
     """Whether the diffs of its commits show all of it."""
 

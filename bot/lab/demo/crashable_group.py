@@ -35,7 +35,7 @@ from bot.system.tasks import wait_for
 NAMES = "abcde"
 DOWN_S = 4.0
 """Seconds until a killed member starts again."""
-LOOK_S = 0.02
+POLL_S = 0.02
 
 
 class CrashableGroup:
@@ -176,12 +176,12 @@ class CrashableGroup:
     async def _until(self, holds: Callable[[], bool]) -> None:
         while not holds():
             await self.mind()
-            await asyncio.sleep(LOOK_S)
+            await asyncio.sleep(POLL_S)
 
     async def _watch(self) -> None:
         while not self._ending:
             self._show()
-            await asyncio.sleep(LOOK_S)
+            await asyncio.sleep(POLL_S)
 
     def _show(self) -> None:
         """Tell the pages and the terminal who leads, and the sandbox where to send webhooks."""

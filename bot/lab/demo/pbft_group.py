@@ -31,7 +31,7 @@ from bot.system.child_process import ChildProcess
 NAMES = "abcd"
 FIRST, LIAR = "a", "b"
 """The primaries of views 0 and 1."""
-LOOK_S = 0.02
+POLL_S = 0.02
 _PACKAGES = Path(__file__).parents[3]
 
 
@@ -125,7 +125,7 @@ class PbftGroup:
     async def broken(self) -> None:
         while True:
             await self.mind()
-            await asyncio.sleep(LOOK_S)
+            await asyncio.sleep(POLL_S)
 
     async def end(self) -> None:
         """The executor first: it needs a quorum to log its last writes."""
@@ -162,7 +162,7 @@ class PbftGroup:
                 rows, applied = status.members, self.run.bot.state.applied_index
                 if all(row.role in ACTIVE_ROLES and row.entry == applied for row in rows):
                     return
-            await asyncio.sleep(LOOK_S)
+            await asyncio.sleep(POLL_S)
 
     async def _watch(self) -> None:
         """The story's clock stands still, but a primary that pauses before its next try needs time to pass."""
@@ -173,9 +173,9 @@ class PbftGroup:
             if self._executor.up:
                 before, applied = applied, self.run.bot.state.applied_index
                 if applied == before and self._undecided():
-                    self._clock.leap(Instant(self._clock() + round(LOOK_S * 1000)))
+                    self._clock.leap(Instant(self._clock() + round(POLL_S * 1000)))
                 self._show(self._status())
-            await asyncio.sleep(LOOK_S)
+            await asyncio.sleep(POLL_S)
 
     def _show(self, status: GroupStatus) -> None:
         self._box.world.replicas = tuple((row.name, "liar" if row.lied else row.role) for row in status.members)

@@ -285,7 +285,7 @@ class Lab:
             elif time.monotonic() > since + self.timeout:
                 last = [one.events[-3:] for one in runners]
                 raise Outage(f"nothing has happened for {self.timeout:.0f} s; the last events: {last}")
-            self.person.look()
+            self.person.act()
             for one in runners:
                 if one.ended and not condition():
                     said = one.errors.read_text("utf-8", "replace")[-3_000:]

@@ -29,7 +29,7 @@ WORK_SECONDS = 0.3
 IDLE_SECONDS = 1.0
 """While no agent runs, a minute of the story passes in this time."""
 GLANCE_SECONDS = 0.2
-"""Between two looks at GitHub, which take time from the bot."""
+"""Between two polls of GitHub, which take time from the bot."""
 BRIEF_TRIES = 20
 _PAUSED = "fails even on a trivial task"
 _RED_BASE = "base branch"
@@ -57,7 +57,7 @@ class Night:
     _starts: list[int] = field(default_factory=list)
     """Of the agent, during each outage of the gateway."""
     _pulls: dict[str, list[Issue]] = field(default_factory=dict)
-    """By issue, at the last look."""
+    """By issue, at the last poll."""
     _failures: list[str] = field(default_factory=list)
     _ci: ScriptedCi = field(init=False)
     _runner: Runner = field(init=False)

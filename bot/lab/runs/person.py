@@ -40,7 +40,7 @@ class Person:
     _seen: set[tuple[str, str]] = field(default_factory=set)
     _proposed: set[str] = field(default_factory=set)
 
-    def look(self) -> None:
+    def act(self) -> None:
         """Do all that can be done now."""
         store = self.box.world.store
         for comment in store.comments.values() if self.answers else ():
@@ -51,9 +51,9 @@ class Person:
         pulls = [pull for ref in store.proposed for pull in store.open_from(ref)]
         self._proposed.update(item for pull in pulls for item in closed_by(store, pull))
         for pull in sorted(pulls, key=lambda one: one.id):
-            self._look_at(pull)
+            self._act_on(pull)
 
-    def _look_at(self, pull: Issue) -> None:
+    def _act_on(self, pull: Issue) -> None:
         store, branch = self.box.world.store, branch_of(pull)
         name, items = name_of(store, pull.at), closed_by(store, pull)
         waited_for = {self.waits[item] for item in items if item in self.waits}

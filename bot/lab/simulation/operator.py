@@ -54,7 +54,7 @@ class Operator:
 
     def _change(self) -> None:
         """Sometimes request two at once: only one of them may be accepted."""
-        self._look_after()
+        self._supervise_members()
         for _ in range(2 if self._dice.chance(_HASTE) else 1):
             process = self._somebody()
             change = self._wanted()
@@ -149,7 +149,7 @@ class Operator:
         self._joining.add(name)
         return name
 
-    def _look_after(self) -> None:
+    def _supervise_members(self) -> None:
         """Stop removed members after a while, and start them again if they are added back."""
         members = self._roster.now.members
         self._joining -= members

@@ -114,8 +114,8 @@ class _CauseInProgress:
         """Return the outcome of each of the ``calls``, and send only those that have no cached response."""
         return await self.context.scheduler.run_concurrently([self._send_with_cache(call) for call in calls])
 
-    async def read_texts(self, look: TextRequest) -> ParsedTexts:
-        return await self.context.read_texts(look)
+    async def read_texts(self, text_request: TextRequest) -> ParsedTexts:
+        return await self.context.read_texts(text_request)
 
     async def _send_with_cache(self, call: Call) -> Outcome:
         cached = self.answers.get(call, self.context.now)

@@ -25,7 +25,7 @@ class GatherSources(Protocol):
     async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         """Send ``calls`` to GitHub, and return their outcomes."""
 
-    async def read_texts(self, look: TextRequest) -> ParsedTexts:
+    async def read_texts(self, text_request: TextRequest) -> ParsedTexts:
         """Fetch the requested texts from the side table, and parse them."""
 
 

@@ -105,7 +105,7 @@ class ParsedTexts:
     """The content of each requested text. Erased texts are missing."""
     results: Mapping[TextId, ParsedText]
     """The result for each text that was parsed. Erased texts have none."""
-    look: TextRequest | None = None
+    text_request: TextRequest | None = None
     """The request that these texts answer."""
 
 
@@ -228,9 +228,9 @@ def build_situation_if_current(
     After None, the caller must gather again.
     """
     request = build_text_request(inbound, state, observed.app)
-    if request.texts and not request.is_equivalent_to(parsed_texts.look):
+    if request.texts and not request.is_equivalent_to(parsed_texts.text_request):
         return None  # a text or a name came, went or was hidden while the texts were read
-    return build_situation(cause, inbound, observed, state, replace(parsed_texts, look=request))
+    return build_situation(cause, inbound, observed, state, replace(parsed_texts, text_request=request))
 
 
 def build_situation(
@@ -240,7 +240,7 @@ def build_situation(
 
     If the state may have changed, use :func:`build_situation_if_current`.
     """
-    arriving = parsed_texts.look.spoken if parsed_texts.look else ()
+    arriving = parsed_texts.text_request.spoken if parsed_texts.text_request else ()
     updates = []
     equal_texts = _map_if_equal(*_get_titles_to_compare(inbound, state), parsed_texts.contents)
     for incoming in arriving:
@@ -250,7 +250,9 @@ def build_situation(
             updates.append(update)
     restores = edit_conflict.find_lost_edits(inbound, state, observed.app.user, parsed_texts.contents)
     pulls = (
-        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.look.grammar) if parsed_texts.look else ()
+        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.text_request.grammar)
+        if parsed_texts.text_request
+        else ()
     )
     return Situation(
         cause=cause,

@@ -98,7 +98,7 @@ def _handle_text_commands(update: TextUpdate, repository: RepositorySnapshot, si
     if situation.observed.app.as_user and not speaker.provenance.right.is_at_least(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     if speaker.was_answered:
-        return Decision(tuple(facts), _look_for_posted_reply(origin, answers, failed_digests))
+        return Decision(tuple(facts), _search_for_posted_reply(origin, answers, failed_digests))
     removed_reactions = (
         correction.remove_outdated_reaction(origin, current_mistakes, situation.known) if update.incoming.edited else ()
     )
@@ -147,7 +147,7 @@ def _make_speaker(update: TextUpdate, text: TextId, repository: RepositorySnapsh
     return Speaker(provenance, given_at, text, origin, repository, late=late)
 
 
-def _look_for_posted_reply(
+def _search_for_posted_reply(
     origin: Origin, answers: Sequence[CommandAnswer], failed_digests: tuple[str, ...]
 ) -> tuple[Action, ...]:
     """Return the actions that look for the reply which is on GitHub already, since ecos may have to withdraw it later.

@@ -81,10 +81,10 @@ async def run_in_thread(work: Callable[[], Result]) -> Result:
 class _StateWatch:
     """A subscription that sets ``signal`` whenever a selected part of the state is replaced."""
 
-    look: Callable[[State], object]
+    observe: Callable[[State], object]
     """Selects the watched object from the state."""
     seen: object
-    """The object that ``look`` returned last."""
+    """The object that ``observe`` returned last."""
     signal: WakeSignal
 
 
@@ -341,7 +341,7 @@ class WorkerContext:
         self.freshness.drop_decided_causes()
         self.advanced.notify_all()
         for watch in self._watches:
-            current = watch.look(self.state)
+            current = watch.observe(self.state)
             if current is not watch.seen:
                 watch.seen = current
                 watch.signal.set()

@@ -150,7 +150,7 @@ def _find_unresolved_in_text(
 
     by_start: dict[int, UnresolvedDependency] = {}
     for unread in statements.unread:
-        unread_cause = _classify_unread_words(source[unread.start : unread.end], looks_like_reference=unread.shaped)
+        unread_cause = _classify_unread_words(source[unread.start : unread.end], resembles_reference=unread.shaped)
         by_start[unread.start] = build_unresolved(
             unread.start, unread.end, unread_cause, unread.meant, inverse=unread.inverse
         )
@@ -202,9 +202,9 @@ def _may_state_dependency_after(source: str, read_to: int, grammar: GrammarSetti
     )
 
 
-def _classify_unread_words(words: str, *, looks_like_reference: bool) -> UnresolvedCause:
+def _classify_unread_words(words: str, *, resembles_reference: bool) -> UnresolvedCause:
     """Return why ``words``, which state a dependency but are not a mention of an item, lead to no link."""
-    if not looks_like_reference:
+    if not resembles_reference:
         return UnresolvedCause.WORDS
     return UnresolvedCause.ADDRESS if "://" in words or words.startswith("www.") else UnresolvedCause.UNKNOWN
 

@@ -14,7 +14,7 @@ async def end_abandoned_jobs(
 ) -> None:
     """Clean up after the jobs of ``profiles`` and of their reviewers that no process does any more."""
     by_name = {profile.name: profile for own in profiles for profile in (own.reviewer_profile, own) if profile}
-    with suppress(OSError):  # The next look tries again.
+    with suppress(OSError):  # The next poll tries again.
         for files, name in folder.list_begun_jobs():
             if name in by_name and (lock := files.try_lock()):
                 with closing(lock):

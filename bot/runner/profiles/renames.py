@@ -23,7 +23,7 @@ from bot.runner_api.operations import REPOSITORY_NAMES
 from bot.runner_api.repository_names import RepositoryNames
 from bot.system.locks import FileLock
 
-LOOK_INTERVAL_SECONDS = 30
+POLL_INTERVAL_SECONDS = 30
 _IdsByHost = dict[str, dict[str, RepoId]]
 
 
@@ -104,7 +104,7 @@ async def keep_following_renames(
     tell_once = cache(tell)
     while True:
         await follow_renames_of_bot(bot, environment, tell_once)
-        await asyncio.sleep(LOOK_INTERVAL_SECONDS)
+        await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
 
 def _identify_entries(

@@ -217,16 +217,16 @@ def _find_bare_urls_and_reference_shaped_words(
             code = line.read_inline_code(begin, source) + match["code"][1:]
             if parse_single_item_reference(code, 0, grammar):
                 yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), code)
-            elif len(code) < 300 and _looks_like_item_reference(_REFERENCE_SHAPES.fullmatch(code), grammar):
+            elif len(code) < 300 and _resembles_item_reference(_REFERENCE_SHAPES.fullmatch(code), grammar):
                 yield ReferenceLookalike(begin, end, line.to_source_span(begin, end))
-        elif _looks_like_item_reference(match, grammar) and _is_free_of_markup_or_has_hash_sign(line, begin, end):
+        elif _resembles_item_reference(match, grammar) and _is_free_of_markup_or_has_hash_sign(line, begin, end):
             name = match["name"] or match["key"] or ""
             number = match["apart"] or match["keyed"]
             meant = _suggest_corrected_reference(name, number, grammar) if number else None
             yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), meant)
 
 
-def _looks_like_item_reference(match: re.Match[str] | None, grammar: GrammarSettings) -> bool:
+def _resembles_item_reference(match: re.Match[str] | None, grammar: GrammarSettings) -> bool:
     """Return whether a match of ``_REFERENCE_SHAPES`` may mean an item, unlike ``UTF-8`` or ``C#``."""
     if match is None or match["code"]:
         return False

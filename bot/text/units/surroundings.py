@@ -15,7 +15,7 @@ from bot.text.units.unit import Unit, UnitKind
 from bot.text.units.wording import (
     asks_for_change,
     changes_files,
-    do_tasks_only_look,
+    do_tasks_only_check,
     is_about_checks,
     is_about_handing_in,
     is_closing_check,
@@ -83,8 +83,8 @@ def _classify_unit(unit: Unit, layout: PlanLayout, later_work_count: int, *, is_
     # One piece of work, such as the manual, may follow a short test of the result.
     is_at_end = later_work_count <= (0 if is_large or is_first else 1)
     is_closing = is_ordered and is_at_end and is_closing_check(title, details)
-    only_looks = not is_large and do_tasks_only_look(title, tasks)
-    is_check = is_closing or only_looks or is_only_check(title, details)
+    only_checks = not is_large and do_tasks_only_check(title, tasks)
+    is_check = is_closing or only_checks or is_only_check(title, details)
     if is_study or is_only_preparation(title, details, tasks):
         return _Role.PREPARATION
     if is_check and not (is_large and changes_files(tasks)):

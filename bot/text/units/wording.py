@@ -133,7 +133,7 @@ def is_only_check(title: str, details: Sequence[str] = ()) -> bool:
     return bool(may_be_check) and any(map(_CHECKING_STEP.match, steps))
 
 
-def do_tasks_only_look(title: str, tasks: Sequence[str]) -> bool:
+def do_tasks_only_check(title: str, tasks: Sequence[str]) -> bool:
     """Return whether a piece has several tasks, which all only check or read, under a title such as "Setup"."""
     if len(tasks) < 2 or any(map(asks_for_change, (title, *tasks))):
         return False

@@ -29,7 +29,7 @@ async def test_pushed_branches_merge_and_conflict_as_in_git(tmp_path: Path) -> N
         await checkout.propose("first", "Abcde")
         await checkout.propose("far", "abcdE")
         near = await checkout.propose("near", "Xbcde", f"Closes {issue}")
-        lab.person.look()
+        lab.person.act()
 
         assert lab.files("api")["list.txt"].split() == [*"AbcdE"]
         assert await checkout.fetch_merge_state(near) == "dirty"
@@ -245,7 +245,7 @@ async def test_a_person_squashes_where_only_that_is_allowed(tmp_path: Path) -> N
     async with run_lab(tmp_path, shop("api", merge_methods=("squash",))) as lab:
         checkout = await cloned(lab, tmp_path)
         await checkout.propose("work", "Abcde")
-        lab.person.look()
+        lab.person.act()
         await checkout.git("fetch")
 
         subjects = await checkout.git("log", "origin/main", "--format=%s")
@@ -326,7 +326,7 @@ async def test_a_history_of_thousands_of_commits_replaces_the_default_branch(tmp
         await lab.push_as_person("api", checkout.path, "+old:main")
         await checkout.git("fetch")
         await checkout.propose("work", "Abcde")
-        lab.person.look()
+        lab.person.act()
 
         root = await checkout.resolve(f"old~{count - 1}")
         assert (await checkout.api(f"/compare/{root}...main")).json()["ahead_by"] == count + 1

@@ -84,7 +84,7 @@ class Probe:
         end = time.monotonic() + seconds
         while not (held := condition()) and time.monotonic() < end:
             assert self.faults == []
-            self.lab.person.look()
+            self.lab.person.act()
             await asyncio.sleep(0.05)
         return bool(held)
 

@@ -262,7 +262,7 @@ async def test_review_of_a_repair_has_the_request_and_all_work_but_no_summary(tm
         work.script([STUB, "echo four > legs.txt"], [SOUND])
         await work.publish()
         work.lab.person.reviews[ITEM] = "Give it legs."
-        work.lab.person.look()
+        work.lab.person.act()
 
         review = await work.publish()
 
@@ -279,7 +279,7 @@ async def test_answer_to_a_question_in_the_round_reaches_author_and_reviewer(wor
     await attempt.claim.end(await attempt.run())
     await work.lab.stage.rest()
     work.lab.person.answers["Is a stub enough?"] = "A stub will do."
-    work.lab.person.look()
+    work.lab.person.act()
     assert get_status(await work.publish()) == "met"
     assert "A stub will do." in work.list_prompts("author")[2]
     assert "A stub will do." in work.list_prompts("reviewer")[1]
@@ -289,7 +289,7 @@ async def test_branch_that_moves_during_each_review_is_published_without_an_old_
     work.script([STUB], [SOUND])
     await work.publish()
     work.lab.person.reviews[ITEM] = "Give it legs."
-    work.lab.person.look()
+    work.lab.person.act()
     clone = f"git clone -q -b ecos/1-add-a-table '{work.lab.build_person_url('api')}' person"
     commit = "git -c user.name=Zoe -c user.email=zoe@example.org commit -qam More"
     push = f"{clone}; cd person; echo more >> README.md; {commit}; git push -q"

@@ -22,7 +22,7 @@ RETRY_DELAY = Duration(15_000)
 """The wait before GitHub is asked again about a pull request that it did not show."""
 
 _Finding = AnnouncedPushFound | PushedWorkFound | PushAbandoned
-_Look = tuple[IssueId, PendingPush, IssueId, str]
+_DueRead = tuple[IssueId, PendingPush, IssueId, str]
 """An issue and its push, with the pull request in which to look for it, and the head of that."""
 
 
@@ -37,7 +37,7 @@ class PushWatcher(FeatureWorker):
         context = self._context
         changed = context.watch_state(_select_state_while_pushes_wait)
         context.watch_state(lambda _: context.is_upgrading, changed)
-        due_times: dict[_Look, Instant] = {}
+        due_times: dict[_DueRead, Instant] = {}
         while True:
             scanned_at = context.now
             if not context.is_upgrading:
@@ -45,24 +45,24 @@ class PushWatcher(FeatureWorker):
             await changed.wait(min({*due_times.values()} - {FOREVER}, default=None))
             await context.scheduler.sleep_until(Instant(scanned_at + MIN_SCAN_INTERVAL))
 
-    async def _settle_pushes(self, earlier_times: dict[_Look, Instant]) -> dict[_Look, Instant]:
-        """Propose all that is due, and return when each look at GitHub is to be repeated."""
+    async def _settle_pushes(self, earlier_times: dict[_DueRead, Instant]) -> dict[_DueRead, Instant]:
+        """Propose all that is due, and return when each read of GitHub is to be repeated."""
         context = self._context
         # A result with stand-ins holds a merge, so it must not wait for the end of its attempt.
         for found in _find_announced_heads(context.state):
             await self._propose(found)
-        due_times = {look: earlier_times.get(look, Instant(0)) for look in _list_looks(context.state)}
-        for look, due_at in due_times.items():
+        due_times = {due_read: earlier_times.get(due_read, Instant(0)) for due_read in _list_due_reads(context.state)}
+        for due_read, due_at in due_times.items():
             if due_at <= context.now:
-                due_times[look] = await self._complete_push(look)
+                due_times[due_read] = await self._complete_push(due_read)
         for issue in sorted({*PENDING_PUSHES.of(context.state), *UNDELIVERED_RESULTS.of(context.state)}):
             if is_push_abandoned(issue, context.state):
                 await self._propose(PushAbandoned(issue))
         return due_times
 
-    async def _complete_push(self, look: _Look) -> Instant:
+    async def _complete_push(self, due_read: _DueRead) -> Instant:
         """Complete the push if its pull request has the work. Return when to look again, should it still wait."""
-        issue, push, pull, _ = look
+        issue, push, pull, _ = due_read
         with suppress(Outage):
             found = await self._find_pushed_work(issue, push, pull)
             if found is None:
@@ -105,7 +105,7 @@ class PushWatcher(FeatureWorker):
         await context.wait_for_decision(cause)
 
 
-def _list_looks(state: State) -> list[_Look]:
+def _list_due_reads(state: State) -> list[_DueRead]:
     return [
         (issue, PENDING_PUSHES.of(state)[issue], pull, state.head_commits.get(pull, ""))
         for issue in sorted(PENDING_PUSHES.of(state))

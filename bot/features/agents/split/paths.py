@@ -91,7 +91,7 @@ class _PathChecker:
                 return match[0]
             path = file["path"]
             unmarked = match[0].removesuffix(match["mark"] or "")
-            if not (match["mark"] or _looks_like_path(path, tree)):
+            if not (match["mark"] or _resembles_path(path, tree)):
                 return match[0]
             if _path_exists(path, tree, is_exact=bool(match["mark"])):
                 if match["mark"]:
@@ -146,7 +146,7 @@ def _parse_path(match: re.Match[str]) -> re.Match[str] | None:
     return file if "/" in file["path"] or _SOURCE_FILE_EXTENSION.search(file["path"]) else None
 
 
-def _looks_like_path(path: str, tree: FileTree) -> bool:
+def _resembles_path(path: str, tree: FileTree) -> bool:
     """Return whether ``path`` has an extension or begins in an existing folder, unlike ``application/json``."""
     if _EXTENSION.search(path) or path.endswith("/"):
         return True

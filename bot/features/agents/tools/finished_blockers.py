@@ -38,11 +38,11 @@ def list_blockers(item: IssueId, joined_issues: Sequence[IssueId], work: WorkMod
         found = (*work.find_blockers(issue), *work.find_own_and_inherited_dependencies(issue))
         return [dependency.item for dependency in found]
 
-    def look_behind_step(issue: IssueId) -> list[IssueId]:
+    def list_blockers_of_step(issue: IssueId) -> list[IssueId]:
         return list_dependencies(issue) if is_manual_step(issue, state) else []
 
     direct = [other for issue in (item, *joined_issues) for other in list_dependencies(issue)]
-    behind_steps = [other for issue in direct for other in find_reachable(issue, look_behind_step)]
+    behind_steps = [other for issue in direct for other in find_reachable(issue, list_blockers_of_step)]
     dependencies = [*direct, *behind_steps]
     finished_parts = (
         part

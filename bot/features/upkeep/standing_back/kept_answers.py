@@ -83,7 +83,7 @@ def _list_answerable_kept_answers(state: State) -> list[tuple[Index, str, IssueI
     ]
 
 
-async def _look_for_rivals_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+async def _search_for_rivals_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Ask GitHub whether the other installation has given the kept answer that is due."""
     if not isinstance(asked.inbound, KeptAnswerDue):
         return (), ()
@@ -127,7 +127,7 @@ def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instan
         KEPT_ANSWERS.drop(branch, fact.cause, index)
 
 
-NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_rivals_answer)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_search_for_rivals_answer)
 FOLD = FactFold(KeptAnswerEnded, _drop_answer)
 LOG_DESCRIPTIONS = (
     LogDescription(

@@ -13,12 +13,12 @@ def role_of(store: Store, user: User, repo: Repository) -> Permission:
     if user.id == repo.owner:
         return Permission.ADMIN
     given = store.roles.get((repo.id, user.id), Permission.NONE)
-    if given is Permission.NONE and _may_look(store, user, repo):
+    if given is Permission.NONE and _may_view(store, user, repo):
         return Permission.READ
     return given
 
 
-def _may_look(store: Store, user: User, repo: Repository) -> bool:
+def _may_view(store: Store, user: User, repo: Repository) -> bool:
     match repo.visibility:
         case Visibility.PUBLIC:
             return True

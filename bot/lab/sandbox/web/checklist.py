@@ -17,16 +17,16 @@ _WORDS = {
     "in_progress": "in progress",
 }
 _STATES = {"success": "passed", "pending": "running"}
-_LOOKS = ("failed", "running", "neutral", "passed")
+_ICONS = ("failed", "running", "neutral", "passed")
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """One check: a ``run``, a ``status``, or neither if it is required and not written yet. ``look``: its icon."""
+    """One check: a ``run``, a ``status``, or neither if it is required and not written yet. ``icon``: its icon."""
 
     name: str
     run: CheckRun | None
-    look: str
+    icon: str
     said: str
     required: bool
     status: CommitStatus | None = None
@@ -91,15 +91,15 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
     rows = [_row(run, run.name in required) for run in store.checks_of(sha)]
     rows += [_status_row(status, required) for status in store.statuses_of(sha)]
     rows += [Row(one.check, None, "running", one.why, True) for one in lacking if one.why == "expected"]
-    rows.sort(key=lambda row: (_LOOKS.index(row.look), row.name))
+    rows.sort(key=lambda row: (_ICONS.index(row.icon), row.name))
     counts = Counter(row.said for row in rows)
-    looks = {row.look for row in rows}
+    icons = {row.icon for row in rows}
     heading = "All checks have passed"
     if not rows:
         heading = "No checks yet"
-    elif "failed" in looks:
+    elif "failed" in icons:
         heading = "Some checks were not successful"
-    elif "running" in looks:
+    elif "running" in icons:
         heading = "Some checks haven’t completed yet"
     return Checklist(
         sha,
@@ -114,14 +114,14 @@ def checklist(store: Store, pull: Issue) -> Checklist | None:
 def _row(run: CheckRun, required: bool) -> Row:
     state = run.conclusion or run.status
     if run.conclusion is None:
-        look = "running"
+        icon = "running"
     elif run.conclusion in PASSED:
-        look = "passed" if run.conclusion == "success" else "neutral"
+        icon = "passed" if run.conclusion == "success" else "neutral"
     else:
-        look = "failed"
-    return Row(run.name, run, look, _WORDS.get(state, state), required)
+        icon = "failed"
+    return Row(run.name, run, icon, _WORDS.get(state, state), required)
 
 
 def _status_row(status: CommitStatus, required: set[str]) -> Row:
-    look, said = _STATES.get(status.state, "failed"), _WORDS.get(status.state, status.state)
-    return Row(status.context, None, look, said, any(map(status.is_of, required)), status)
+    icon, said = _STATES.get(status.state, "failed"), _WORDS.get(status.state, status.state)
+    return Row(status.context, None, icon, said, any(map(status.is_of, required)), status)

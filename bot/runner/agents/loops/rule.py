@@ -53,7 +53,7 @@ _BACKGROUND_COMMAND = re.compile(
     r"[^\s&>|;({=] *&(?:[\s\"')]|$)|\b(?:nohup|Start-Job|Start-Process|start /[bB])\b|\bdocker\b.* (?:-d|--detach)\b"
 )
 """A ``&`` before a command is PowerShell's way to call it."""
-_LOOK_AT_TASK = re.compile(r"\b(?:tail|ps|pgrep|jobs|kill -0|tasklist|Get-Job|Get-Process)\b|\.(?:log|out|output)\b")
+_TASK_POLL = re.compile(r"\b(?:tail|ps|pgrep|jobs|kill -0|tasklist|Get-Job|Get-Process)\b|\.(?:log|out|output)\b")
 _REFUSAL = re.compile(r"denied|rejected|blocked|not allowed|permission", re.IGNORECASE)
 _TALKING_TOOL = re.compile(r"think|todo_?write|write_todos", re.IGNORECASE)
 
@@ -126,14 +126,14 @@ class LoopRule:
             return True
         if len(result) <= _MAX_STATE_CHARS and _UNFINISHED_STATE.search(result):
             return True
-        if self._may_look_at_task(call):
+        if self._may_poll_task(call):
             return True
         return not call.has_failed and any(map(_POLLING_TOOL.fullmatch, (call.tool, call.title, *call.arguments)))
 
-    def _may_look_at_task(self, call: ToolCall) -> bool:
+    def _may_poll_task(self, call: ToolCall) -> bool:
         if self._task_started_at is None or _starts_background_task(call):
             return False
-        return call.ended_at - self._task_started_at < POLLING_SECONDS or bool(_LOOK_AT_TASK.search(call.name))
+        return call.ended_at - self._task_started_at < POLLING_SECONDS or bool(_TASK_POLL.search(call.name))
 
 
 def _starts_background_task(call: ToolCall) -> bool:

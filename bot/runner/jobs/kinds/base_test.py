@@ -14,7 +14,7 @@ from bot.runner_api.preflight_jobs import BaseState, BaseTestResult
 
 
 @dataclass(slots=True)
-class _LastLook:
+class _LastPoll:
     remote: RemoteRepository | None = None
 
 
@@ -31,14 +31,14 @@ async def run_job(session: JobSession) -> None:
         if not has_base_commands(parts.profile, repository):
             await session.report(BaseTestResult(None))
             return
-        last_look = session.recall(_LastLook)
-        if (remote := last_look.remote) and not known.test.is_running:
+        last_poll = session.recall(_LastPoll)
+        if (remote := last_poll.remote) and not known.test.is_running:
             # Ask git alone, since hours of looks would use up the rate limit of GitHub's API.
             commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.default_branch)
             if digest_conditions(parts.profile, repository, commit) == known.conditions:
                 return
         base = await fetch_default_branch(parts, repository)
-        last_look.remote = base.remote
+        last_poll.remote = base.remote
         conditions = digest_conditions(parts.profile, repository, base.commit)
         if conditions != known.conditions:
             known = BaseState(BaseTest(known.test.profile, repository, base.branch, is_running=True), conditions)
@@ -46,7 +46,7 @@ async def run_job(session: JobSession) -> None:
         if known.test.is_running:
             await session.report(BaseTestResult(replace(known, test=await run_base_test(parts, base))))
     except (EcosError, OSError) as error:
-        if known.test.is_running:  # Otherwise the next look tries again.
+        if known.test.is_running:  # Otherwise the next poll tries again.
             detail = parts.gather_secrets().mask(str(error))
             test = BaseTest(known.test.profile, repository, known.test.branch, "not-run", detail=detail)
             await session.report(BaseTestResult(replace(known, test=test)))

@@ -174,7 +174,7 @@ def list_reads(pull, make_facts):
 
 BEFORE_CHECKS = ["PULL", "OBSTACLES", "RIGHTS", "LANDINGS", "MUTUAL_CONFLICTS", "TEST"]
 AFTER_CHECKS = ["DROPPED_WORK", "LATER_WORDS"]
-ALL_READINGS = [*BEFORE_CHECKS, "DEPENDENCIES", "CHECKS", *AFTER_CHECKS, "LAST_LOOK"]
+ALL_READINGS = [*BEFORE_CHECKS, "DEPENDENCIES", "CHECKS", *AFTER_CHECKS, "LAST_READ"]
 READINGS = {
     "merge": ({}, ALL_READINGS),
     "new commit": ({"shown": {"head": "new"}}, ["PULL", "NEW_COMMIT"]),
@@ -186,7 +186,7 @@ READINGS = {
     "turn in a joint run": ({"awaited": (OTHER,), "dependency_merged_at": FOREVER}, [*BEFORE_CHECKS, *AFTER_CHECKS]),
     "blocked in a joint run": (
         {"awaited": (OTHER,), "dependency_merged_at": FOREVER, "state": "blocked"},
-        [*BEFORE_CHECKS, *AFTER_CHECKS, "CHECKS", "LAST_LOOK"],
+        [*BEFORE_CHECKS, *AFTER_CHECKS, "CHECKS", "LAST_READ"],
     ),
 }
 

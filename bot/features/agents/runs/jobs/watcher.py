@@ -80,7 +80,7 @@ class JobWatcher(FeatureWorker):
                 await change_signal.wait(next_check)
             are_waits_settled = _select_if_jobs_may_wait(context.state) is None
 
-    def _look_at_awaited_jobs(self) -> None:
+    def _inspect_awaited_jobs(self) -> None:
         """Add to ``_seen`` how the next job of each pull request stands, and forget the jobs that have ended."""
         context = self._context
         board = context.job_board
@@ -103,7 +103,7 @@ class JobWatcher(FeatureWorker):
         """Log the waits that have changed, and return whether further checks would change nothing by themselves."""
         context = self._context
         is_starting = 0 <= context.now - self._started_at < TIME_FOR_RUNNERS
-        self._look_at_awaited_jobs()
+        self._inspect_awaited_jobs()
         waiting_causes = context.state.waiting_causes
         self._last_causes = {pull: cause for pull, cause in self._last_causes.items() if cause in waiting_causes}
         is_settled = True

@@ -32,7 +32,7 @@ MAX_MERGE_AGE = Duration(7 * DAY)
 """A pull request that was finished longer ago is not read for the first time, as it would be after an upgrade."""
 
 
-class _Look(NamedTuple):
+class _DueRead(NamedTuple):
     """The need to read the branch of ``pull``, since ``expected`` is not what was read last."""
 
     pull: IssueId
@@ -52,7 +52,7 @@ class BranchWatcher(FeatureWorker):
         context = self._context
         changed = context.watch_state(lambda state: state if RUNNER_DELIVERIES.of(state) else None)
         context.watch_state(lambda _: context.is_upgrading, changed)
-        retries: dict[_Look, _Retry] = {}
+        retries: dict[_DueRead, _Retry] = {}
         while True:
             scanned_at = context.now
             is_idle = context.is_upgrading or is_standing_back(context.state)
@@ -60,17 +60,17 @@ class BranchWatcher(FeatureWorker):
             await changed.wait(min((retry.due_at for retry in retries.values()), default=None))
             await context.scheduler.sleep_until(Instant(scanned_at + MIN_SCAN_INTERVAL))
 
-    async def _propose_findings(self, earlier: dict[_Look, _Retry]) -> dict[_Look, _Retry]:
-        """Propose all that is due, and return when each look is to be repeated, should it still be needed."""
+    async def _propose_findings(self, earlier: dict[_DueRead, _Retry]) -> dict[_DueRead, _Retry]:
+        """Propose all that is due, and return when each read is to be repeated, should it still be needed."""
         context = self._context
-        looks = _list_looks(context.state, context.now)
-        retries = {look: earlier.get(look, _Retry()) for look in looks}
-        for look, retry in retries.items():
+        due_reads = _list_due_reads(context.state, context.now)
+        retries = {due_read: earlier.get(due_read, _Retry()) for due_read in due_reads}
+        for due_read, retry in retries.items():
             if retry.due_at <= context.now:
                 with suppress(Outage):
-                    await self._read_branch(look.pull)
+                    await self._read_branch(due_read.pull)
                 delay = compute_backoff(MIN_RETRY_DELAY, retry.tries, MAX_RETRY_DELAY)
-                retries[look] = _Retry(Instant(context.now + delay), retry.tries + 1)
+                retries[due_read] = _Retry(Instant(context.now + delay), retry.tries + 1)
         for issue in sorted(REMOVED_WORK.of(context.state)):
             if is_reopening_due(issue, context.state):
                 await self._propose(ReopeningDue(issue))
@@ -91,12 +91,12 @@ class BranchWatcher(FeatureWorker):
         await context.wait_for_decision(cause)
 
 
-def _list_looks(state: State, now: Instant) -> list[_Look]:
+def _list_due_reads(state: State, now: Instant) -> list[_DueRead]:
     # A request to merge knows of a push before a poll does.
     requested_heads = {
         pinned.pull: pinned.head for request in MERGE_REQUESTS.of(state).values() for pinned in request.waiting_pulls
     }
-    looks = []
+    due_reads = []
     for pull, delivered in map_delivered_work(state).items():
         inspection = get_branch_inspection(pull, state)
         if inspection.is_final:
@@ -106,7 +106,7 @@ def _list_looks(state: State, now: Instant) -> list[_Look]:
             is_recent = now - get_merge_time(pull, state) < MAX_MERGE_AGE
             has_open_issue = any(has_state(work.issue, ItemState.OPEN, state) for work in delivered)
             if is_recent or has_open_issue or pull in BRANCH_INSPECTIONS.of(state):
-                looks.append(_Look(pull, BranchInspection(is_final=True), tuple(delivered)))
+                due_reads.append(_DueRead(pull, BranchInspection(is_final=True), tuple(delivered)))
         elif head and head != inspection.head:
-            looks.append(_Look(pull, BranchInspection(head), tuple(delivered)))
-    return looks
+            due_reads.append(_DueRead(pull, BranchInspection(head), tuple(delivered)))
+    return due_reads

@@ -28,9 +28,9 @@ from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.work.status import build_work_for_readers
 
-MIN_LOOK_INTERVAL = Duration(3_000)
-MAX_LOOK_INTERVAL = Duration(30_000)
-"""The longest time between two looks while a diff is put off, since a runner may disappear without a trace."""
+MIN_POLL_INTERVAL = Duration(3_000)
+MAX_POLL_INTERVAL = Duration(30_000)
+"""The longest time between two polls while a diff is put off, since a runner may disappear without a trace."""
 
 
 @kind("workflow-diffs-due")
@@ -55,9 +55,9 @@ class WorkflowAnnouncer(FeatureWorker):
         context = self._context
         changed = context.watch_state(lambda state: state if KEPT_WORKFLOWS.of(state) else None)
         while True:
-            await changed.wait(Instant(context.now + MAX_LOOK_INTERVAL) if _list_unannounced(context.state) else None)
+            await changed.wait(Instant(context.now + MAX_POLL_INTERVAL) if _list_unannounced(context.state) else None)
             if _list_unannounced(context.state):
-                await context.scheduler.sleep_until(Instant(context.now + MIN_LOOK_INTERVAL))
+                await context.scheduler.sleep_until(Instant(context.now + MIN_POLL_INTERVAL))
                 await self._propose_due_comments()
 
     async def _propose_due_comments(self) -> None:

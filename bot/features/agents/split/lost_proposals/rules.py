@@ -74,7 +74,7 @@ def decide_lost_proposal(inbound: Inbound, situation: Situation) -> Decision:
     return decide_reply(plan, ProposalLost(seen.draft, is_planned_anew), situation) + Decision((), closings)
 
 
-async def _look_for_lost_proposal(request: GatherRequest, sources: GatherSources) -> GatheredDetails:
+async def _search_for_lost_proposal(request: GatherRequest, sources: GatherSources) -> GatheredDetails:
     """Read the thread, if the comment to decide may concern a proposal that the log lacks."""
     written = request.inbound
     if not isinstance(written, CommentWritten) or written.imported or written.item.state is not ItemState.OPEN:
@@ -145,5 +145,5 @@ def _render_proposal_lost(message: ProposalLost, audience: Audience) -> str:
     return TEXTS[audience.language].proposal_lost(draft=message.draft or "", is_planned_anew=message.is_planned_anew)
 
 
-NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_lost_proposal)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_search_for_lost_proposal)
 MESSAGE_RENDERER = MessageRenderer(ProposalLost, _render_proposal_lost)

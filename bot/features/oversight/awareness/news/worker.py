@@ -27,10 +27,10 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 
-LOOK_INTERVAL = Duration(3_000)
-"""The shortest time between two looks. Two must find an event, since the webhooks of one step arrive one by one."""
+POLL_INTERVAL = Duration(3_000)
+"""The shortest time between two polls. Two must find an event, since the webhooks of one step arrive one by one."""
 BUSY_INTERVAL = Duration(30_000)
-"""The longest time between two looks while a runner may disappear, or a comment may become due."""
+"""The longest time between two polls while a runner may disappear, or a comment may become due."""
 MAX_WAIT_FOR_ROLL_UP = Duration(2 * 60_000)
 
 
@@ -48,7 +48,7 @@ class TurnAnnouncer(FeatureWorker):
         changed = context.watch_state(_select_if_agents_were_asked)
         await self._wait_for_own_entries()
         tracker = NewsTracker(restore_news_record(context.state, context.copied_upto, context.active_since))
-        idle_looks = 0
+        idle_polls = 0
         while True:
             state = _select_if_agents_were_asked(context.state)
             if state is None:
@@ -59,14 +59,14 @@ class TurnAnnouncer(FeatureWorker):
                 continue
             live = get_live_facts(context)
             if not context.is_upgrading:
-                await self._look(tracker, live)
+                await self._poll(tracker, live)
             longest = BUSY_INTERVAL if live.runners or tracker.has_untold_event() else Duration(DAY)
-            next_look = Instant(context.now + compute_backoff(LOOK_INTERVAL, idle_looks, longest))
-            await context.scheduler.sleep_until(Instant(context.now + LOOK_INTERVAL))
-            await changed.wait(next_look)
-            idle_looks = idle_looks + 1 if context.state is state else 0
+            next_poll = Instant(context.now + compute_backoff(POLL_INTERVAL, idle_polls, longest))
+            await context.scheduler.sleep_until(Instant(context.now + POLL_INTERVAL))
+            await changed.wait(next_poll)
+            idle_polls = idle_polls + 1 if context.state is state else 0
 
-    async def _look(self, tracker: NewsTracker, live: LiveFacts) -> None:
+    async def _poll(self, tracker: NewsTracker, live: LiveFacts) -> None:
         """Observe the current events, and log for each thread what has changed."""
         context = self._context
         state = context.state
@@ -124,7 +124,7 @@ class TurnAnnouncer(FeatureWorker):
 def _is_settled(event: Event, tracker: NewsTracker, state: State, now: Instant) -> bool:
     """Return whether ``event`` has stayed, and the review that its comment links to is written or overdue."""
     awaits_roll_up = event.kind == PLAN_FINISHED and not _is_review_current(event, state)
-    return tracker.measure_age(event, now) >= (MAX_WAIT_FOR_ROLL_UP if awaits_roll_up else LOOK_INTERVAL)
+    return tracker.measure_age(event, now) >= (MAX_WAIT_FOR_ROLL_UP if awaits_roll_up else POLL_INTERVAL)
 
 
 def _is_review_current(event: Event, state: State) -> bool:

@@ -32,9 +32,9 @@ from bot.record.text import Place, make_salted_text
 from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
 from bot.state.feature_tables.standing_back import is_standing_back
 
-LOOK_INTERVAL = Duration(3_000)
-"""The time between two looks at the runners and the tests, for a new proposal. A look costs no request."""
-LOOK_AGE_DIVISOR = 60
+POLL_INTERVAL = Duration(3_000)
+"""The time between two polls of the runners and the tests, for a new proposal. A poll costs no request."""
+POLL_AGE_DIVISOR = 60
 """Later, that time is the proposal's age divided by this."""
 QUIET_TIME = Duration(2_000)
 """How long a comment must stay the same before it gets a note. GitHub's times are whole seconds."""
@@ -96,7 +96,7 @@ class ProposalPreflights(FeatureWorker):
         tries = 0
         repeats = 0
         while (draft := OPEN_DRAFTS.of(context.state).get(draft_id)) is not None:
-            with suppress(Outage, UserMistake):  # GitHub is down, or the plan is out of reach: the next look tries
+            with suppress(Outage, UserMistake):  # GitHub is down, or the plan is out of reach: the next poll tries
                 if not _must_wait(draft_id, draft, context):
                     conditions = await checker.read_conditions(draft.item)
                     is_repeat = repeats < MAX_REPEATED_CHECKS and _has_few_gaps(preflight)
@@ -113,7 +113,7 @@ class ProposalPreflights(FeatureWorker):
                         if await self._sync_note(draft_id, draft, text, checked[-1].repos):
                             shown = text, draft.body
                             tries = 0
-            pause = max(LOOK_INTERVAL * max(1, tries) ** 2, (context.now - draft.shown_at) // LOOK_AGE_DIVISOR)
+            pause = max(POLL_INTERVAL * max(1, tries) ** 2, (context.now - draft.shown_at) // POLL_AGE_DIVISOR)
             await context.scheduler.sleep_until(Instant(context.now + pause))
 
     async def _sync_note(self, draft_id: DraftId, draft: Draft, text: str, repos: tuple[RepoId, ...]) -> bool:

@@ -19,7 +19,7 @@ from bot.runner_api.preflight_jobs import BASE_TEST_KIND, BaseState, BaseTestRes
 from bot.state.feature_tables.standing_back import is_standing_back
 
 RESULT_LIFETIME = Duration(12 * 3_600_000)
-LOOK_INTERVAL = Duration(15_000)
+POLL_INTERVAL = Duration(15_000)
 """How often a runner looks whether the commit or the profile of a test with a problem has changed."""
 
 
@@ -84,7 +84,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
             repos=frozenset([repo]),
             own_repos=frozenset([repo]),
             version=str(next(self._versions)),
-            pause=LOOK_INTERVAL,
+            pause=POLL_INTERVAL,
         )
         state = BaseState(replace(test, is_running=True), wanted.conditions)
         self._bases[subject] = _KnownBase(state, job, self.calls.ports.now())

@@ -40,10 +40,10 @@ from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 
 CAUSE_PREFIX = "outlook:"
-LOOKS_PER_EDIT = 15
+POLLS_PER_EDIT = 15
 """How often ecos looks at most in the time between two edits of a roll-up."""
 PAUSE_PER_ISSUE = Duration(50)
-"""A look takes longer the more issues the plans have. Longer pauses keep its share of the CPU the same."""
+"""A poll takes longer the more issues the plans have. Longer pauses keep its share of the CPU the same."""
 RUNNER_CHECK_INTERVAL = Duration(30_000)
 """How often ecos looks for runners that have come or gone, which the log does not show."""
 IDLE_INTERVAL = Duration(10 * MINUTE)
@@ -110,7 +110,7 @@ class OutlookWatcher(FeatureWorker):
             elif self._has_news or live != seen or context.now >= due_at:
                 seen = live
                 due_at = Instant(context.now + IDLE_INTERVAL)
-                await self._look_at_plans()
+                await self._inspect_plans()
                 if _is_catching_up(context.state):  # That may end with time, and so without news.
                     due_at = Instant(context.now + RUNNER_CHECK_INTERVAL)
                 issue_count = sum(outlook.position.counts.total for outlook in PLAN_OUTLOOKS.of(context.state).values())
@@ -119,7 +119,7 @@ class OutlookWatcher(FeatureWorker):
             is_watching = PLAN_OUTLOOKS.of(context.state) or (live.is_starting and _may_have_agents(context.state))
             await self._wake.wait(Instant(context.now + RUNNER_CHECK_INTERVAL) if is_watching else None)
 
-    async def _look_at_plans(self) -> None:
+    async def _inspect_plans(self) -> None:
         context = self._context
         self._has_news = False
         self._is_looking = True
@@ -180,8 +180,8 @@ class OutlookWatcher(FeatureWorker):
 
 
 def compute_pause(issue_count: int, roll_up_gap: Duration) -> Duration:
-    """Return the pause after a look at plans with so many issues. Each edit of a roll-up has at least three looks."""
-    shortest = min(roll_up_gap // LOOKS_PER_EDIT, 2_000)
+    """Return the pause after a poll of plans with so many issues. Each edit of a roll-up has at least three polls."""
+    shortest = min(roll_up_gap // POLLS_PER_EDIT, 2_000)
     return Duration(max(shortest, min(issue_count * PAUSE_PER_ISSUE, roll_up_gap // 3)))
 
 

@@ -309,7 +309,7 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -
     if facts.shown.mergeable_state == "blocked":
         yield _require(facts, FactGroup.CHECKS)
     if objection := judge_merge_state_in_advance(facts, merge):
-        yield _require(facts, FactGroup.LAST_LOOK)  # GitHub's state may be from before a check passed.
+        yield _require(facts, FactGroup.LAST_READ)  # GitHub's state may be from before a check passed.
         yield objection
     yield turn
     if facts.is_built_on_unseen_code:  # This wait comes after its turn, and so holds up no dependency.
@@ -317,7 +317,7 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -
 
 
 def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
-    yield _require(facts, FactGroup.LAST_LOOK)
+    yield _require(facts, FactGroup.LAST_READ)
     yield judge_merge_state(facts, merge)
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 

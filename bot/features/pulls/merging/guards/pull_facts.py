@@ -27,7 +27,7 @@ class FactGroup(Enum):
     DEPENDENCIES = auto()
     CHECKS = auto()
     LATER_WORDS = auto()
-    LAST_LOOK = auto()
+    LAST_READ = auto()
     """The pull request, its siblings and its base once more, since GitHub's call to merge pins only the head."""
 
 

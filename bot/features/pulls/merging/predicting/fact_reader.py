@@ -117,8 +117,8 @@ class FactReader:
                 return replace(facts, checks=checks)
             case FactGroup.LATER_WORDS:
                 return replace(facts, later_word=await judge_unread_words(candidate, remote))
-            case FactGroup.LAST_LOOK:
-                return await _take_last_look(facts, candidate, _bypass_shared_reads(remote))
+            case FactGroup.LAST_READ:
+                return await _read_once_more(facts, candidate, _bypass_shared_reads(remote))
 
 
 def _bypass_shared_reads(remote: RemoteRepository) -> RemoteRepository:
@@ -143,7 +143,7 @@ async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) 
     return own_halt or await judge_user_tests(candidate, send, base_commit)
 
 
-async def _take_last_look(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:
+async def _read_once_more(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:
     pinned = facts.pinned
     remote_pull = await remote.fetch_pull(pinned.pull.number)
     return replace(

@@ -82,7 +82,7 @@ async def send_merge(task: WriteTask, call: Call) -> WriteResult:
     if isinstance(sent.outcome, GitHubAnswer) and sent.outcome.status == 409:
         # GitHub also answers this for an unchanged head. The next try sees whether there is a new commit.
         return _try_again_or_stop(task, 409, response)
-    # A merge without an answer may still take effect, so the next look waits for that.
+    # A merge without an answer may still take effect, so the next poll waits for that.
     settled_at = response.at + (task.timeouts.quiet_period if response.uncertain else 0)
     retry_at = Instant(max(response.retry_at, settled_at))
     return postpone_or_give_up(task, dataclasses.replace(response, retry_at=retry_at))

@@ -22,7 +22,7 @@ from bot.state.model import State
 
 
 @dataclass(frozen=True, slots=True)
-class _NextLook:
+class _NextPoll:
     """When a branch is read again: at the time ``at``, or as soon as its ``news`` differ."""
 
     at: Instant
@@ -34,7 +34,7 @@ class LandingWatcher(FeatureWorker):
 
     def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         super().__init__(context, gather_dependencies)
-        self._next_looks: dict[IssueId, _NextLook] = {}
+        self._next_polls: dict[IssueId, _NextPoll] = {}
 
     async def run(self) -> None:
         context = self._context
@@ -44,10 +44,10 @@ class LandingWatcher(FeatureWorker):
         context.watch_state(lambda state: state.head_commits, changed)
         context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
-            wake_at = FOREVER if context.is_upgrading else await self._look_at_all()
+            wake_at = FOREVER if context.is_upgrading else await self._inspect_all()
             await changed.wait(None if wake_at == FOREVER else wake_at)
 
-    async def _look_at_all(self) -> Instant:
+    async def _inspect_all(self) -> Instant:
         """Read the branches that are due, forget the old merges, and return when the next branch is due."""
         context = self._context
         state = context.state
@@ -56,16 +56,16 @@ class LandingWatcher(FeatureWorker):
             pull: Landing(state.in_state_since.get(pull, context.now), Index(0), LandingFindings())
             for pull in built_on - list_pulls_awaiting_merge(state)
         }
-        next_looks = {}
+        next_polls = {}
         for pull, landing in sorted({**merged_by_hand, **LANDINGS.of(state)}.items()):
             if pull not in built_on and _is_obsolete(landing, state, context.now):
                 await self._log_findings(pull, None)
             else:
-                next_looks[pull] = await self._look_if_due(pull, landing)
-        self._next_looks = next_looks
-        return min((look.at for look in next_looks.values()), default=FOREVER)
+                next_polls[pull] = await self._inspect_if_due(pull, landing)
+        self._next_polls = next_polls
+        return min((poll.at for poll in next_polls.values()), default=FOREVER)
 
-    async def _look_if_due(self, pull: IssueId, landing: Landing) -> _NextLook:
+    async def _inspect_if_due(self, pull: IssueId, landing: Landing) -> _NextPoll:
         context = self._context
         state = context.state
         findings = landing.findings
@@ -74,10 +74,10 @@ class LandingWatcher(FeatureWorker):
         # A check that nobody expected may fail later.
         has_failure = any(run.failed and run.commit == findings.commit for run in runs)
         if findings.health is BranchHealth.FINE and not has_failure:
-            return _NextLook(FOREVER, None)
+            return _NextPoll(FOREVER, None)
         requests = {request.entry for request in MERGE_REQUESTS.of(state).values()}
         news = runs, requests, landing.entry
-        planned = self._next_looks.get(pull)
+        planned = self._next_polls.get(pull)
         if planned and planned.news == news and context.now < planned.at:
             return planned
         reads = SharedReads(context.send, context.scheduler.run_concurrently)
@@ -90,10 +90,10 @@ class LandingWatcher(FeatureWorker):
             if findings != landing.findings:
                 await self._log_findings(pull, findings)
             elif findings.health is BranchHealth.FINE:
-                return _NextLook(FOREVER, news)
+                return _NextPoll(FOREVER, news)
         age = context.now - landing.at
         pause = min(max(age // 4, MIN_POLL_INTERVAL_MS), MAX_POLL_INTERVAL_MS)
-        return _NextLook(Instant(context.now + pause), news)
+        return _NextPoll(Instant(context.now + pause), news)
 
     async def _log_findings(self, pull: IssueId, findings: LandingFindings | None) -> None:
         context = self._context

@@ -31,7 +31,7 @@ PULLS_PER_PAUSE = 5
 
 
 @dataclass(frozen=True, slots=True)
-class _NextLook:
+class _NextPoll:
     """When the stops of a request are judged again. The pauses grow for as long as its ``news`` stay the same."""
 
     at: Instant
@@ -44,7 +44,7 @@ class StopWatcher(FeatureWorker):
 
     def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         super().__init__(context, gather_dependencies)
-        self._next_looks: dict[IssueId, _NextLook] = {}
+        self._next_polls: dict[IssueId, _NextPoll] = {}
 
     async def run(self) -> None:
         context = self._context
@@ -56,11 +56,11 @@ class StopWatcher(FeatureWorker):
         while True:
             is_idle = context.is_upgrading or is_standing_back(context.state)
             items = [] if is_idle else sorted(MERGE_REQUESTS.of(context.state))
-            self._next_looks = {item: look for item in items if (look := await self._look_if_due(item))}
-            wake_at = min((look.at for look in self._next_looks.values()), default=FOREVER)
+            self._next_polls = {item: poll for item in items if (poll := await self._inspect_if_due(item))}
+            wake_at = min((poll.at for poll in self._next_polls.values()), default=FOREVER)
             await changed.wait(None if wake_at == FOREVER else wake_at)
 
-    async def _look_if_due(self, item: IssueId) -> _NextLook | None:
+    async def _inspect_if_due(self, item: IssueId) -> _NextPoll | None:
         context = self._context
         state = context.state
         request = MERGE_REQUESTS.of(state).get(item)
@@ -70,16 +70,16 @@ class StopWatcher(FeatureWorker):
             return None
         min_pause = MIN_PAUSE * (1 + len(request.pulls) // PULLS_PER_PAUSE)
         news = _collect_news(request, state)
-        planned = self._next_looks.get(item)
+        planned = self._next_polls.get(item)
         if planned is None or planned.news != news:
             soon = Instant(context.now + min_pause)
-            planned = _NextLook(min(soon, planned.at) if planned else soon, news, context.now)
+            planned = _NextPoll(min(soon, planned.at) if planned else soon, news, context.now)
         if context.now < planned.at:
             return planned
-        with suppress(Outage):  # The stops stay as they are until the next look.
+        with suppress(Outage):  # The stops stay as they are until the next poll.
             await self._log_changed_stops(item, request)
         pause = max(min((context.now - planned.news_at) // 4, MAX_PAUSE), min_pause)
-        return _NextLook(Instant(context.now + pause), news, planned.news_at)
+        return _NextPoll(Instant(context.now + pause), news, planned.news_at)
 
     async def _log_changed_stops(self, item: IssueId, request: MergeRequest) -> None:
         """Predict a new request for ``item``, and log each stop that differs from the known one. Raises Outage."""
@@ -104,7 +104,7 @@ class StopWatcher(FeatureWorker):
 
 
 def _collect_news(request: MergeRequest, state: State) -> object:
-    """Collect what the state has that may end a stop. It lacks conflicts and rights, which only a look shows."""
+    """Collect what the state has that may end a stop. It lacks conflicts and rights, which only a poll shows."""
     pulls = [pinned.pull for pinned in request.pulls]
     tables = (state.head_commits, CI_RUNS.of(state), LANDINGS.of(state), PULL_TESTS.of(state), MERGE_TESTS.of(state))
     return request.entry, [table.get(pull) for table in tables for pull in pulls]

@@ -121,7 +121,7 @@ async def _advance_request(item: IssueId, failures: FailureTracker, context: Wor
         if not has_unread_landing(item, state, since=Instant(context.now - MAX_FAILING_TIME)):
             await _log_step(MergeReportDue(item), context)
         return
-    # The first look at a new default branch takes a moment, and would outdate these shared reads.
+    # The first poll of a new default branch takes a moment, and would outdate these shared reads.
     is_landing = has_unread_landing(item, state, since=Instant(context.now - MIN_POLL_INTERVAL_MS))
     if not (is_landing or _is_other_merge_under_way(request, state)):
         await _judge_waiting_pulls(item, request, failures, context)

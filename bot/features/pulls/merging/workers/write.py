@@ -59,7 +59,7 @@ MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
 """The longest pause between a judgement and the reads of its write, or between two of those. After a sleep or a
 restore, the watcher decides anew.
 """
-MAX_PAUSE_AFTER_LAST_LOOK = Duration(10_000)
+MAX_PAUSE_AFTER_LAST_READ = Duration(10_000)
 """The longest pause after the last read of the pull request itself. GitHub's call does not pin its base branch."""
 
 
@@ -109,14 +109,14 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
         return NOTHING_SENT
     response_times = [candidate.now]
-    times_since_last_look: list[Instant] = []
+    times_since_last_read: list[Instant] = []
 
     async def send_and_record_time(call: Call) -> Outcome:
         response = await task.send(call)
         response_times.append(response.at)
         if call.path == f"{build_repository_path(task.repo)}/pulls/{action.item.number}":
-            times_since_last_look.clear()
-        times_since_last_look.append(response.at)
+            times_since_last_read.clear()
+        times_since_last_read.append(response.at)
         return response.outcome
 
     reads = SharedReads(send_and_record_time, task.run_concurrently)
@@ -146,7 +146,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
         stop = await _stop_if_failing_alone(task, candidate, reads) if task.tries.uncertain else None
         return stop or NOTHING_SENT
-    if _has_pause(times_since_last_look, MAX_PAUSE_AFTER_LAST_LOOK):
+    if _has_pause(times_since_last_read, MAX_PAUSE_AFTER_LAST_READ):
         return NOTHING_SENT
     return await send_step(task)
 

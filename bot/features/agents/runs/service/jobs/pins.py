@@ -39,7 +39,7 @@ from bot.state.model import State
 
 _STAGES_WITH_JOB = (PinStage.DUE, PinStage.RELEASE, PinStage.FAULT)
 AWAITED_RELEASE_PAUSE = Duration(5_000)
-"""The pause between two looks for a release while a merge waits."""
+"""The pause between two polls for a release while a merge waits."""
 UNHURRIED_RELEASE_PAUSE = Duration(60_000)
 
 
