@@ -62,7 +62,7 @@ class _SendProgress:
     sent: bool = False
 
     @asynccontextmanager
-    async def hold_large_response_lock(self, lock: asyncio.Lock) -> AsyncGenerator[None, None]:
+    async def take_large_response_lock(self, lock: asyncio.Lock) -> AsyncGenerator[None, None]:
         """Hold ``lock`` while a large answer is read, and give that answer a longer timeout.
 
         The wait for the lock has no limit, since each answer before this one has its own.
@@ -285,7 +285,7 @@ class HttpGitHub:
                 content += chunk
                 if len(content) > LARGE_RESPONSE_BYTES and not is_large:
                     is_large = True
-                    await stack.enter_async_context(progress.hold_large_response_lock(self._large_response_lock))
+                    await stack.enter_async_context(progress.take_large_response_lock(self._large_response_lock))
                 if len(content) > MAX_RESPONSE_BYTES:
                     return _RawResponse(response.status_code, headers, None)
         return _RawResponse(response.status_code, headers, bytes(content))

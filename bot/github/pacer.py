@@ -20,8 +20,8 @@ from bot.github.limits import (
     read_retry_time,
 )
 from bot.github.port import Call, GitHubAnswer, Outcome
-from bot.github.spending.hold import LimitHold
 from bot.github.spending.new_issues import NewIssues
+from bot.github.spending.pause import LimitPause
 from bot.github.spending.response_times import ResponseTimes
 from bot.github.spending.window import SlidingWindow
 from bot.state.pending import is_recent
@@ -72,8 +72,8 @@ class _InstallationUsage:
     content: SlidingWindow
     response_times: ResponseTimes
     issues: NewIssues
-    request_hold: LimitHold
-    content_hold: LimitHold
+    request_pause: LimitPause
+    content_pause: LimitPause
     rested_at: Instant = _LONG_AGO
     """When a whole burst of writes is allowed again."""
     pulls_rested_at: Instant = _LONG_AGO
@@ -87,7 +87,7 @@ class _InstallationUsage:
 
     def compute_write_speed(self, now: Instant) -> float:
         """Return the share of the full speed at which writes may be sent now."""
-        return min(self.request_hold.compute_speed(now), self.content_hold.compute_speed(now))
+        return min(self.request_pause.compute_speed(now), self.content_pause.compute_speed(now))
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,20 +119,20 @@ class Pacer:
     def __init__(self, limits: RateLimits | None = None) -> None:
         self._limits = limits or RateLimits()
         self._usages: dict[InstallationId | None, _InstallationUsage] = {}
-        self._runner_hold = LimitHold(LimitScope.CONTENT, self._limits)
+        self._runner_pause = LimitPause(LimitScope.CONTENT, self._limits)
         self._waits: dict[tuple[InstallationId | None, bool], Instant] = {}
 
     def find_send_time(self, call: Call, now: Instant, *, background: bool = False) -> Instant:
         """Return ``now`` if ``call`` may be sent now, and otherwise the earliest time to ask again."""
         usage = self._get_or_create_usage(call.installation)
         limits = self._limits
-        speed = usage.request_hold.compute_speed(now)
+        speed = usage.request_pause.compute_speed(now)
         share = speed * (FOREGROUND_RESERVE_DIVISOR - 1) / FOREGROUND_RESERVE_DIVISOR if background else 1
         max_response_time = limits.response_time
         if background and not call.is_write:
             max_response_time = Duration(round(limits.background_response_time * speed))
         waits = [
-            usage.request_hold.until,
+            usage.request_pause.until,
             usage.points.find_spend_time(get_point_cost(call), round(limits.points_per_minute * share), now),
             usage.response_times.find_send_time(max_response_time, now),
         ]
@@ -141,11 +141,11 @@ class Pacer:
         if creates_content(call):
             reserved = limits.content_per_hour // FOREGROUND_RESERVE_DIVISOR if background else 0
             waits.append(usage.content.find_spend_time(1, limits.content_per_hour - reserved, now))
-            waits.append(usage.content_hold.until)
+            waits.append(usage.content_pause.until)
         if opens_issue(call):
             waits.append(usage.issues.find_send_time(now))
         if opens_pull(call):
-            waits += (self._runner_hold.until, Instant(usage.pulls_rested_at - (PULL_BURST - 1) * limits.pull_gap))
+            waits += (self._runner_pause.until, Instant(usage.pulls_rested_at - (PULL_BURST - 1) * limits.pull_gap))
         if call.is_write:
             burst = limits.burst // 2 if background else limits.burst
             waits.append(Instant(usage.rested_at - (burst - 1) * limits.write_gap))
@@ -154,12 +154,12 @@ class Pacer:
     def find_end_of_limit(self, installation: InstallationId | None) -> Instant:
         """Return the time until which GitHub's rate limits hold back background reads. That time may be in the past."""
         usage = self._get_or_create_usage(installation)
-        return max(usage.request_hold.until, usage.background_from)
+        return max(usage.request_pause.until, usage.background_from)
 
     def estimate_end_of_issues(self, installation: InstallationId | None, count: int, now: Instant) -> Instant:
         """Return about when the last of ``count`` more issues can be opened."""
         usage = self._get_or_create_usage(installation)
-        return usage.issues.estimate_end(count, max(now, usage.request_hold.until, usage.content_hold.until))
+        return usage.issues.estimate_end(count, max(now, usage.request_pause.until, usage.content_pause.until))
 
     def record_wait(self, call: Call, until: Instant) -> None:
         """Remember that ``call`` waits until ``until``, so that a user can be told."""
@@ -175,12 +175,12 @@ class Pacer:
 
         If ``is_own_user`` and this bot writes with the user's token too, its other content waits as well.
         """
-        holds = [self._runner_hold]
+        limit_pauses = [self._runner_pause]
         if is_own_user and self._limits.shared:
-            holds += (usage.content_hold for usage in self._usages.values())
-        for hold in holds:
-            hold.extend(until)
-            hold.slow_down(now)
+            limit_pauses += (usage.content_pause for usage in self._usages.values())
+        for limit_pause in limit_pauses:
+            limit_pause.extend(until)
+            limit_pause.slow_down(now)
         self.record_wait(Call(None, "POST", "/pulls"), until)
 
     def count_affordable_reads(self, wanted: int, now: Instant) -> float:
@@ -193,7 +193,7 @@ class Pacer:
         affordable = float(wanted)
         for usage in self._usages.values():
             fitting = min(wanted, time_budget_ms / max(1, usage.response_times.mean_ms))
-            affordable = min(affordable, fitting * usage.request_hold.compute_speed(now))
+            affordable = min(affordable, fitting * usage.request_pause.compute_speed(now))
         return affordable
 
     def set_clock_back(self, by: Duration) -> None:
@@ -203,13 +203,13 @@ class Pacer:
         for response_times in {usage.response_times for usage in self._usages.values()}:
             response_times.set_clock_back(by)
         for usage in self._usages.values():
-            for record in (usage.points, usage.content, usage.issues, usage.request_hold, usage.content_hold):
+            for record in (usage.points, usage.content, usage.issues, usage.request_pause, usage.content_pause):
                 record.set_clock_back(by)
             usage.rested_at = Instant(usage.rested_at - by)
             usage.pulls_rested_at = Instant(usage.pulls_rested_at - by)
             usage.background_from = Instant(usage.background_from - by)
             usage.latest = Instant(usage.latest - by)
-        self._runner_hold.set_clock_back(by)
+        self._runner_pause.set_clock_back(by)
         self._waits = {key: Instant(until - by) for key, until in self._waits.items()}
 
     def record_send(self, call: Call, now: Instant) -> None:
@@ -228,7 +228,7 @@ class Pacer:
         if opens_issue(call):
             usage.issues.record_send(sent_at, speed)
         if opens_pull(call):
-            gap = round(self._limits.pull_gap / min(speed, self._runner_hold.compute_speed(sent_at)))
+            gap = round(self._limits.pull_gap / min(speed, self._runner_pause.compute_speed(sent_at)))
             usage.pulls_rested_at = Instant(max(usage.pulls_rested_at, sent_at) + gap)
 
     def restore_write_history(self, written: Mapping[InstallationId, Iterable[Instant]], now: Instant) -> None:
@@ -269,15 +269,15 @@ class Pacer:
             return
         scope = find_limit_scope(outcome)
         if scope is not None:
-            hold = usage.content_hold if scope is LimitScope.CONTENT else usage.request_hold
-            hold.record_refusal(outcome, now)
-            self.record_wait(call, hold.until)
+            limit_pause = usage.content_pause if scope is LimitScope.CONTENT else usage.request_pause
+            limit_pause.record_refusal(outcome, now)
+            self.record_wait(call, limit_pause.until)
         elif until := read_retry_time(outcome, now):
-            usage.request_hold.extend(until)
+            usage.request_pause.extend(until)
         if scope is None and outcome.status < 400:
-            usage.request_hold.record_success()
+            usage.request_pause.record_success()
             if creates_content(call):
-                usage.content_hold.record_success()
+                usage.content_pause.record_success()
         if outcome.headers.get("x-ratelimit-resource", "core") == "core":
             usage.background_from = (
                 find_reset_if_nearly_exhausted(outcome, FOREGROUND_RESERVE_DIVISOR, now) or usage.background_from
@@ -316,8 +316,8 @@ class Pacer:
                 content=SlidingWindow(limits.hour),
                 response_times=response_times,
                 issues=NewIssues.create_empty(limits),
-                request_hold=LimitHold(LimitScope.REQUESTS, limits),
-                content_hold=LimitHold(LimitScope.CONTENT, limits),
+                request_pause=LimitPause(LimitScope.REQUESTS, limits),
+                content_pause=LimitPause(LimitScope.CONTENT, limits),
             )
             self._usages[installation] = usage
         return usage

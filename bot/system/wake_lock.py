@@ -29,7 +29,7 @@ class WakeLock:
         if self._thread is None:
             self._released = Event()
             # wakepy may wait seconds for the desktop, and must release in the thread that acquired.
-            self._thread = Thread(target=self._hold_until, args=(self._released,), daemon=True)
+            self._thread = Thread(target=self._keep_lock_until, args=(self._released,), daemon=True)
             self._thread.start()
 
     def release(self) -> None:
@@ -38,10 +38,10 @@ class WakeLock:
             self._thread.join(RELEASE_TIMEOUT_SECONDS)
             self._thread = None
 
-    def _hold_until(self, released: Event) -> None:
+    def _keep_lock_until(self, released: Event) -> None:
         # Windows ends all requests when the user closes the lid, so they are made again after each sleep.
         while True:
-            with _hold_system_lock() as is_granted:
+            with _take_system_lock() as is_granted:
                 self._on_answer(is_granted)
                 _wait_for_release_or_sleep(released)
             if released.is_set():
@@ -49,7 +49,7 @@ class WakeLock:
 
 
 @contextmanager
-def _hold_system_lock() -> Iterator[bool]:
+def _take_system_lock() -> Iterator[bool]:
     """Hold the lock during the block, and yield whether the system granted it."""
     from wakepy import keep  # noqa: PLC0415 most starts never need it
 
@@ -58,9 +58,9 @@ def _hold_system_lock() -> Iterator[bool]:
         is_granted = bool(mode.active)
         # In spite of wakepy's lock, Modern Standby pauses programs when the screen turns off.
         if sys.platform == "win32" and mode.result.real_success:
-            from bot.system.windows_power import hold_power_requests  # noqa: PLC0415 only Windows can import it
+            from bot.system.windows_power import keep_power_requests  # noqa: PLC0415 only Windows can import it
 
-            is_granted = stack.enter_context(hold_power_requests("ecos has a run or a merge in progress"))
+            is_granted = stack.enter_context(keep_power_requests("ecos has a run or a merge in progress"))
         yield is_granted
 
 

@@ -36,7 +36,7 @@ class _ReasonContext(ctypes.Structure):
 
 
 @contextmanager
-def hold_power_requests(reason: str) -> Iterator[bool]:
+def keep_power_requests(reason: str) -> Iterator[bool]:
     """During the block, ask that the system and this process keep running. Yield whether both were granted.
 
     ``powercfg /requests`` shows ``reason``.

@@ -21,6 +21,6 @@ def is_lock_file(path: str) -> bool:
     return name in _LOCK_FILES_OF_ROWS or _OTHER_LOCK_FILE.fullmatch(name) is not None
 
 
-def may_hold_tried_versions(path: str) -> bool:
+def may_have_tried_versions(path: str) -> bool:
     """Return whether a move needs the text that its rehearsal gave ``path``. A list of requirements may be compiled."""
     return is_lock_file(path) or path == SETTINGS_FILE or (is_manifest(path) and path.endswith(".txt"))

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.runner.git.program import Git
-from bot.runner.testing.run_lock import hold_run_lock
+from bot.runner.testing.run_lock import take_run_lock
 
 
 @pytest.mark.anyio
@@ -15,7 +15,7 @@ async def test_run_that_is_alone_waits_for_the_running_ones_and_keeps_new_ones_o
     may_end = asyncio.Event()
 
     async def run(name, *, is_alone=False):
-        async with hold_run_lock(git, tmp_path, is_alone=is_alone):
+        async with take_run_lock(git, tmp_path, is_alone=is_alone):
             events.append(f"{name} begins")
             await may_end.wait()
             await asyncio.sleep(0.05)  # Longer than a waiting run needs to see a free lock.

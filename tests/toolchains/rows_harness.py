@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from bot.toolchains.lock_files import may_hold_tried_versions
+from bot.toolchains.lock_files import may_have_tried_versions
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
@@ -169,7 +169,7 @@ class Workbench:
         before = self.read_files(tree)
         tried_texts = tried.texts if tried else {}
         self.run_moves(
-            tree, targets, {path: text for path, text in tried_texts.items() if may_hold_tried_versions(path)}
+            tree, targets, {path: text for path, text in tried_texts.items() if may_have_tried_versions(path)}
         )
         self.kit.run(tree, "git", "commit", "--message=Move the pin")
         self.kit.run(self.locate("app"), "git", "pull", "--no-recurse-submodules", str(tree))

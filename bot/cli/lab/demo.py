@@ -293,7 +293,7 @@ async def _play_and_audit(options: DemoOptions) -> int:
                     _print_to_stderr(dashboard_line(demo.run.dashboard, demo.world.store))
                     _print_to_stderr(team.invitation() if team and team.tokens else demo.open())
                     await _run_until_stopped(stop, demo.bot.broken())
-    return 0 if report.holds else 1
+    return 0 if report.has_passed else 1
 
 
 async def _play_and_audit_runner_story(options: DemoOptions) -> int:
@@ -322,7 +322,7 @@ async def _play_and_audit_runner_story(options: DemoOptions) -> int:
             if not options.once:
                 _print_to_stderr("The pages stay open. Ctrl-C ends it.")
                 await _run_until_stopped(stop, demo.bot.broken())
-    return 0 if report.holds else 1
+    return 0 if report.has_passed else 1
 
 
 def _print_addresses(script: Script, lab: Lab) -> None:

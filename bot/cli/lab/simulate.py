@@ -92,9 +92,9 @@ def simulate_command(seed: int, minutes: float, replicas: int | None, above: str
         else SIMULATIONS_BY_NAME[above](drawn(seed, replicas, seconds), whole=trace)
     )
     outcome = simulation.build_result()
-    events = outcome.story if trace or not outcome.holds else ()
+    events = outcome.story if trace or not outcome.has_passed else ()
     violations = [{"check": violation.check, "message": violation.found} for violation in outcome.violations]
     figures = {"seed": seed, "counts": dict(outcome.counts), "digest": outcome.digest}
-    result = {"passed": outcome.holds, **figures, "violations": violations, "trace": events}
+    result = {"passed": outcome.has_passed, **figures, "violations": violations, "trace": events}
     show_result(result, (*events, *outcome.lines(above)))
-    return 0 if outcome.holds else 1
+    return 0 if outcome.has_passed else 1

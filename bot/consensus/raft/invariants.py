@@ -37,6 +37,6 @@ INVARIANTS: dict[str, Callable[[RaftMember], bool]] = {
 
 def check_invariants(member: RaftMember) -> None:
     """Raise ``BrokenInvariant`` with the first invariant that does not hold for ``member``."""
-    for formula, holds in INVARIANTS.items():
-        if not holds(member):
+    for formula, is_met in INVARIANTS.items():
+        if not is_met(member):
             raise BrokenInvariant(f"member {member.me} in term {member.term}: not: {formula}")

@@ -173,8 +173,8 @@ class CrashableGroup:
         with suppress(TimeoutError):
             await wait_for(self._hurried.wait(), DOWN_S)
 
-    async def _until(self, holds: Callable[[], bool]) -> None:
-        while not holds():
+    async def _until(self, is_met: Callable[[], bool]) -> None:
+        while not is_met():
             await self.mind()
             await asyncio.sleep(POLL_S)
 

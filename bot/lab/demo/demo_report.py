@@ -64,7 +64,7 @@ class DemoReport:
     group: dict[str, object] = field(default_factory=dict)
 
     @property
-    def holds(self) -> bool:
+    def has_passed(self) -> bool:
         broken = self.audit.duplicates or self.audit.lost or self.audit.parked
         return not self.failures and not broken
 
@@ -85,7 +85,7 @@ class DemoReport:
         rows += [f"  state hash   {self.hash[:16]}", f"  seconds      {seconds:.1f}"]
         judged = f"{self.expected} expectations ({self.negative} of them negative)"
         head = f"All checks passed: {judged} and the log."
-        if not self.holds:
+        if not self.has_passed:
             head = f"Some checks failed, of {judged} and the log:\n" + "\n".join(
                 f"  - {failure}" for failure in self.failures
             )

@@ -135,7 +135,7 @@ class Night:
         before = lab.scripts.count_refused_starts()
         self.tell(f"The gateway goes down for {minutes} minutes")
         lab.scripts.set_gateway(is_up=False)
-        lab.scripts.hold_agents(is_held=False)
+        lab.scripts.pause_agents(is_paused=False)
         end = clock() + minutes * MINUTE
         await self._work_until(self._find_next_try)
         await self._expect_brief("while the gateway is down", _PAUSED, _RED_BASE, maybe=_NO_CI)
@@ -143,7 +143,7 @@ class Night:
             self.lab.skip(next_try - clock())
             await self._work_until(self._find_next_try)
         self.lab.skip(end - clock())
-        lab.scripts.hold_agents(is_held=True)
+        lab.scripts.pause_agents(is_paused=True)
         lab.scripts.set_gateway(is_up=True)
         self.tell("The gateway is back")
         self._starts.append(lab.scripts.count_refused_starts() - before)
@@ -178,7 +178,7 @@ class Night:
 
     async def _fix_main(self) -> None:
         """First all else is finished, so that the brief has no other outage."""
-        self.lab.scripts.hold_agents(is_held=False)
+        self.lab.scripts.pause_agents(is_paused=False)
         elsewhere = [item for item in self._issues if not self._is_on_red_main(item)]
         await self._work_until(lambda: all(map(self._is_finished, elsewhere)), skips_waits=True)
         await self._expect_brief("while main is red", _RED_BASE)
@@ -191,9 +191,9 @@ class Night:
     async def _work_on(self, pulls: int) -> None:
         """Let the agents open so many more pull requests, and then keep them busy."""
         wanted = len(self.lab.pulls()) + pulls
-        self.lab.scripts.hold_agents(is_held=False)
+        self.lab.scripts.pause_agents(is_paused=False)
         await self._work_until(lambda: len(self._pulls) >= wanted)
-        self.lab.scripts.hold_agents(is_held=True)
+        self.lab.scripts.pause_agents(is_paused=True)
 
     async def _work_until(self, condition: Callable[[], object], *, skips_waits: bool = False) -> None:
         last_work = time.monotonic()

@@ -57,9 +57,9 @@ class Scripts:
         """Begin or end an outage of the agent's imaginary model."""
         self._set_flag(agent.OUTAGE, is_set=not is_up)
 
-    def hold_agents(self, *, is_held: bool) -> None:
+    def pause_agents(self, *, is_paused: bool) -> None:
         """Keep all agents at work, or let them finish."""
-        self._set_flag(agent.PAUSE_FILE, is_set=is_held)
+        self._set_flag(agent.PAUSE_FILE, is_set=is_paused)
 
     def _set_flag(self, name: str, *, is_set: bool) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)

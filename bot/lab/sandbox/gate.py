@@ -79,7 +79,7 @@ def _wrote(call: Call, user: User) -> bool:
     return text.author == user.id
 
 
-def _holds(call: Call, need: Need) -> bool:
+def _has_permission(call: Call, need: Need) -> bool:
     if not isinstance(call.caller, AsInstallation):
         return True
     held = call.caller.token.permissions
@@ -101,7 +101,7 @@ def _check_rights(route: Route, call: Call, repo: Repository) -> None:
     if reading and repo.visibility.value == "public":
         return
     accepted = {"x-accepted-github-permissions": "; ".join(f"{n}={a}" for n, a in route.need)}
-    if not reaches(call.store, call.caller, repo) or not _holds(call, route.need):
+    if not reaches(call.store, call.caller, repo) or not _has_permission(call, route.need):
         raise Refusal(403, "Resource not accessible by integration", accepted)
     if repo.archived and not reading and route.method != "GET":
         raise Refusal(403, "Repository was archived so is read-only.")

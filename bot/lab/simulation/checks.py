@@ -91,7 +91,7 @@ class Violated(Exception):
 class Held(Protocol):
     """What a disk would have after a crash: whether an entry is there, where the log ends, and the vote."""
 
-    def holds(self, index: Index, term: Term) -> bool: ...
+    def has_entry(self, index: Index, term: Term) -> bool: ...
 
     @property
     def synced(self) -> Index: ...
@@ -190,13 +190,13 @@ class Checks:
             case RequestVoteResponse(granted=True, pre=False):
                 self.voted(message.source, message.term, message.target)
                 promised, kept = disk.promised(), to_replica_id(message.target)
-                holds = promised.candidate == kept or promised.term > message.term
+                is_met = promised.candidate == kept or promised.term > message.term
             case AppendEntriesResponse(index=index, hint=None):
                 promised = disk.promised()
-                holds = index <= disk.synced or promised.term > message.term
+                is_met = index <= disk.synced or promised.term > message.term
             case _:
                 return
-        if not holds or promised.term < message.term:
+        if not is_met or promised.term < message.term:
             raise Violated("disk before promise", f"{message} is not on disk")
 
     def applied(self, me: NodeId, after: Index, run: Sequence[CommittedEntry], digest: bytes) -> None:
@@ -263,7 +263,7 @@ class Checks:
         if index >= member.log.first_index:
             return member.log.find_term(index) == self._terms[index]
         disk = self.disks[member.me]
-        return disk is not None and disk.holds(index, self._terms[index])
+        return disk is not None and disk.has_entry(index, self._terms[index])
 
     def _committed(self, member: RaftMember, index: Index) -> None:
         """A leader commits only an entry of its own term that is on the disks of a majority."""
@@ -272,7 +272,7 @@ class Checks:
             raise Violated("commit rule", f"{member.me} commits {index} of {term} in {member.term}")
         for half in self._halves(member):
             disks = [self.disks.get(voter) for voter in half]
-            have = sum(disk is None or disk.holds(index, term) for disk in disks)
+            have = sum(disk is None or disk.has_entry(index, term) for disk in disks)
             if half and have <= len(half) // 2:
                 what = f"{index} of {term} is on {have} disks of {sorted(half)}"
                 raise Violated("commit rule", what)

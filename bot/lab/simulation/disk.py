@@ -119,7 +119,7 @@ class Disk(MemoryHistory):
             self._derive()
         self._unsynced.clear()
 
-    def holds(self, index: Index, term: Term) -> bool:
+    def has_entry(self, index: Index, term: Term) -> bool:
         """Whether this entry would be here after a crash."""
         return index <= self.synced and self._slots[index - 1].term == term
 

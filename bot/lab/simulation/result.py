@@ -30,7 +30,7 @@ class RunResult:
     story: tuple[str, ...] = field(default=(), repr=False)
 
     @property
-    def holds(self) -> bool:
+    def has_passed(self) -> bool:
         return not self.violations
 
     def lines(self, above: str = "ecos") -> Iterator[str]:
@@ -42,7 +42,7 @@ class RunResult:
             yield f"log {self.digest}"
         for violation in self.violations:
             yield f"VIOLATED {violation}"
-        if not self.holds:
+        if not self.has_passed:
             minutes, size = f"{self.options.seconds / 60:.6g}", self.options.replicas
             same = f"--minutes {minutes} --replicas {size} --above {above}"
             yield f"again: ecos simulate --seed {self.options.seed} {same} --trace"

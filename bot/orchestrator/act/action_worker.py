@@ -75,7 +75,7 @@ class ActionWorker:
         self._context = context
         self._dependencies = dependencies
         self._on_repository_lost = on_repository_lost
-        self._queue = ActionQueue(lambda: context.state, context.limits.acting, self._should_hold_refreshes)
+        self._queue = ActionQueue(lambda: context.state, context.limits.acting, self._should_delay_refreshes)
         self._import_worker = import_worker
         self._wake_signal = WakeSignal(context.scheduler)
         self._warned: set[tuple[ActionKind, str]] = set()
@@ -137,7 +137,7 @@ class ActionWorker:
         app = self._dependencies.app or self._context.state.app
         return app.user if app else None
 
-    def _should_hold_refreshes(self, repo: RepoId) -> bool:
+    def _should_delay_refreshes(self, repo: RepoId) -> bool:
         """Return whether the refreshes in ``repo`` must wait, because ecos is catching up or is importing it."""
         return bool(self._context.freshness.find_end_of_polling_wait()) or self._import_worker.should_delay_refresh(
             repo
@@ -308,7 +308,7 @@ class ActionWorker:
         opened = outcome.opened if isinstance(outcome, WritePerformed) else None
         if opened and (opening := build_opening_entry(opened, context.state, self._dependencies.salt)):
             batch.append(opening)
-        with context.locks.hold_keys(evolve.predict_written_keys(context.state, entry)):
+        with context.locks.lock_keys(evolve.predict_written_keys(context.state, entry)):
             await context.commit(*batch)
 
     def _warn_once(self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]) -> None:

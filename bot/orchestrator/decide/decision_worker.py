@@ -229,14 +229,14 @@ class DecisionWorker:
         progress = _CauseInProgress(self._context, cause, self._context.inbounds[cause])
         while True:
             pause: Duration | None = RETRY_IMMEDIATELY
-            holds_slot = await self._cause_queue.acquire(progress.inbound)
+            has_slot = await self._cause_queue.acquire(progress.inbound)
             try:
                 while pause is RETRY_IMMEDIATELY and self._find_undecided(cause):
                     pause = await self._try_to_decide(progress)
             except Disputed as dispute:
                 pause = self._handle_dispute(progress, str(dispute))
             finally:
-                if holds_slot:
+                if has_slot:
                     self._cause_queue.release()
             if pause is None or not self._find_undecided(cause):
                 return
@@ -284,7 +284,7 @@ class DecisionWorker:
             return RETRY_IMMEDIATELY
         if len(proposal.payload) > MAX_ENTRY_BYTES:
             return await self._retry_with_fewer_targets(progress, gathered, len(proposal.payload))
-        with context.locks.hold_keys(written_keys):
+        with context.locks.lock_keys(written_keys):
             await context.commit(proposal)
         return None
 

@@ -33,7 +33,7 @@ class StateKeyLocks:
             self._waiters_by_key.setdefault(key, deque()).append(signal)
             await signal.wait()
 
-    def hold_keys(self, keys: Collection[str]) -> AbstractContextManager[None]:
+    def lock_keys(self, keys: Collection[str]) -> AbstractContextManager[None]:
         """Return a context manager that locks ``keys`` while an entry that changes them is being committed."""
         return self._lock_and_release(keys) if keys else _NO_LOCK
 

@@ -59,7 +59,7 @@ class SurveyWorker:
         self._left_at_last_survey = context.state.removed_repos
         """The value of ``state.removed_repos`` at the start of the last survey."""
         self._is_survey_requested = True
-        self._holds_all_causes = True
+        self._delays_all_causes = True
         """Whether all causes must wait: during the first survey, and while the results of a survey are being
         decided.
         """
@@ -92,7 +92,7 @@ class SurveyWorker:
                 retry_at = context.postpone_work(SURVEY_WORK_NAME, str(outage), failures)
                 failures = failures + 1
                 self._is_survey_requested = True
-                self._holds_all_causes = False
+                self._delays_all_causes = False
                 self.opened()
                 await context.wait_for_retry(retry_at)
                 continue
@@ -112,7 +112,7 @@ class SurveyWorker:
         The results of a survey are decided first, since a name may belong to any installation. While GitHub
         does not answer, causes of known installations do not wait.
         """
-        if self._holds_all_causes or installation in self._unknown_installations:
+        if self._delays_all_causes or installation in self._unknown_installations:
             return True
         if self._context.state.is_suspended(installation):
             return True
@@ -210,13 +210,13 @@ class SurveyWorker:
     async def _log_survey_results(self, results: tuple[Found, ...]) -> None:
         """Log the changes and wait for their decisions. Then release waiting causes, unless another survey is due."""
         context = self._context
-        self._holds_all_causes = True
+        self._delays_all_causes = True
         cause_prefix = f"{SURVEY_WORK_NAME}:{context.term}:{context.now}"
         changes = {f"{cause_prefix}:{number}": change for number, change in enumerate(self._list_changes(results))}
         await context.scheduler.run_concurrently([self._log_change(cause, change) for cause, change in changes.items()])
         for number, change in enumerate(build_take_over_removals(context.state, as_user=context.as_user), len(changes)):
             await self._log_change(f"{cause_prefix}:{number}", change)
-        self._holds_all_causes = False
+        self._delays_all_causes = False
         context.has_surveyed = True
         context.on_caught_up()
         if not self._is_survey_requested:

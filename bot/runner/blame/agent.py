@@ -129,7 +129,7 @@ class AgentFailures:
 
         Other slots wait meanwhile, so that one probe answers for all of them.
         """
-        async with self._git.hold_lock(self._file.with_suffix(".lock")):
+        async with self._git.take_lock(self._file.with_suffix(".lock")):
             history = self._read_history()
             yield history
             temporary_file = self._file.with_suffix(".new")

@@ -150,7 +150,7 @@ class BareClone:
         async with self._lock:
             if self._last_fetches.get(branch_patterns, (-1,))[0] < requested_at:
                 started_at = next(self._logical_clock)
-                async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+                async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
                     self._last_fetches[branch_patterns] = (
                         started_at,
                         await self._fetch_branches(git, remote, branch_patterns),
@@ -167,7 +167,7 @@ class BareClone:
         """
         self.make_folder()
         if not self.path.exists():
-            async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+            async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
                 await self._create_if_missing(git)
         branches_by_ref = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
         output = await self._read_remote(
@@ -185,7 +185,7 @@ class BareClone:
     async def fetch_everything(self, remote: RemoteRepository) -> dict[str, str]:
         """Fetch all branches and tags under their own names, and return the refs. This is only for a mirror."""
         self.make_folder()
-        async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+        async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
             await self._create_if_missing(git)
             self._remove_stale_locks("*.lock", "refs/**/*.lock")
             refspecs = ("+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*")
@@ -253,7 +253,7 @@ class BareClone:
 
     async def copy_commit(self, source: "BareClone", commit: str) -> None:
         """Fetch ``commit`` from another clone, without giving it a ref here."""
-        async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+        async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
             # Older protocols give out only the commits that have a ref.
             await self._fetch_locally(git.with_settings({"protocol.version": "2"}), source.path, commit)
 
@@ -275,7 +275,7 @@ class BareClone:
         branch = f"refs/heads/{record.branch}"
         start = record.start or record.pushed
         kept_ref = ""
-        async with self._lock, self.unbound_git.hold_lock(self.folder / "git.lock") as locked_git:
+        async with self._lock, self.unbound_git.take_lock(self.folder / "git.lock") as locked_git:
             git = self._bind_to_clone(locked_git)
             self._remove_stale_locks("*.lock", f"refs/kept/{record.ref.number}/*.lock")
             remove_file(self.path / f"{branch}.lock")

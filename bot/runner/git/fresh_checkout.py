@@ -102,7 +102,7 @@ async def check_out_fresh(
     base = target.base
     clone = workspaces.get_clone(base.remote)
     url = base.remote.clone_url
-    async with workspaces.git.hold_lock(clone.folder / f"{target.name}.lock") as git:
+    async with workspaces.git.take_lock(clone.folder / f"{target.name}.lock") as git:
         tree_name = name_working_tree(base.repository.rpartition("/")[2], (copy.name for copy in copies))
         folder = await asyncio.to_thread(_find_empty_folder, clone, target.name, tree_name)
         try:

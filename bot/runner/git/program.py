@@ -119,7 +119,7 @@ class Git:
         return replace(self, settings={**self.settings, **settings})
 
     @asynccontextmanager
-    async def hold_lock(self, path: Path) -> AsyncIterator[Self]:
+    async def take_lock(self, path: Path) -> AsyncIterator[Self]:
         """Wait for the file lock at ``path``, and yield a ``Git`` whose processes inherit that lock.
 
         Since git inherits the lock, whoever acquires it knows that any lock files of git itself are stale.

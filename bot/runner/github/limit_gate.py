@@ -6,7 +6,7 @@ from collections.abc import Callable
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import MINUTE, SECOND, LimitScope, RateLimits, find_limit_scope
 from bot.github.port import Call, GitHubAnswer, Outcome
-from bot.github.spending.hold import LimitHold
+from bot.github.spending.pause import LimitPause
 from bot.system.clock import wall_clock
 
 LONGEST_UNWATCHED_WAIT = Duration(2 * MINUTE)
@@ -26,12 +26,12 @@ class LimitGate:
         While there is one, requests wait for as long as it takes. Otherwise they fail during a long limit.
         """
         self._limits = limits or RateLimits()
-        self._holds = {scope: LimitHold(scope, self._limits) for scope in LimitScope}
+        self._limit_pauses = {scope: LimitPause(scope, self._limits) for scope in LimitScope}
         self._next_write_at = Instant(0)
 
     @property
     def is_holding_writes(self) -> bool:
-        return any(hold.until > wall_clock() for hold in self._holds.values())
+        return any(limit_pause.until > wall_clock() for limit_pause in self._limit_pauses.values())
 
     async def wait_for_turn(self, call: Call) -> bool:
         """Wait until ``call`` may be sent. Return False at once if that would take too long."""
@@ -53,23 +53,23 @@ class LimitGate:
         scope = find_limit_scope(outcome)
         if scope is None:
             if outcome.status < 400:
-                for hold in self._list_holds(call):
-                    hold.record_success()
+                for limit_pause in self._list_limit_pauses(call):
+                    limit_pause.record_success()
             return False
-        hold = self._holds[scope if call.is_write else LimitScope.REQUESTS]
+        limit_pause = self._limit_pauses[scope if call.is_write else LimitScope.REQUESTS]
         now = wall_clock()
-        is_new_wait = hold.until <= now
-        hold.record_refusal(outcome, now)
-        hold.extend(Instant(now + self._limits.write_gap))  # `retry-after` may be 0
+        is_new_wait = limit_pause.until <= now
+        limit_pause.record_refusal(outcome, now)
+        limit_pause.extend(Instant(now + self._limits.write_gap))  # `retry-after` may be 0
         if self.on_limit is None:
             return retries < MAX_UNWATCHED_RETRIES
         if is_new_wait:
-            self.on_limit(hold.scope, hold.until)
+            self.on_limit(limit_pause.scope, limit_pause.until)
         return True
 
     def _find_send_time(self, call: Call) -> Instant:
-        end_of_limits = max(hold.until for hold in self._list_holds(call))
+        end_of_limits = max(limit_pause.until for limit_pause in self._list_limit_pauses(call))
         return max(end_of_limits, self._next_write_at) if call.is_write else end_of_limits
 
-    def _list_holds(self, call: Call) -> list[LimitHold]:
-        return [*self._holds.values()] if call.is_write else [self._holds[LimitScope.REQUESTS]]
+    def _list_limit_pauses(self, call: Call) -> list[LimitPause]:
+        return [*self._limit_pauses.values()] if call.is_write else [self._limit_pauses[LimitScope.REQUESTS]]

@@ -124,7 +124,7 @@ class SiblingBuilder:
 
     async def _build_and_keep(self, build: _PlannedBuild) -> Archive:
         needed = await self._provide(build.needs)
-        async with self.parts.workspaces.git.hold_lock(self._clone_folder / "builds.lock"):
+        async with self.parts.workspaces.git.take_lock(self._clone_folder / "builds.lock"):
             archive = await asyncio.to_thread(build.kept.read)  # Another slot may have built it meanwhile.
             if archive is None:
                 archive = await self._build(build, needed)

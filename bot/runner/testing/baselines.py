@@ -37,7 +37,7 @@ class Baseline:
         tester = self.tester
         clone = tester.parts.workspaces.get_clone(self.target.base.remote)
         # Whoever comes second waits here, and then finds the result.
-        async with tester.parts.workspaces.git.hold_lock(clone.folder / f"{self.target.name}-result.lock"):
+        async with tester.parts.workspaces.git.take_lock(clone.folder / f"{self.target.name}-result.lock"):
             known = await tester.recall(self.target, self.surroundings)
             if known and known.is_newer_than(not_before):
                 add_to_log(tester.log, f"=== {self.description}: the result is known")

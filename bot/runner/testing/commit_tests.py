@@ -18,7 +18,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.testing.command_runs import inspect_runs, record_proven_commands, run_command
 from bot.runner.testing.memory import RememberedRun, ResultFile
 from bot.runner.testing.results import CommandRun, SuiteRun
-from bot.runner.testing.run_lock import hold_run_lock
+from bot.runner.testing.run_lock import take_run_lock
 from bot.runner.testing.second_try import combine_tries, select_commands_to_repeat
 from bot.runner.testing.set_up import run_set_up
 from bot.toolchains.project_command import ProjectCommand
@@ -71,7 +71,7 @@ class CommitTester:
 
     async def run_in_workspace(self, target: CheckoutTarget, job: launch.LaunchJob) -> SuiteRun:
         """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
-        async with hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
+        async with take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
             runs = [await run_command(job, command) for command in self._list_test_commands(target)]
         return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
 
@@ -120,7 +120,7 @@ class CommitTester:
         git = self._get_clone(target).git
         try:
             async with (
-                hold_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
+                take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
                 self.check_out(target, surroundings) as (_, job),
             ):
                 set_up = await run_set_up(job, surroundings, self.skipped_set_up)

@@ -10,17 +10,17 @@ from bot.system.private_files import make_private_folder
 
 
 @asynccontextmanager
-async def hold_run_lock(git: Git, clone_folder: Path, *, is_alone: bool) -> AsyncIterator[None]:
+async def take_run_lock(git: Git, clone_folder: Path, *, is_alone: bool) -> AsyncIterator[None]:
     """Wait until a run may begin. With ``is_alone``, all others have ended, and none begins until the block ends.
 
     Each run holds the lock of a numbered seat, and takes it behind one gate.
     """
     folder = clone_folder / "runs"
     make_private_folder(folder)
-    async with git.hold_lock(folder / "gate.lock"):
+    async with git.take_lock(folder / "gate.lock"):
         if is_alone:
             for seat_path in sorted(folder.glob(SEAT_PATTERN)):
-                async with git.hold_lock(seat_path):
+                async with git.take_lock(seat_path):
                     pass
             yield
             return

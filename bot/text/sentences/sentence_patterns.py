@@ -51,7 +51,7 @@ class SentencePatternMatch(NamedTuple):
 
 _CLOSES = DirectedRelation(Relation.CLOSES)
 
-_NEGATION_OR_HOLD = (
+_NEGATION_OR_DELAY = (
     r"\b(?:(?:do|does|can|could|should|must|will|won|don|doesn|shouldn|mustn) )?"
     r"(?:not|no|never|nothing|cannot|impossible|t|cant|dont|wont|hold|holding|stuck|waits?|waiting|park|parked|parking"
     r"|paused?|draft|drafted|blocked|postponed|ne|n|pas|rien|attendre|bloquee?|brouillon)\b"
@@ -74,7 +74,7 @@ _WORK_PIECE_NOUN = r"(?:step|part|phase|stage|slice|half|sub ?task|sub ?issue|ta
 _MERGE_VERB = r"(?:merge|land|finish|have|get|fusionner|merger|terminer|finir)"
 
 _RULES_BEFORE_ITEMS = (
-    (rf"{_NEGATION_OR_HOLD}[^,:;()]*{_UNTIL}{_AWAITED_THING}(?: que)?$", MEANS_DEPENDS_ON),
+    (rf"{_NEGATION_OR_DELAY}[^,:;()]*{_UNTIL}{_AWAITED_THING}(?: que)?$", MEANS_DEPENDS_ON),
     (
         (
             r"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b"
@@ -178,7 +178,7 @@ _RULES_AFTER_ITEMS = (
 )  # fmt: skip
 """Patterns for the words after the items, each with the relation that it states. The items are the subject."""
 _RULES_AROUND_ITEMS = (
-    (rf"{_NEGATION_OR_HOLD}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", MEANS_BLOCKS, True),
+    (rf"{_NEGATION_OR_DELAY}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", MEANS_BLOCKS, True),
     (
         r"\b(?:must|should|needs? to|like|faut|doit)\b[^,:;()]*$",
         rf"(?:in |merged )?{_UNTIL} (?:\w+ ){{0,3}}?{_THIS}",

@@ -433,7 +433,7 @@ def find_installed_packages() -> dict[str, metadata.Distribution]:
     return {read_name(package.metadata["Name"]): package for package in packages if package.metadata["Name"]}
 
 
-def hold_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str]]) -> dict[str, str]:
+def constrain_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str]]) -> dict[str, str]:
     """Return by name the constraints that keep a registry's package from replacing one with another source."""
     installed = find_installed_packages()
     held = set(plan.held)
@@ -516,7 +516,7 @@ def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scr
         if name not in extras:
             write_placeholder(name, package)
     try:
-        resolve(plan, command, hold_packages(plan, wheels, extras), scratch)
+        resolve(plan, command, constrain_packages(plan, wheels, extras), scratch)
     finally:
         for marker in list(PACKAGES_FOLDER.glob(f"*.dist-info/{PLACEHOLDER_FILE}")):
             shutil.rmtree(marker.parent)
@@ -553,7 +553,7 @@ def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], sc
     if requirements:
         report = scratch / "report.json"
         command = [*PIP, "install", "--dry-run", "--report", str(report), *options, *requirements]
-        resolve(plan, command, hold_packages(plan, wheels, extras), scratch)
+        resolve(plan, command, constrain_packages(plan, wheels, extras), scratch)
         missing = [line for line in read_pip_report(report) if read_name(line) not in extras]
     install = [*PIP, "install", "--no-user", "--no-compile", "--no-deps", "--target", str(PACKAGES_FOLDER), *options]
     run("they cannot be installed", [*install, "--", *(str(wheel.file) for wheel in wheels), *missing])

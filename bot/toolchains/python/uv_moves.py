@@ -48,7 +48,7 @@ def plan_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> 
         moving = {target.pin.package for target in targets}
         others = [package for package in locked if package.name not in moving]
         move = replace(move, edits={**move.edits, "uv.lock": _restore_kept_commits(tried, others)})
-        lock += _hold_kept_releases(tried, others)
+        lock += _constrain_kept_releases(tried, others)
     move = replace(move, commands=(*move.commands, lock))
     if registries := {item.source for item in locked if item.source_kind == "registry" and "://" in item.source}:
         plan = {
@@ -89,7 +89,7 @@ def _restore_kept_commits(tried: str, others: Sequence[LockedPackage]) -> str:
     return tried
 
 
-def _hold_kept_releases(tried: str, others: Sequence[LockedPackage]) -> Command:
+def _constrain_kept_releases(tried: str, others: Sequence[LockedPackage]) -> Command:
     """Return the options that keep the old version of a library that was tried as a build, and of what that dropped."""
     packages = read_locked_packages(tried)
     built = {package.name for package in packages if MOVE_FOLDER in package.source}

@@ -102,7 +102,7 @@ async def play_story(path: Path, folder: Path, poll: PollAs | None, unanswered: 
                 await cast.perform(act)
             await stage.rest()
         audited = reckon(stage, story, folder, ())
-        assert (audited.failures, audited.holds) == ((), True)
+        assert (audited.failures, audited.has_passed) == ((), True)
         evidence = gather(journal_of(folder), ledger_of(folder), scene_of(stage))
         for label in unanswered:
             _remove_reply_and_reactions(evidence, label)

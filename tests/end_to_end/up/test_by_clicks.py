@@ -179,11 +179,11 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(ch
         laptop.up(answers=["", "", "", ""], PYTHONPATH=str(installed)) as up,
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
-        laptop.scripts.hold_agents(is_held=True)
+        laptop.scripts.pause_agents(is_paused=True)
         await approve_edited_proposal(browser)
         plan = await browser.take(("text", "0 of 3 ready for review"), ("text", "Agents at work"))
         assert "Check first" not in plan.text  # Run would start nothing.
-        laptop.scripts.hold_agents(is_held=False)
+        laptop.scripts.pause_agents(is_paused=False)
         await send_line_remarks(browser, laptop)
         await return_to_review(browser, "3 of 3 ready for review")
         news = await browser.take(("audit", "repaired"), ("link", "Show only what is new"), ("audit", "new"))
@@ -314,7 +314,7 @@ async def test_one_line_fix_is_merged_with_four_clicks_one_issue_and_one_start(c
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
         # The first time also accepts the test command, and turns merging on.
-        laptop.scripts.hold_agents(is_held=True)
+        laptop.scripts.pause_agents(is_paused=True)
         await browser.take(
             ("audit", "box"),
             ("textbox", "What do you want done", "Add a title in core"),
@@ -325,7 +325,7 @@ async def test_one_line_fix_is_merged_with_four_clicks_one_issue_and_one_start(c
             ("button", "Start the agent"),
             ("audit", "started"),
         )
-        laptop.scripts.hold_agents(is_held=False)
+        laptop.scripts.pause_agents(is_paused=False)
         await browser.take(("link", "Merge$"), ("button", "Turn merging on"), ("button", "Merge$"))
         await up.until(lambda: not any(item.open for item in laptop.store.issues.values()))
 

@@ -49,7 +49,7 @@ def fill_disk(folder):
 async def test_ecos_up_pauses_on_a_full_disk_and_then_finishes_the_attempt(small_laptop, inbox):
     laptop = small_laptop
     laptop.open_labelled("core", "Fix the frost warning")
-    laptop.scripts.hold_agents(is_held=True)
+    laptop.scripts.pause_agents(is_paused=True)
 
     async with laptop.up("--yes", "--agent", AGENT, "--notify", ECOS_NOTIFY_URL=inbox.address) as up:
         await up.until(lambda: laptop.scripts.starts("noor/core#1"))
@@ -57,7 +57,7 @@ async def test_ecos_up_pauses_on_a_full_disk_and_then_finishes_the_attempt(small
         laptop.open_labelled("app", "Draw a chart")
         await up.says("ecos pauses, since the disk")
         await up.until(lambda: "Too little disk space" in str(inbox.messages))
-        laptop.scripts.hold_agents(is_held=False)
+        laptop.scripts.pause_agents(is_paused=False)
         filler.unlink()
         await up.says("opened noor/app#")
         await up.says("opened noor/core#")

@@ -114,11 +114,11 @@ def track_settings_file(text):
 @pytest.mark.parametrize(("refuses", "notice"), [("no", GRANTED_NOTICE), ("yes", REFUSED_NOTICE)])
 async def test_ecos_up_says_once_whether_the_machine_stays_awake(laptop, refuses, notice):
     laptop.open_labelled("core", "Fix the frost warning")
-    laptop.scripts.hold_agents(is_held=True)
+    laptop.scripts.pause_agents(is_paused=True)
 
     async with laptop.up("--yes", "--agent", AGENT, WAKEPY_FORCE_FAILURE=refuses) as up:
         await up.says(notice)
-        laptop.scripts.hold_agents(is_held=False)
+        laptop.scripts.pause_agents(is_paused=False)
         await up.says("opened noor/core#")
 
     assert up.output.count(" awake") == 1
@@ -135,7 +135,7 @@ async def test_ecos_run_and_a_waiting_ecos_merge_keep_the_machine_awake(laptop):
         await command.process.communicate()
 
     laptop.open_labelled("core", "Fix the frost warning")
-    laptop.scripts.hold_agents(is_held=True)
+    laptop.scripts.pause_agents(is_paused=True)
     laptop.act(acts.OpenPull, "app", "By hand", "", 1, {"a.py": "1"})
     laptop.act(acts.SetStatus, "app", "ci", "pending", 1)
     await laptop.run("init", "--yes")
@@ -157,10 +157,10 @@ async def test_wake_lock_is_held_only_while_work_can_go_on(laptop, monkeypatch, 
         folder = await up.says("Setting up ecos in ")
         async with awake.stay_awake_for_work({"ECOS_DATA_DIR": folder}):
             for repository in ("core", "app"):
-                laptop.scripts.hold_agents(is_held=True)
+                laptop.scripts.pause_agents(is_paused=True)
                 laptop.open_labelled(repository, "Fix the frost warning")
                 await up.until(lambda: wakepy.modecount() == 1)
-                laptop.scripts.hold_agents(is_held=False)
+                laptop.scripts.pause_agents(is_paused=False)
                 await up.says(f"opened noor/{repository}#")
                 await up.until(lambda: wakepy.modecount() == 0)
 

@@ -84,7 +84,7 @@ async def test_ecos_up_reuses_the_installation_created_by_ecos_init(laptop, monk
 @pytest.mark.long
 async def test_ctrl_c_stops_the_agent_and_keeps_its_files(laptop):
     laptop.open_labelled("core", "Fix the frost warning")
-    laptop.scripts.hold_agents(is_held=True)
+    laptop.scripts.pause_agents(is_paused=True)
     home = laptop.folder / "home"
 
     async with laptop.up("--yes", "--agent", AGENT) as up:
@@ -93,7 +93,7 @@ async def test_ctrl_c_stops_the_agent_and_keeps_its_files(laptop):
     with pytest.raises(ProcessLookupError):
         os.kill(laptop.scripts.starts("noor/core#1")[0].pid, 0)
     assert work.exists()
-    laptop.scripts.hold_agents(is_held=False)
+    laptop.scripts.pause_agents(is_paused=False)
     async with laptop.up() as up:
         await up.says("opened noor/core#")
 

@@ -64,7 +64,7 @@ def test_story_ends_the_same_with_shuffled_doubled_and_late_webhooks(seed: int, 
 
             report = reckon(lab.stage, story, tmp_path, await script.play())
 
-            assert report.holds, report.as_table(0)
+            assert report.has_passed, report.as_table(0)
             assert report.group["kills"] == 2
 
     asyncio.run(play())

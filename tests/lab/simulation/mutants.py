@@ -102,4 +102,4 @@ def must_be_found(plant: Plant, seeds: Iterable[int], run: Callable[[int], RunRe
 
     assert seed is not None, f"none of {seeds} fails in {by}"
     outcome = run(seed)
-    assert outcome.holds, f"without the planted bug, seed {seed} has {outcome.violations}"
+    assert outcome.has_passed, f"without the planted bug, seed {seed} has {outcome.violations}"

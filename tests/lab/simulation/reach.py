@@ -80,7 +80,7 @@ def _run(seeds: range) -> None:
         if seed % LEASES == 0:
             options = replace(options, raft=replace(options.raft, lease_reads=True))
         outcome = Run(options).build_result()
-        assert outcome.holds, "\n".join(outcome.lines())
+        assert outcome.has_passed, "\n".join(outcome.lines())
 
 
 def _read(report: dict[str, Any]) -> Reached:

@@ -64,7 +64,7 @@ def outcome(seed: int) -> RunResult:
 @pytest.mark.parametrize("first", range(1, 101, 10))
 def test_seeds_hold(first: int) -> None:
     for one in map(outcome, range(first, first + 10)):
-        assert one.holds, "\n".join((*one.story, *one.lines("gossip")))
+        assert one.has_passed, "\n".join((*one.story, *one.lines("gossip")))
 
 
 @pytest.mark.long

@@ -46,4 +46,4 @@ def test_a_planted_bug_is_found(name: str) -> None:
 @pytest.mark.long
 def test_a_member_takes_no_snapshot_while_it_installs_one() -> None:
     """With this seed, one arrives just when the member's own is due."""
-    assert outcome(242, as_drawn).holds
+    assert outcome(242, as_drawn).has_passed

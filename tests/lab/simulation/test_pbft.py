@@ -32,7 +32,7 @@ EVENTS = (
 
 def counts_of(setup: Setup) -> Counter[str]:
     outcome = PbftRun(setup).build_result()
-    assert outcome.holds, "\n".join((*outcome.story, *outcome.lines("pbft")))
+    assert outcome.has_passed, "\n".join((*outcome.story, *outcome.lines("pbft")))
     return Counter(outcome.counts)
 
 

@@ -45,7 +45,7 @@ def changing(replicas: int, twins: Sequence[int], seed: int) -> RunResult:
 
 
 def must_hold(outcome: RunResult) -> None:
-    assert outcome.holds, "\n".join((*outcome.story, *outcome.options.lines()))
+    assert outcome.has_passed, "\n".join((*outcome.story, *outcome.options.lines()))
 
 
 def checks(outcome: RunResult) -> list[str]:

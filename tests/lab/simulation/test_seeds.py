@@ -52,7 +52,7 @@ def test_disks_are_lost_in_either_way() -> None:
     counts: Counter[str] = Counter()
     for seed in (2 * LOSSES, 10 * LOSSES):
         (one,) = outcomes(seed, seed)
-        assert one.holds
+        assert one.has_passed
         counts.update(one.counts)
 
     assert [way for way in WAYS if not counts[way]] == []

@@ -27,7 +27,7 @@ class Crowd:
         await self.locks.wait_until_free(keys)
         self.free.append(name)
         if takes is not None:
-            with self.locks.hold_keys({takes}):
+            with self.locks.lock_keys({takes}):
                 self.holding += 1
                 await asyncio.sleep(0)
                 self.holding -= 1
@@ -44,7 +44,7 @@ async def crowd() -> Crowd:
 
 async def test_waiters_acquire_a_lock_one_at_a_time_in_arrival_order(crowd: Crowd) -> None:
     names = [f"{nth}" for nth in range(100)]
-    with crowd.locks.hold_keys({"hub"}):
+    with crowd.locks.lock_keys({"hub"}):
         for name in names:
             crowd.wait(name, "other", "hub", takes="hub")
         assert await crowd.settled() == []
@@ -56,7 +56,7 @@ async def test_waiters_acquire_a_lock_one_at_a_time_in_arrival_order(crowd: Crow
 
 
 async def test_next_waiter_is_woken_when_previous_waiter_does_not_take_the_lock(crowd: Crowd) -> None:
-    with crowd.locks.hold_keys({"hub"}):
+    with crowd.locks.lock_keys({"hub"}):
         crowd.wait("b", "hub")
         crowd.wait("c", "hub")
         await crowd.settled()
@@ -65,8 +65,8 @@ async def test_next_waiter_is_woken_when_previous_waiter_does_not_take_the_lock(
 
 
 async def test_waiter_on_two_locks_resumes_only_when_both_are_free(crowd: Crowd) -> None:
-    with crowd.locks.hold_keys({"two"}):
-        with crowd.locks.hold_keys({"one"}):
+    with crowd.locks.lock_keys({"two"}):
+        with crowd.locks.lock_keys({"one"}):
             crowd.wait("c", "one", "two")
             assert await crowd.settled() == []
         assert await crowd.settled() == []
@@ -77,7 +77,7 @@ async def test_waiter_on_two_locks_resumes_only_when_both_are_free(crowd: Crowd)
 @pytest.mark.parametrize("first_out", ["the earlier", "the later"])
 async def test_lock_with_two_holders_is_free_when_the_later_holder_releases(crowd: Crowd, first_out: str) -> None:
     """Proposals that got lost are made again, so the log may take the later one first."""
-    earlier, later = crowd.locks.hold_keys({"hub"}), crowd.locks.hold_keys({"hub"})
+    earlier, later = crowd.locks.lock_keys({"hub"}), crowd.locks.lock_keys({"hub"})
     earlier.__enter__()
     later.__enter__()
     crowd.wait("c", "hub")

@@ -92,7 +92,7 @@ class ScriptedRepository:
         monkeypatch.setattr(check, "build_earlier_commit", self.build_earlier_commit)
         monkeypatch.setattr(work_check, "read_diff", returning({"a.py": None}))
         monkeypatch.setattr(workflows, "read_entries", returning({}))
-        monkeypatch.setattr(Git, "hold_lock", lambda *_: nullcontext())
+        monkeypatch.setattr(Git, "take_lock", lambda *_: nullcontext())
 
     def configure(self, **profile):
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **profile))

@@ -212,7 +212,7 @@ class _ProposalRenderer:
         if not (issues or only_repeats or any(entry.why for entry in verified.left_out)):
             return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None, flaws=list_flaws(problems))
         issues, written = self._complete_issues(issues, verified.left_out)
-        if reasons_to_hold := [*self._list_reasons_to_hold_plan()]:
+        if reasons_not_to_start := [*self._list_reasons_not_to_start()]:
             unticked_keys = [issue.key for issue in written]
         needs = {checked.issue.key: checked.waits_for for checked in issues}
         opening = (
@@ -224,7 +224,7 @@ class _ProposalRenderer:
             *self._warn_of_external_urls(issues),
             *self._explain_missing_copies(issues),
             *self._describe_ticked_tasks(issues),
-            *reasons_to_hold,
+            *reasons_not_to_start,
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
         repeated = {
@@ -355,7 +355,7 @@ class _ProposalRenderer:
                 url_list = Markdown(", ").join(map(render_as_code, sorted(urls)))
                 yield self._say.outside_addresses(key=issue.key, addresses=url_list)
 
-    def _list_reasons_to_hold_plan(self) -> Iterator[str]:
+    def _list_reasons_not_to_start(self) -> Iterator[str]:
         """Yield the reasons why no work of the plan should start."""
         source = self._source or self._brief.text
         if has_plan_ended(source):

@@ -152,17 +152,17 @@ class _TeamSearch:
         bounds = compute_upper_bounds(self._scorer, len(best.members))
         unsearched_bounds = {size: bounds[size] for size in self._allowed_sizes}
 
-        def may_hold_better_team(size: int) -> bool:
+        def may_have_better_team(size: int) -> bool:
             return self._build_sort_key(*bounds[size], size) <= self._rank_group(best)[0]
 
         for size in self._allowed_sizes:
             needed_operations = math.comb(self._candidate_count + 1, size) * self._scorer.operations_per_step
-            if needed_operations <= budget and may_hold_better_team(size):
+            if needed_operations <= budget and may_have_better_team(size):
                 budget -= needed_operations
                 best_of_size = min(self._iterate_extensions(self._scorer.empty_group, 0, size), key=self._rank_group)
                 best = min(best, best_of_size, key=self._rank_group)
                 del unsearched_bounds[size]
-        return best, {size: bound for size, bound in unsearched_bounds.items() if may_hold_better_team(size)}
+        return best, {size: bound for size, bound in unsearched_bounds.items() if may_have_better_team(size)}
 
     def _build_sort_key(self, covered: int, score: float, size: int) -> tuple[float, ...]:
         """Return the sort key of a team with this coverage, score and size. The best team has the lowest key."""

@@ -255,7 +255,7 @@ def render_merge_list(
 
 
 def _list_shown_check_keys(pulls: Sequence[PinnedPull]) -> set[str]:
-    """Return the keys of the checks that hold ``pulls``, unless their list is so long that it may be cut."""
+    """Return the keys of the checks that halt ``pulls``, unless their list is so long that it may be cut."""
     return list_named_check_keys(pulls) if len(pulls) <= MAX_LIST_ROWS else set()
 
 

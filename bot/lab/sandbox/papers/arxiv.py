@@ -40,8 +40,8 @@ def _score(terms: list[str], work: Work) -> int:
     while operator != ")":
         term = terms.pop(0)
         right = _score(terms, work) if term == "(" else _matched(term, work)
-        holds = {"OR": True, "AND": score and right, "ANDNOT": not right}[operator]
-        score, operator = score + right if holds else 0, terms.pop(0)
+        is_met = {"OR": True, "AND": score and right, "ANDNOT": not right}[operator]
+        score, operator = score + right if is_met else 0, terms.pop(0)
     return score
 
 

@@ -81,11 +81,11 @@ class PbftRun(Simulation):
         if not self._until(lambda: not behind(), _CATCHING_UP * self._setup.timeout):
             yield Violation("catching up", f"{behind()} lack entries up to {last}")
 
-    def _until(self, holds: Callable[[], bool], most: Micros) -> bool:
+    def _until(self, is_met: Callable[[], bool], most: Micros) -> bool:
         end = self._world.timeline.now + most
-        while not holds() and self._world.timeline.now < end:
+        while not is_met() and self._world.timeline.now < end:
             self._step(load=False)
-        return holds()
+        return is_met()
 
     def _step(self, *, load: bool) -> None:
         group, timeline = self._group, self._world.timeline

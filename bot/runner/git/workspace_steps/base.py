@@ -190,7 +190,7 @@ class WorkspaceBase:
         """
         try:
             self._clone.make_folder()
-            async with self._git.hold_lock(self._path_stem.with_suffix(".lock")) as git:
+            async with self._git.take_lock(self._path_stem.with_suffix(".lock")) as git:
                 self._load_record()
                 yield git
         except (GitFailed, OSError) as error:

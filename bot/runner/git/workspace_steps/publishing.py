@@ -45,7 +45,7 @@ class PublishingSteps(PreparingSteps):
         ``first_name`` is the name of that branch in its first round, so the lock covers all rounds.
         """
         lock_file = self._clone.folder / f"{first_name.rpartition('/')[2]}.lock"
-        async with self._git.hold_lock(lock_file):
+        async with self._git.take_lock(lock_file):
             yield
 
     async def rebase_onto_newest_tip(self) -> bool:

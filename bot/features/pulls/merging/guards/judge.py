@@ -1,4 +1,4 @@
-"""Decides what holds each pull request of a merge. No other code decides that. Pure.
+"""Decides what halts each pull request of a merge. No other code decides that. Pure.
 
 ``_iter_findings`` applies the guards to one pull request, in order. The worker acts on the first finding.
 ``judge_merge`` looks past the findings that go away by themselves, and so says where the worker will end.
@@ -53,7 +53,7 @@ def find_next_move(pull: IssueId, merge: MergeFacts) -> NextMove | Unread:
 def judge_merge(merge: MergeFacts) -> dict[IssueId, Halt | None]:
     """Return for each waiting pull request, in order, where it will stop or what it will wait for.
 
-    One without a halt merges, unless something changes, or a fact that was not read holds it.
+    One without a halt merges, unless something changes, or a fact that was not read halts it.
     """
     own_halts = {pinned.pull: _list_lasting_halts(pinned.pull, merge) for pinned in merge.request.waiting_pulls}
     halts = _find_stops(own_halts, merge)
@@ -185,7 +185,7 @@ def _iter_dropped_work(facts: PullFacts) -> _Findings:
 
 
 def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:
-    """Hold a pull request until the default branch into which its dependency was ``merged`` is fine."""
+    """Halt a pull request until the default branch into which its dependency was ``merged`` is fine."""
     findings = landing.findings
 
     def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:
@@ -222,7 +222,7 @@ def _iter_mutual_conflicts(facts: PullFacts, merge: MergeFacts) -> _Findings:
 
 
 def _iter_content_findings(facts: PullFacts) -> _Findings:
-    """Find what holds a pull request in its description, its commits and its pins."""
+    """Find what halts a pull request in its description, its commits and its pins."""
     if not facts.awaited:
         yield _require(facts, FactGroup.DEPENDENCIES)
         yield WAIT if facts.has_open_dependency else None
@@ -240,7 +240,7 @@ def _iter_content_findings(facts: PullFacts) -> _Findings:
 
 
 def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
-    """Find which checks hold a pull request, and whether its branch is to be updated."""
+    """Find which checks halt a pull request, and whether its branch is to be updated."""
     if facts.awaited and facts.is_built_on_unseen_code:
         return
     yield _require(facts, FactGroup.CHECKS)
@@ -284,7 +284,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
 
 
 def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
-    """Hold a pull request until its dependents are clear, and so is all else of the request that they need.
+    """Halt a pull request until its dependents are clear, and so is all else of the request that they need.
 
     One that has failed only causes a wait here. Its own judgement stops it, which then stops this one.
     """

@@ -1,4 +1,4 @@
-"""Defines the facts from which ``judge`` decides a merge. A fact that nobody has read holds nothing."""
+"""Defines the facts from which ``judge`` decides a merge. A fact that nobody has read halts nothing."""
 
 import dataclasses
 from enum import Enum, auto

@@ -33,7 +33,7 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
     if not due or request.skips_tests(pinned):
         return None
     if find_pin_stage(pinned.pull, pinned.head, state) not in (None, PinStage.UNMERGED):
-        return None  # Its pins hold the merge, and may bring another head.
+        return None  # Its pins halt the merge, and may bring another head.
     followers = find_followers(pinned.pull.repo, list_uses(state))
     stopping = []
     for user in due:

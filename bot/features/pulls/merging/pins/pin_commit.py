@@ -52,8 +52,8 @@ async def fetch_package_changes(
     if parent != head and not await merges_only_base(remote, head, parent, base):
         return None
     changes = [entry for entry in await _fetch_versions(remote, parent, commit) or () if entry.is_changed]
-    may_hold_pins = all(change.after.is_submodule or is_manifest(change.after.path) for change in changes)
-    if not (may_hold_pins and 0 < len(changes) <= MAX_CHANGED_PATHS):
+    may_have_pins = all(change.after.is_submodule or is_manifest(change.after.path) for change in changes)
+    if not (may_have_pins and 0 < len(changes) <= MAX_CHANGED_PATHS):
         return None
     before = await _fetch_files(remote, [change.before for change in changes if change.before])
     after = await _fetch_files(remote, [change.after for change in changes])

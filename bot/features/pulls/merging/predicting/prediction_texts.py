@@ -17,7 +17,7 @@ class ExplainedSequence:
 
     sequence: MergeSequence
     remarks: dict[IssueId, Markdown]
-    """What holds a pull request, unless the list of its dependencies says it all."""
+    """What halts a pull request, unless the list of its dependencies says it all."""
     merged: tuple[MergeStep, ...]
     """The pull requests that ecos has merged, but not read since. They are not in ``sequence``."""
 

@@ -64,7 +64,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     if must_test_later(pinned, unmerged, state):
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
-        return None  # Its pins hold the merge, and may bring another head.
+        return None  # Its pins halt the merge, and may bring another head.
     outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
     for test in _list_valid_tests(candidate):
         if failure and test.entry < max(failure.entry, candidate.request.entry):

@@ -19,7 +19,7 @@ SPEED_RECOVERY_PER_HOUR = 2
 
 
 @dataclass(slots=True)
-class LimitHold:
+class LimitPause:
     """What is known about the rate limits of one ``scope``. The bot's pacer and the runner both keep these."""
 
     scope: LimitScope
@@ -54,7 +54,7 @@ class LimitHold:
         self.until = max(self.until, until)
 
     def slow_down(self, now: Instant) -> None:
-        """Halve the speed after this hold, unless it is halved for this hold already."""
+        """Halve the speed after this pause, unless it is halved for this pause already."""
         if now >= self.slowed_until:
             self.slowed_to = max(MIN_SPEED, self.compute_speed(now) / 2)
         self.slowed_until = max(self.slowed_until, self.until)
