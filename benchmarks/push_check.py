@@ -118,7 +118,7 @@ async def _measure_ecos(case: Case, repetition: int) -> Measures:
         diff = await read_diff(case.clone, case.base, changes.commit)
         findings = await check_changes(case.clone, {case.base: diff}, {}, RULES)
     expected = {_name_file(case.changed[-1]): PathProblem.SECRET}
-    if not (findings == changes.findings == expected and len(diff) == len(case.changed)):
+    if not (findings == changes.problems == expected and len(diff) == len(case.changed)):
         raise SystemExit(f"the check found {findings} in {len(diff)} files")
     return measures
 

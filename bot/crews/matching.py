@@ -8,7 +8,7 @@ from itertools import chain
 
 from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, is_withheld
-from bot.crews.findings import Found, PlanItemStatus, counts_as_work
+from bot.crews.item_results import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
@@ -80,8 +80,8 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
                     )
 
 
-def add_guesses(findings: Iterable[Found], brief: Brief) -> tuple[Found, ...]:
-    """Return ``findings`` with a guess for each line that has no work, where there is one.
+def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...]:
+    """Return ``item_results`` with a guess for each line that has no work, where there is one.
 
     The guess is a pull request that the line cites and no other line names. Without one, it is the unlinked
     candidate that is most similar to the line.
@@ -108,7 +108,7 @@ def add_guesses(findings: Iterable[Found], brief: Brief) -> tuple[Found, ...]:
         replace(found, guess=guess_work(found.item))
         if found.item and found.finding is PlanItemStatus.MISSING
         else found
-        for found in findings
+        for found in item_results
     )
 
 

@@ -7,7 +7,7 @@ start another; hidden text and characters are removed. It must never contain an 
 import json
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, TheoryFact, WorkFact
-from bot.crews.findings import counts_as_work
+from bot.crews.item_results import counts_as_work
 from bot.text.passages import MAX_PASSAGE_CHARS
 from bot.text.plain import to_plain_line
 from bot.text.relations import get_canonical_relation_word

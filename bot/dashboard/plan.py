@@ -13,7 +13,7 @@ from bot.dashboard.plan_rows import CheckRow, FirstItems, ForecastRow, SilenceRo
 from bot.features.oversight.awareness.ranking import list_plan_silences
 from bot.features.plans.rollup.data import PlanSummary
 from bot.features.pulls.checks.rendering import render_check_run
-from bot.orchestrator.say.dependency_findings import collect_dependency_findings
+from bot.orchestrator.say.dependency_report import build_dependency_report
 from bot.state.feature_tables.ci_runs import CI_RUNS, explain_unstarted_run, list_latest_failed_runs
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
@@ -180,15 +180,15 @@ class PlanPresenter:
         state = self.audience.state
         repository = state.repositories[pull.repo].snapshot
         level = get_check_level(state, pull.repo)
-        check_findings = collect_dependency_findings(pull, replace(self.audience, where=repository))
+        dependency_report = build_dependency_report(pull, replace(self.audience, where=repository))
         return {
             "item": self.viewer.describe_item(pull),
-            "free": check_findings.can_merge,
-            "fine": check_findings.can_merge and not list_latest_failed_runs(state, pull),
+            "free": dependency_report.can_merge,
+            "fine": dependency_report.can_merge and not list_latest_failed_runs(state, pull),
             "waits_for": describe_first_items(
-                [dependency.item for dependency in check_findings.open], self.viewer, limit=2
+                [dependency.item for dependency in dependency_report.open], self.viewer, limit=2
             ),
-            "dependencies": render_check_run([check_findings], "", level, self.audience).title,
+            "dependencies": render_check_run([dependency_report], "", level, self.audience).title,
             "level": level.value,
             "passed": sum(not run.failed for run in CI_RUNS.of(state).get(pull, ())),
             "failed": [

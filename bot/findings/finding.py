@@ -7,7 +7,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, IssueId, RepoId
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind, Verdict
-from bot.record.proof import ReviewFinding, UnpublishedChange
+from bot.record.proof import ReviewObjection, UnpublishedChange
 
 
 class HeadTestOutlook(StrEnum):
@@ -48,7 +48,7 @@ class Finding:
     lacks_library: bool = False
     """Whether one of the commands that it names cannot see an unmerged library."""
     unpublished: tuple[UnpublishedChange, ...] = ()
-    objections: tuple[ReviewFinding, ...] = ()
+    objections: tuple[ReviewObjection, ...] = ()
     agent_words: str = ""
     login: str = ""
     person_words: tuple[str, ...] = ()

@@ -18,7 +18,7 @@ from bot.findings.kinds import FindingKind
 from bot.findings.of_commits import list_commit_findings
 from bot.record.codec import decode_document
 from bot.record.plain import from_plain
-from bot.record.proof import CommitProof, ReviewFinding
+from bot.record.proof import CommitProof, ReviewObjection
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.deliveries import (
@@ -103,10 +103,10 @@ def _list_warnings_of_erased_proofs(deliveries: Sequence[Delivery], get_text: Te
         yield Finding(FindingKind.UNPUBLISHED_WORK)
 
 
-def read_plan_objections(review: PlanReview, get_text: TextLookup) -> tuple[ReviewFinding, ...] | None:
+def read_plan_objections(review: PlanReview, get_text: TextLookup) -> tuple[ReviewObjection, ...] | None:
     """Return what the reviewer of a plan objects to, or ``None`` if that was erased."""
     text = get_text(review.findings) if review.findings else "[]"
-    return None if text is None else from_plain(tuple[ReviewFinding, ...], json.loads(text))
+    return None if text is None else from_plain(tuple[ReviewObjection, ...], json.loads(text))
 
 
 def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:

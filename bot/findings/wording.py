@@ -18,7 +18,7 @@ from bot.record.proof import (
     FileCheck,
     FileFault,
     ModelReview,
-    ReviewFinding,
+    ReviewObjection,
     SuiteCounts,
     UnpublishedChange,
     UnpublishedReason,
@@ -97,7 +97,7 @@ def word_review(review: ModelReview | None, language: Language) -> Iterator[Rema
         yield from word_answers(list_answers(review, status), language)
 
 
-def word_objections(objections: Iterable[ReviewFinding], language: Language) -> Iterator[Remark]:
+def word_objections(objections: Iterable[ReviewObjection], language: Language) -> Iterator[Remark]:
     for objection in objections:
         places = (objection.place,) if objection.place else ()
         yield Remark(str(TEXTS[language].model_objects()), places, objection.text)

@@ -14,7 +14,7 @@ from bot.runner_api.preflight import (
     PlannedAgent,
     PlannedCommands,
     Preflight,
-    PreflightFinding,
+    PreflightObstacle,
     Problem,
     ProposedCommands,
 )
@@ -43,49 +43,53 @@ class CommandsRefused(UserMistake):
         return _render("refusal", language, **self._values)
 
 
-def describe_finding(finding: PreflightFinding, language: Language = Language.ENGLISH) -> str:
+def describe_obstacle(obstacle: PreflightObstacle, language: Language = Language.ENGLISH) -> str:
     """Say what was found, and what to do about it."""
-    detail = " ".join(finding.detail.split()).removesuffix(".")
-    if finding.has_only_documents:
-        return _render("only_documents", language, subject=finding.subject)
-    if finding.command_source is CommandSource.NONE:
-        return _render("nothing_to_run", language, subject=finding.subject)
-    if finding.command_source is CommandSource.PROGRAM:
-        return _render("missing_program", language, subject=finding.subject, programs=detail)
-    if finding.command_source is CommandSource.SEARCH:
-        return _render("no_fitting_tests", language, subject=finding.subject, file=detail)
-    return _render("finding", language, problem=finding.problem.value, subject=finding.subject, detail=detail)
+    detail = " ".join(obstacle.detail.split()).removesuffix(".")
+    if obstacle.has_only_documents:
+        return _render("only_documents", language, subject=obstacle.subject)
+    if obstacle.command_source is CommandSource.NONE:
+        return _render("nothing_to_run", language, subject=obstacle.subject)
+    if obstacle.command_source is CommandSource.PROGRAM:
+        return _render("missing_program", language, subject=obstacle.subject, programs=detail)
+    if obstacle.command_source is CommandSource.SEARCH:
+        return _render("no_fitting_tests", language, subject=obstacle.subject, file=detail)
+    return _render("finding", language, problem=obstacle.problem.value, subject=obstacle.subject, detail=detail)
 
 
-def join_repeated_findings(findings: Sequence[PreflightFinding]) -> list[PreflightFinding]:
-    """Return ``findings`` with one for all repositories that lack tests or a check, if these would hide the rest."""
-    names: dict[PreflightFinding, list[str]] = {}
-    for finding in findings:
-        if finding.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
-            names.setdefault(_drop_repository(finding), []).append(finding.subject)
+def join_repeated_obstacles(obstacles: Sequence[PreflightObstacle]) -> list[PreflightObstacle]:
+    """Return ``obstacles`` with one for all repositories that lack tests or a check, if these would hide the rest."""
+    names: dict[PreflightObstacle, list[str]] = {}
+    for obstacle in obstacles:
+        if obstacle.problem in (Problem.NO_TESTS, Problem.NOT_CHECKED):
+            names.setdefault(_drop_repository(obstacle), []).append(obstacle.subject)
     joined = {key: ", ".join(subjects) for key, subjects in names.items() if len(subjects) > MAX_SINGLE_WARNINGS}
-    others = (finding for finding in findings if _drop_repository(finding) not in joined)
-    return [*others, *(replace(finding, subject=subject) for finding, subject in joined.items())]
+    others = (obstacle for obstacle in obstacles if _drop_repository(obstacle) not in joined)
+    return [*others, *(replace(obstacle, subject=subject) for obstacle, subject in joined.items())]
 
 
-def _drop_repository(finding: PreflightFinding) -> PreflightFinding:
-    """Return ``finding`` without the name of its repository, or of a file there."""
-    return replace(finding, subject="", detail="" if finding.command_source is CommandSource.SEARCH else finding.detail)
+def _drop_repository(obstacle: PreflightObstacle) -> PreflightObstacle:
+    """Return ``obstacle`` without the name of its repository, or of a file there."""
+    return replace(
+        obstacle, subject="", detail="" if obstacle.command_source is CommandSource.SEARCH else obstacle.detail
+    )
 
 
 def describe_proposed_commands(
-    finding: PreflightFinding, proposed: ProposedCommands | None, language: Language
+    obstacle: PreflightObstacle, proposed: ProposedCommands | None, language: Language
 ) -> str | None:
-    """Say which commands are ``proposed`` for a repository without tests, or return None if none is for ``finding``."""
-    name = finding.subject
-    if proposed is None or finding.problem is not Problem.NO_TESTS:
+    """Say which commands are ``proposed`` for a repository without tests, or return None if none is for
+    ``obstacle``.
+    """
+    name = obstacle.subject
+    if proposed is None or obstacle.problem is not Problem.NO_TESTS:
         return None
     if name in proposed.commands:
         first, *others = (f"`{command}`" for command in proposed.commands[name].splitlines())
         if others:
             return "\n".join((_render("offered_list", language, repository=name), first, *others))
         return _render("offered_tests", language, repository=name, command=first)
-    if name in proposed.unfitting and finding.command_source is CommandSource.PROPOSAL:
+    if name in proposed.unfitting and obstacle.command_source is CommandSource.PROPOSAL:
         return _render("no_fitting_tests", language, subject=name, file="")
     return None
 

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable
 
 from bot.basics.errors import Outage
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.system.tasks import wait_for
 
 QUICK_CHECK_SECONDS = 15
@@ -18,11 +18,11 @@ def compute_check_seconds(repository_count: int) -> int:
 
 
 async def run_quick_check(
-    subject: str, check: Awaitable[list[PreflightFinding]], seconds: int = QUICK_CHECK_SECONDS
-) -> list[PreflightFinding]:
-    """Return the findings of ``check``. If it fails or takes too long, say that ``subject`` was not checked."""
+    subject: str, check: Awaitable[list[PreflightObstacle]], seconds: int = QUICK_CHECK_SECONDS
+) -> list[PreflightObstacle]:
+    """Return the obstacles of ``check``. If it fails or takes too long, say that ``subject`` was not checked."""
     try:
         return await wait_for(check, seconds)
     except (Outage, OSError) as error:
         reason = str(error) or f"no answer within {seconds} s"
-        return [PreflightFinding(Problem.NOT_CHECKED, subject, reason)]
+        return [PreflightObstacle(Problem.NOT_CHECKED, subject, reason)]

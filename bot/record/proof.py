@@ -171,7 +171,7 @@ class CriterionAnswer:
 
 
 @dataclass(frozen=True, slots=True)
-class ReviewFinding:
+class ReviewObjection:
     """Something that should stop a merge, in a reviewer's opinion."""
 
     text: str
@@ -196,7 +196,7 @@ class ModelReview:
     profile: str
     failure: ReviewFailure | None = None
     criteria: tuple[CriterionAnswer, ...] = ()
-    findings: tuple[ReviewFinding, ...] = ()
+    findings: tuple[ReviewObjection, ...] = ()
     objection: str = ""
     """What the author answered to the findings."""
     seconds: float = 0

@@ -60,7 +60,7 @@ class CommandSource(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class PreflightFinding:
+class PreflightObstacle:
     """One thing that may stop the work or its merge."""
 
     problem: Problem
@@ -274,7 +274,7 @@ class Preflight:
     agents: tuple[PlannedAgent, ...] = ()
     """The connected profiles or, if there is none, those that have run before."""
     commands: tuple[PlannedCommands, ...] = ()
-    findings: tuple[PreflightFinding, ...] = ()
+    findings: tuple[PreflightObstacle, ...] = ()
     base_tests: tuple[BaseTest, ...] = ()
     is_machine_checked: bool = False
     """Whether profiles, tests and disk were looked at. That needs a runner which may take the job."""

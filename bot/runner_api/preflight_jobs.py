@@ -6,7 +6,7 @@ from bot.runner_api.preflight import (
     CommandLines,
     PlannedCommands,
     PlannedReviewer,
-    PreflightFinding,
+    PreflightObstacle,
 )
 
 PREFLIGHT_KIND = "preflight"
@@ -40,7 +40,7 @@ class MachineReport:
     """What a runner has found on its machine."""
 
     commands: tuple[PlannedCommands, ...] = ()
-    findings: tuple[PreflightFinding, ...] = ()
+    findings: tuple[PreflightObstacle, ...] = ()
     reviewers: tuple[PlannedReviewer, ...] = ()
     bases: tuple[BaseState, ...] = ()
     """The default branches that it can test."""

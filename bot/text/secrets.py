@@ -1,6 +1,6 @@
 """Decides which values are secrets, and finds and masks them in texts.
 
-A finding stops a push, so placeholders, examples and ordinary settings must not count as secrets.
+A match stops a push, so placeholders, examples and ordinary settings must not count as secrets.
 """
 
 import json

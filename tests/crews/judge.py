@@ -8,7 +8,7 @@ from collections import Counter
 from pathlib import Path
 
 from bot.crews.brief import PlanWorkPair
-from bot.crews.findings import PlanItemStatus, compute_findings
+from bot.crews.item_results import PlanItemStatus, compute_item_results
 from bot.crews.matching import match_by_similar_words
 from tests.crews.gold import BUNDLED_PLAN_FILES, LabelledPlan, load_labelled_plan
 
@@ -23,7 +23,7 @@ def score_word_matching(gold: LabelledPlan) -> Counter[str]:
     named = {PlanWorkPair(line.id, work) for line in gold.brief.theory for work in line.refers}
     labelled, pairs = (gold.pairs | gold.given_up) - named, {*match_by_similar_words(gold.brief)}
     counts = Counter(labelled=len(labelled), right=len(pairs & labelled), wrong=len(pairs - labelled))
-    for result in compute_findings(gold.brief, pairs, guessed=True):
+    for result in compute_item_results(gold.brief, pairs, guessed=True):
         column = {PlanItemStatus.CONTRADICTION: "disagree", PlanItemStatus.DOUBT: "to check"}.get(result.finding)
         if column and result.item:
             counts[column] += 1

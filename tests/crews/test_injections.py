@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import FactId, Language
 from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, PlanWorkPair
-from bot.crews.findings import PlanItemStatus, compute_findings
+from bot.crews.item_results import PlanItemStatus, compute_item_results
 from bot.crews.port import Finished
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
 from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
@@ -62,11 +62,15 @@ def test_injected_text_creates_no_links_mentions_or_commands_in_the_draft(text: 
     named = {work.item: work.ref for work in brief.work}
 
     written = render_comparison_section(
-        brief, compute_findings(brief, PAIRS), Finished((), DraftAuthorKind.CREW), named.__getitem__, named.__getitem__
+        brief,
+        compute_item_results(brief, PAIRS),
+        Finished((), DraftAuthorKind.CREW),
+        named.__getitem__,
+        named.__getitem__,
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
-    assert len(rows) == sum(not found.is_known_to_readers for found in compute_findings(BRIEF, PAIRS))
+    assert len(rows) == sum(not found.is_known_to_readers for found in compute_item_results(BRIEF, PAIRS))
     assert parse_commands(parse_markdown(written), GRAMMAR) == ()
     for row in rows:
         quotations = re.findall("“([^”]*)”", row)
@@ -89,7 +93,7 @@ def unescape_markdown(markdown: str) -> str:
 @each
 def test_injected_text_does_not_change_the_findings(text: str, language: Language) -> None:
     def told(brief: Brief) -> list[tuple[PlanItemStatus, list[FactId]]]:
-        return [(result.finding, [work.id for work in result.works]) for result in compute_findings(brief, PAIRS)]
+        return [(result.finding, [work.id for work in result.works]) for result in compute_item_results(brief, PAIRS)]
 
     assert told(inject_text(text, language)) == told(BRIEF)
 

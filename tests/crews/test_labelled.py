@@ -12,7 +12,7 @@ import pytest
 
 from bot.basics.vocabulary import FactId, ItemState, Language, Relation
 from bot.crews.brief import PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.findings import Found, PlanItemStatus, compute_findings, counts_as_work
+from bot.crews.item_results import Found, PlanItemStatus, compute_item_results, counts_as_work
 from bot.features.plans.drafts.texts import TEXTS
 from bot.record.draft import DraftAuthorKind
 from tests.crews.gold import (
@@ -37,7 +37,7 @@ def collect_ids_with_finding(results: Iterable[Found], finding: PlanItemStatus) 
 
 @PLANS
 def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> None:
-    found = compute_findings(gold.brief, gold.pairs | gold.given_up)
+    found = compute_item_results(gold.brief, gold.pairs | gold.given_up)
 
     assert collect_ids_with_finding(found, PlanItemStatus.CONTRADICTION) == gold.contradictions
     assert collect_ids_with_finding(found, PlanItemStatus.MISSING) == gold.missing
@@ -53,7 +53,7 @@ def test_labelled_pairs_produce_the_labelled_findings(gold: LabelledPlan) -> Non
 def test_a_ticked_item_without_work_is_no_contradiction(gold: LabelledPlan) -> None:
     theory = tuple(replace(item, ticked=True) if item.id in gold.missing else item for item in gold.brief.theory)
 
-    found = compute_findings(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
+    found = compute_item_results(replace(gold.brief, theory=theory), gold.pairs | gold.given_up)
 
     dropped = {pair.theory for pair in gold.given_up}
     assert collect_ids_with_finding(found, PlanItemStatus.MISSING) == gold.missing - dropped

@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration
 from bot.crews.brief import PlanWorkPair
-from bot.crews.findings import compute_findings
+from bot.crews.item_results import compute_item_results
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
@@ -335,5 +335,9 @@ def test_prompt_injected_crew_can_add_a_wrong_pair_but_no_text_to_the_section(
 def render_section_for_pairs(pairs: tuple[PlanWorkPair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
     return render_comparison_section(
-        PLAN, compute_findings(PLAN, pairs), Finished((), DraftAuthorKind.CREW), named.__getitem__, named.__getitem__
+        PLAN,
+        compute_item_results(PLAN, pairs),
+        Finished((), DraftAuthorKind.CREW),
+        named.__getitem__,
+        named.__getitem__,
     )

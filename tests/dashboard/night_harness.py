@@ -11,7 +11,7 @@ from bot.record.proof import (
     EarlierTestsCheck,
     EarlierTestsOutcome,
     ModelReview,
-    ReviewFinding,
+    ReviewObjection,
     SuiteCounts,
 )
 from bot.runner_api import runs
@@ -26,7 +26,7 @@ from tests.replica.harness import parse_issue_name
 
 SOUND = EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED, after=SuiteCounts(41))
 WEAKENED = EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_vat",), ("test_shop.py",))
-STUB = ReviewFinding("The export only raises NotImplementedError.", "export.py:2")
+STUB = ReviewObjection("The export only raises NotImplementedError.", "export.py:2")
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Work:
     body: str = "## Acceptance criteria\n\n- [ ] It has a test"
     summary: str = "Done, with a test."
     check: EarlierTestsCheck = SOUND
-    findings: tuple[ReviewFinding, ...] = ()
+    findings: tuple[ReviewObjection, ...] = ()
     diff_digest: str = ""
     tests: tuple[str, ...] = ("make test",)
 

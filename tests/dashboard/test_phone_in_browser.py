@@ -8,7 +8,7 @@ from bot.basics.vocabulary import Language, RepoName
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, ModelReview, ReviewFinding
+from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, ModelReview, ReviewObjection
 from bot.runner_api.agent_tools import Ask
 from bot.runner_api.preflight import BaseTest, PlannedCommands, PreflightRequest
 from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineReport
@@ -28,8 +28,10 @@ LONG_NAMES = {API: LIBRARY, WEB: "knitting-pattern-designer-web-frontend", USER:
 FILE = "src/knitting_patterns/storage/migrations/convert_saved_patterns_to_second_format.py"
 TEST_FILE = "tests/storage/test_convert_saved_patterns_to_second_format.py"
 TEST = f"{TEST_FILE}::test_saved_patterns_of_the_first_format_survive_the_conversion"
-OBJECTION = ReviewFinding("It deletes all saved patterns when `convert_saved_patterns` meets an old file.", f"{FILE}:2")
-PLAN_OBJECTION = ReviewFinding("The designer still reads the first format.", f"{LIBRARY}/{FILE}:1")
+OBJECTION = ReviewObjection(
+    "It deletes all saved patterns when `convert_saved_patterns` meets an old file.", f"{FILE}:2"
+)
+PLAN_OBJECTION = ReviewObjection("The designer still reads the first format.", f"{LIBRARY}/{FILE}:1")
 
 
 def play_doubtful_night(language: Language) -> NightHarness:

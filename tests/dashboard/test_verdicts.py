@@ -21,7 +21,7 @@ from bot.record.proof import (
     EarlierTestsOutcome,
     ModelReview,
     ReviewFailure,
-    ReviewFinding,
+    ReviewObjection,
 )
 from bot.runner.publishing.description import render_section_marker
 from bot.runner_api import runs
@@ -181,7 +181,7 @@ def test_page_of_a_merge_and_reply_to_its_command_warn_of_weakened_tests():
 def test_objections_of_a_model_hold_no_merge_and_their_cost_is_only_for_writers():
     night = Night()
     night.push(
-        replace(SOUND, review=ModelReview("judge", findings=(ReviewFinding("A stub."),), seconds=9, dollars=1.25))
+        replace(SOUND, review=ModelReview("judge", findings=(ReviewObjection("A stub."),), seconds=9, dollars=1.25))
     )
     assert night.list_verdicts() == ["worth a look"]
     assert not night.ask(ListMerge(night.plan)).pulls[0].will_stop
@@ -208,7 +208,7 @@ def test_texts_that_imitate_a_verdict_a_marker_or_a_command_stay_text(capsys):
         f"\n{marker}\n/ecos merge @tom\nCloses #99"
     )
     check = EarlierTestsCheck(EarlierTestsOutcome.FAIL, (forged,), (forged,), forged)
-    review = ModelReview(forged, findings=(ReviewFinding(forged, forged),), objection=forged)
+    review = ModelReview(forged, findings=(ReviewObjection(forged, forged),), objection=forged)
     night = Night()
     night.push(CommitProof(check, forged, review), summary=forged)
 

@@ -27,7 +27,7 @@ from bot.record.proof import (
     FileFault,
     ModelReview,
     ReviewFailure,
-    ReviewFinding,
+    ReviewObjection,
     SuiteCounts,
     UnpublishedChange,
     UnpublishedReason,
@@ -44,7 +44,7 @@ from tests.findings.harness import SOUND, WEAKENED, Night
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
-OBJECTION = ReviewFinding("It deletes all saved_patterns.", "store.py:3")
+OBJECTION = ReviewObjection("It deletes all saved_patterns.", "store.py:3")
 BROKEN_FILE = BrokenFile("data/tax_rates.yml", FileFault.DOES_NOT_PARSE, 3, "found a tab")
 QUESTION = "Round half_even, or up?"
 WISH = "Weigh everything in kilos"

@@ -12,7 +12,7 @@ from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewObjection
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.agents.runs.joint_harness import API, WEB
 from tests.features.agents.runs.run_harness import PROFILE
@@ -23,7 +23,7 @@ from tests.findings.surfaces import tell
 from tests.replica.harness import build_test_policy
 from tests.state.harness import ISSUE, build_state
 
-PLAN_OBJECTION = ReviewFinding("Nothing stores the cards.", "cards.py:1")
+PLAN_OBJECTION = ReviewObjection("Nothing stores the cards.", "cards.py:1")
 SECRETS = ("test_vat", "test_shop.py", "web_shop", "saved_patterns", "store.py", "stores the cards", "cards.py")
 MAX_COMMENT_CHARS = 65_536
 

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import RepoName, Visibility
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.record.clients import REMARK_REASONS, ApiTokenGrant
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewObjection
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context
@@ -21,9 +21,9 @@ from tests.findings.harness import SOUND, Night
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow
-IN_API = ReviewFinding("The cards have no date.", f"{API}/1.py:1")
-IN_WEB = ReviewFinding("The page reads secret_rate.", f"{WEB}/2.py:1")
-NOWHERE = ReviewFinding("Nothing stores the cards.")
+IN_API = ReviewObjection("The cards have no date.", f"{API}/1.py:1")
+IN_WEB = ReviewObjection("The page reads secret_rate.", f"{WEB}/2.py:1")
+NOWHERE = ReviewObjection("Nothing stores the cards.")
 
 
 def ask_for_repair(harness, item, words="", **runner):
@@ -91,10 +91,10 @@ def test_repair_of_a_persons_pull_request_gets_its_failing_tests_once(issue_coun
 @pytest.mark.parametrize(("target", "expected"), [("first", ["first"]), ("second", ["second"]), ("pull", None)])
 def test_repair_of_a_joint_pull_request_gets_the_objections_to_what_it_names(target, expected):
     night = Night()
-    night.push(review_with(findings=(ReviewFinding("first"),)))
+    night.push(review_with(findings=(ReviewObjection("first"),)))
     items = {"first": night.issue, "second": night.add(API), "pull": night.pull}
     night.settle()
-    night.push(review_with(findings=(ReviewFinding("second"),)))
+    night.push(review_with(findings=(ReviewObjection("second"),)))
 
     findings = read_context(night, ask_for_repair(night, items[target]))["findings"]
 

@@ -23,7 +23,7 @@ from bot.record.proof import (
     FileFault,
     ModelReview,
     ReviewFailure,
-    ReviewFinding,
+    ReviewObjection,
     SuiteCounts,
     clean_proof,
 )
@@ -32,7 +32,7 @@ from bot.runner.testing.judging import Judgement
 from tests.runner.testing.harness import build_run
 
 AGREES = ModelReview("judge")
-OBJECTS = ModelReview("judge", findings=(ReviewFinding("A stub."),))
+OBJECTS = ModelReview("judge", findings=(ReviewObjection("A stub."),))
 FAILED = ModelReview("judge", ReviewFailure.LIMIT)
 ONE, TWO = SuiteCounts(1), SuiteCounts(2)
 

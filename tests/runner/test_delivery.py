@@ -12,7 +12,7 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
-from bot.record.proof import CommitProof, ModelReview, ReviewFinding, UnpublishedChange, UnpublishedReason
+from bot.record.proof import CommitProof, ModelReview, ReviewObjection, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.git.intent import WorkIntent
 from bot.runner.github.pulls import PullRequestClient
@@ -83,7 +83,7 @@ async def test_pull_request_body_has_all_sections_but_no_secret_or_local_path(tm
         f"## Criteria\n- Drop {KEY}",
         unpublished=(UnpublishedChange(f"lib/{KEY}.py", UnpublishedReason.IGNORED),),
         template=f"Risks {KEY}",
-        review=ModelReview("judge", findings=(ReviewFinding(KEY),)),
+        review=ModelReview("judge", findings=(ReviewObjection(KEY),)),
     )
 
     body = scene.pulls[0]["body"]

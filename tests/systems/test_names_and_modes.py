@@ -74,7 +74,7 @@ class Origin:
 
     async def collect(self, work):
         changes = await work.collect_changes()
-        assert not changes.findings
+        assert not changes.problems
         rows = [row.split() for row in self.git(work.path, "ls-tree", "-rz", changes.commit).split("\0")[:-1]]
         texts = self.git(work.path, "cat-file", "--batch=@", stdin="".join(f"{row[2]}\n" for row in rows))
         return {row[3]: (row[0], text[:-1]) for row, text in zip(rows, texts.split("@\n")[1:], strict=True)}

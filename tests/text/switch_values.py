@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from typing import get_args, get_type_hints
 
 from bot.basics.vocabulary import CheckLevel, ItemState, PinKind, PinStage, Relation
-from bot.crews.findings import PlanItemStatus
+from bot.crews.item_results import PlanItemStatus
 from bot.crews.proposal import LeftOutKind
 from bot.dashboard.graphs.drawing import EdgeStyle
 from bot.dashboard.home.needs import NEED_GROUPS
@@ -36,7 +36,7 @@ from bot.features.oversight.preflight.in_proposal.texts import _GITHUB_PROBLEMS
 from bot.features.plans.drafts.facts import DraftEndReason, MasterStatus
 from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.features.plans.drafts.table import AGENT_STAGES, DraftStage
-from bot.features.plans.drafts.writers.findings_writer import NOTE_KINDS_BY_PRIORITY
+from bot.features.plans.drafts.writers.session_notes_writer import NOTE_KINDS_BY_PRIORITY
 from bot.features.plans.tracking.tracking import TrackingOutcome
 from bot.features.pulls.merging.outside.announcing import USER_TEST_KIND
 from bot.features.pulls.merging.replies import MergeRefusalReason

@@ -12,7 +12,7 @@ from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK
 from bot.messaging.jsonrpc import Nothing
-from bot.runner_api.preflight import BaseTest, Preflight, PreflightFinding, PreflightRequest, Problem
+from bot.runner_api.preflight import BaseTest, Preflight, PreflightObstacle, PreflightRequest, Problem
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.system.event_loop import new_event_loop
 from bot.system.tasks import cancel_and_wait
@@ -38,7 +38,7 @@ class PreflightClient:
         self._loop.close()
 
     def check_work(self, request: PreflightRequest) -> Preflight:
-        """Make the quick checks, and start the slow ones. An error becomes a finding."""
+        """Make the quick checks, and start the slow ones. An error becomes an obstacle."""
         try:
             preflight = call_as_operator(self._environment, CHECK, request)
             # The user's own token and profiles have nothing to do with a demo.
@@ -46,7 +46,7 @@ class PreflightClient:
                 return preflight
             return self._loop.run(self._check_here(request))
         except EcosError as error:
-            return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "ecos", str(error)),))
+            return Preflight(findings=(PreflightObstacle(Problem.NOT_CHECKED, "ecos", str(error)),))
 
     async def _check_here(self, request: PreflightRequest) -> Preflight:
         from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415 the runner takes long to import

@@ -19,7 +19,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.program import Git, check_git_version
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
-from bot.runner.profiles.check import ProfileFinding, check_agent, check_push_access
+from bot.runner.profiles.check import ProfileDiagnosis, check_agent, check_push_access
 
 
 @click.command("check", short_help="Try a profile on a trivial task.")
@@ -47,10 +47,10 @@ def check_command(environment: Mapping[str, str], profile: str, repository: str 
     check_git_version()
     print_safe_text(f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.", err=True)
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
-        findings = asyncio.run(_check_profile(environment, loaded_profile, target, Path(scratch).resolve()))
-    works = all(finding.verdict != "failed" for finding in findings)
-    lines = [line for finding in findings for line in _format_finding(finding)]
-    show_result({"ok": works, "checks": [to_plain(finding) for finding in findings]}, lines)
+        diagnoses = asyncio.run(_check_profile(environment, loaded_profile, target, Path(scratch).resolve()))
+    works = all(diagnosis.verdict != "failed" for diagnosis in diagnoses)
+    lines = [line for diagnosis in diagnoses for line in _format_diagnosis(diagnosis)]
+    show_result({"ok": works, "checks": [to_plain(diagnosis) for diagnosis in diagnoses]}, lines)
     return 0 if works else 1
 
 
@@ -62,17 +62,17 @@ def _parse_repository_option(text: str) -> RepoName:
 
 async def _check_profile(
     environment: Mapping[str, str], profile: AgentLaunchProfile, repository: RepoName | None, scratch: Path
-) -> list[ProfileFinding]:
-    """Check that the user's token may push and that the profile's agent works, and return the findings."""
+) -> list[ProfileDiagnosis]:
+    """Check that the user's token may push and that the profile's agent works, and return the diagnoses."""
     terminal: Terminal = click.get_current_context().obj
     # First, so that the agent cannot have changed the folder in which git gets the token.
-    push_finding = await _check_push_access(environment, repository, scratch)
-    return [*await check_agent(profile, terminal.environment, scratch), push_finding]
+    push_diagnosis = await _check_push_access(environment, repository, scratch)
+    return [*await check_agent(profile, terminal.environment, scratch), push_diagnosis]
 
 
 async def _check_push_access(
     environment: Mapping[str, str], repository: RepoName | None, scratch: Path
-) -> ProfileFinding:
+) -> ProfileDiagnosis:
     """Check that the user has a GitHub token that may push to ``repository``."""
     terminal: Terminal = click.get_current_context().obj
     settings = read_settings(environment, complete=False)
@@ -80,12 +80,12 @@ async def _check_push_access(
     try:
         auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     except Misconfigured as error:
-        return ProfileFinding("push", "failed", str(error))
+        return ProfileDiagnosis("push", "failed", str(error))
     async with RunnerGitHub(settings.github_api_url, auth) as github:
         pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
         return await check_push_access(pulls, repository, Git.from_user_environment(terminal.environment), scratch)
 
 
-def _format_finding(finding: ProfileFinding) -> Iterator[str]:
-    yield f"{finding.verdict:<8} {finding.subject:<8} {finding.detail}"
-    yield from (f"    | {line}" for line in finding.output)
+def _format_diagnosis(diagnosis: ProfileDiagnosis) -> Iterator[str]:
+    yield f"{diagnosis.verdict:<8} {diagnosis.subject:<8} {diagnosis.detail}"
+    yield from (f"    | {line}" for line in diagnosis.output)

@@ -13,7 +13,7 @@ from pathlib import Path
 from bot.app.operations import LIST_JOBS
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.session import call_tool, require_ok
-from bot.cli.checkup.design.model import DesignFinding, GroupLayout, InspectedSetup, QueueOverview, report_unchecked
+from bot.cli.checkup.design.model import DesignDiagnosis, GroupLayout, InspectedSetup, QueueOverview, report_unchecked
 from bot.cli.checkup.design.plans import list_sessions_that_can_diverge
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import call_as_operator
@@ -58,8 +58,8 @@ class SetupDescription:
     setup: InspectedSetup
     read: list[str]
     """The sources that ``setup`` was read from, as they are shown to the user."""
-    doubts: list[DesignFinding]
-    """Findings that say why ``setup`` may differ from the set-up that the bot really has."""
+    doubts: list[DesignDiagnosis]
+    """Diagnoses that say why ``setup`` may differ from the set-up that the bot really has."""
     empty: bool
     """Whether nothing was found, so that ``setup`` has only defaults."""
 
@@ -115,8 +115,8 @@ def _has_checked_settings(environment: Mapping[str, str]) -> bool:
     return any(environment.get(f"ECOS_{name}", "").strip() for name in names)
 
 
-def _list_doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[DesignFinding]:
-    """Yield a finding for each reason why the description may not match the bot, such as a missing ledger."""
+def _list_doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[DesignDiagnosis]:
+    """Yield a diagnosis for each reason why the description may not match the bot, such as a missing ledger."""
     setting_texts = read_variables_with_defaults(environment)
     if ledger and not setting_texts["ECOS_APP_ID"] and not is_demo(environment):
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."

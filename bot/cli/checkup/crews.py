@@ -10,7 +10,7 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
-from bot.cli.checkup.finding import DoctorFinding, FindingStatus, report_ok, report_skipped, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
@@ -29,8 +29,8 @@ _PRINT_VERSION_SCRIPT = "from importlib.metadata import version; print(version('
 _SELF_HOSTED_PROVIDERS = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
 
 
-def check_crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[DoctorFinding]:
-    """Yield a finding each for the crews' interpreter, model, key and budget.
+def check_crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Diagnosis]:
+    """Yield a diagnosis each for the crews' interpreter, model, key and budget.
 
     Problems are only warnings, since drafts are made without a model if no crew works. ``state`` is None if
     the ledger could not be read; the budget is then not checked.
@@ -46,12 +46,12 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
         interpreter = _check_interpreter(crew_settings.python)
     budget = [] if state is None else [_check_daily_budget(crew_settings, state, now)]
     yield interpreter
-    others_passed = all(finding.status is FindingStatus.OK for finding in (interpreter, *budget))
+    others_passed = all(diagnosis.status is DiagnosisStatus.OK for diagnosis in (interpreter, *budget))
     yield from _check_model(crew_settings, may_ask=others_passed)
     yield from budget
 
 
-def _check_interpreter(python: Path) -> DoctorFinding:
+def _check_interpreter(python: Path) -> Diagnosis:
     """Check that the interpreter ``python`` runs and has a supported version of CrewAI."""
     subject = "crews, interpreter"
     consequence = "so drafts are made without a model"
@@ -81,8 +81,8 @@ def _check_interpreter(python: Path) -> DoctorFinding:
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFinding]:
-    """Yield the findings on the model and its key. The model gets a test question only if ``may_ask`` is true."""
+def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Diagnosis]:
+    """Yield the diagnoses on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
     subject = "crews, model"
     if model.name == EXTRACTIVE:
@@ -92,15 +92,15 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[DoctorFin
         yield report_ok(subject, f"not used: answers are replayed from {model.replay}")
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
-    key_finding = _check_model_key(model)
-    if may_ask and key_finding.status is not FindingStatus.WARN:
+    key_diagnosis = _check_model_key(model)
+    if may_ask and key_diagnosis.status is not DiagnosisStatus.WARN:
         yield probe_model(settings, subject, name)
     else:
         yield report_skipped(subject, f"{name} is asked a question once the other checks of crews pass")
-    yield key_finding
+    yield key_diagnosis
 
 
-def _check_model_key(model: ModelSettings) -> DoctorFinding:
+def _check_model_key(model: ModelSettings) -> Diagnosis:
     subject = "crews, key"
     provider = model.name.partition("/")[0].upper().replace("-", "_")
     if model.key:
@@ -110,7 +110,7 @@ def _check_model_key(model: ModelSettings) -> DoctorFinding:
     return report_warning(subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
 
 
-def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> DoctorFinding:
+def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> Diagnosis:
     """Check how much of the crews' daily budget is left, based on today's (UTC) use in the log."""
     spent = get_model_usage_today(state, now)
     left = crew_settings.day.subtract(spent)

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from bot.basics.errors import Misconfigured
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.registration import RegisteredApp
 from bot.config.dashboard import (
     LOOPBACK_HOSTS,
@@ -18,8 +18,8 @@ from bot.config.dashboard import (
 from bot.config.variables import read_variables_with_defaults
 
 
-def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = None) -> Iterator[DoctorFinding]:
-    """Yield the findings on the dashboard's address, sign-in and access settings, or none if there is no dashboard."""
+def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = None) -> Iterator[Diagnosis]:
+    """Yield the diagnoses on the dashboard's address, sign-in and access settings, or none if there is no dashboard."""
     try:
         settings = read_dashboard_settings(read_variables_with_defaults(environment))
     except Misconfigured as error:

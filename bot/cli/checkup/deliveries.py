@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Index, Instant
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning
 from bot.cli.checkup.registration import AskViaBot, require_answer_body
 from bot.cli.output.formatting import format_count
 from bot.github.port import GitHubAnswer
@@ -23,11 +23,11 @@ from bot.webhooks.translate.table import has_translator
 
 SUBJECT = "deliveries"
 MAX_DELIVERIES_SHOWN = 5
-"""The number of missing deliveries that a finding names."""
+"""The number of missing deliveries that a diagnosis names."""
 _REMEDY = "check that GitHub can reach this server"
 
 
-def check_known_missing_deliveries(state: State, report: BotReport) -> Iterator[DoctorFinding]:
+def check_known_missing_deliveries(state: State, report: BotReport) -> Iterator[Diagnosis]:
     """Warn of the deliveries that the bot itself has logged as missing, and of what keeps it from looking for more."""
     if state.missed_deliveries:
         listing = _format_missing_deliveries(
@@ -40,9 +40,7 @@ def check_known_missing_deliveries(state: State, report: BotReport) -> Iterator[
         yield report_warning(SUBJECT, f"the bot cannot look for missing ones: {delay['why']}")
 
 
-def compare_deliveries_with_log(
-    ask: AskViaBot, app: int, history: HistoryReader, state: State
-) -> Iterator[DoctorFinding]:
+def compare_deliveries_with_log(ask: AskViaBot, app: int, history: HistoryReader, state: State) -> Iterator[Diagnosis]:
     """Compare the newest page of GitHub's list of webhook deliveries with the log, and report those that are
     missing.
     """
@@ -75,8 +73,8 @@ def compare_deliveries_with_log(
         yield report_ok(SUBJECT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
 
 
-def _report_newly_missing(missing: Mapping[str, DeliveryAttempt], now: Instant) -> Iterator[DoctorFinding]:
-    """Yield a finding for the ``missing`` deliveries, which the log does not record as missing yet.
+def _report_newly_missing(missing: Mapping[str, DeliveryAttempt], now: Instant) -> Iterator[Diagnosis]:
+    """Yield a diagnosis for the ``missing`` deliveries, which the log does not record as missing yet.
 
     It is no warning if all of them were sent only seconds ago.
     """

@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import CheckLevel, InstallationId, RepoName
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning
 from bot.cli.checkup.registration import AskViaBot, require_answer_body
 from bot.github.error_message import extract_error_message
 from bot.github.objects import GitHubShape, parse_shape
@@ -41,8 +41,9 @@ class _BranchRule(GitHubShape):
     parameters: _RuleParameters | None = None
 
 
-def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[DoctorFinding]:
-    """Yield a finding for each repository with ``checks: gate``, on whether GitHub requires the dependency check there.
+def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Diagnosis]:
+    """Yield a diagnosis for each repository with ``checks: gate``, on whether GitHub requires the dependency check
+    there.
 
     ``app`` is the id of ecos's App, or None if it has none.
     """
@@ -59,7 +60,7 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Docto
                 )
 
 
-def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId) -> DoctorFinding:
+def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId) -> Diagnosis:
     """Check that a ruleset requires the dependency check on the repository's default branch, with ecos as its
     source.
     """

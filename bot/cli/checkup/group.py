@@ -7,7 +7,7 @@ from pathlib import Path
 import apsw
 
 from bot.basics.errors import Misconfigured
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
 from bot.cluster.group.status import GroupStatus, LieEvidence, render_group_summary
 from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
 from bot.cluster.untrusted.founding import load_member_credentials, validate_initial_ledger
@@ -18,8 +18,8 @@ from bot.orchestrator.why.bot_report import BotReport
 from bot.record.plain import from_plain
 
 
-def check_group(report: BotReport) -> Iterator[DoctorFinding]:
-    """Yield findings on the group's health, its members and any proven lies, from the running bot's ``report``."""
+def check_group(report: BotReport) -> Iterator[Diagnosis]:
+    """Yield diagnoses on the group's health, its members and any proven lies, from the running bot's ``report``."""
     if "group" not in report:
         return
     status = from_plain(GroupStatus, report["group"])
@@ -38,7 +38,7 @@ def check_group(report: BotReport) -> Iterator[DoctorFinding]:
         yield report_wrong("group, lies", render_advice_on_lies(status))
 
 
-def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[DoctorFinding]:
+def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Diagnosis]:
     """Check whether a PBFT member would start with this ``ledger`` and its member ``file``, which was read
     from ``path``.
     """

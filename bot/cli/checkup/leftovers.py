@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId, ItemState, Relation
-from bot.cli.checkup.finding import DoctorFinding, report_skipped
+from bot.cli.checkup.diagnosis import Diagnosis, report_skipped
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link
@@ -20,10 +20,10 @@ _ADVICE = (
 )
 
 
-def check_leftovers(state: State) -> Iterator[DoctorFinding]:
+def check_leftovers(state: State) -> Iterator[Diagnosis]:
     """Report the blocked labels and the relations on GitHub that ecos cannot prove to be its own.
 
-    These findings are no warnings: unless ecos has lost data, people made those labels and relations.
+    These diagnoses are no warnings: unless ecos has lost data, people made those labels and relations.
     """
     items = sorted(item for item in state.items if _has_unproven_label(item, state))
     if items:

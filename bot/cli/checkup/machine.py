@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
 from bot.config.crews import KEY_FILE_VARIABLE
@@ -38,14 +38,14 @@ _CHOICES_OF_NONE = (
 
 def check_settings(
     environment: Mapping[str, str], running: bool, *, keyless: bool = False, unused: Collection[str] = ()
-) -> Iterator[DoctorFinding]:
-    """Yield a finding for each setting of this terminal.
+) -> Iterator[Diagnosis]:
+    """Yield a diagnosis for each setting of this terminal.
 
     A running bot has its own settings, so missing ones are only a warning if it is ``running``. ``keyless``
     is true for a PBFT replica, which must not have the App's key. ``unused`` names the variables that the bot
     does not need.
     """
-    make_finding = report_warning if running else report_wrong
+    make_diagnosis = report_warning if running else report_wrong
     for name in (row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
@@ -66,7 +66,7 @@ def check_settings(
         else:
             elsewhere = " (on this terminal; the running bot has its own)" if running else ""
             subject, _, message = fault.partition(" ")
-            yield make_finding(subject.removesuffix(":"), f"{message}{elsewhere}")
+            yield make_diagnosis(subject.removesuffix(":"), f"{message}{elsewhere}")
     yield from (report_warning(name, advice) for name, advice in find_misspelt_variables(environment))
 
 
@@ -83,7 +83,7 @@ def _find_setting_error(environment: Mapping[str, str], variables: tuple[str, ..
     return None
 
 
-def check_replica(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_replica(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Check that the bot runs, and yield the results of its own readiness checks."""
     try:
         checks = fetch_readiness_checks(environment)
@@ -91,13 +91,13 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
         yield report_wrong("replica", f"{error}; so GitHub was not asked")
         return
     for name, check in checks.items():
-        make_finding: Callable[[str, str], DoctorFinding] = report_ok if check.get("ok") is True else report_wrong
-        yield make_finding(f"replica, {name}", str(check.get("detail", "")))
+        make_diagnosis: Callable[[str, str], Diagnosis] = report_ok if check.get("ok") is True else report_wrong
+        yield make_diagnosis(f"replica, {name}", str(check.get("detail", "")))
     if not all(check.get("ok") is True for check in checks.values()):
         yield report_warning("GitHub", "not asked, since the bot is not ready")
 
 
-def check_ledger(history: LedgerReader, state: State) -> Iterator[DoctorFinding]:
+def check_ledger(history: LedgerReader, state: State) -> Iterator[Diagnosis]:
     """Check that the log is intact and that no event is parked."""
     head = history.get_head()
     log_check = history.verify()
@@ -120,7 +120,7 @@ def check_ledger(history: LedgerReader, state: State) -> Iterator[DoctorFinding]
         yield report_ok("parked", "nothing")
 
 
-def check_disk(environment: Mapping[str, str]) -> DoctorFinding:
+def check_disk(environment: Mapping[str, str]) -> Diagnosis:
     """Check the free disk space where the ledger is, or will be.
 
     There must also be room for a backup, which is as large as the ledger.
@@ -134,11 +134,11 @@ def check_disk(environment: Mapping[str, str]) -> DoctorFinding:
     message = f"{space.describe()}, where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
     if not space.is_low and space.free_bytes >= ledger_bytes:
         return report_ok("disk", message)
-    make_finding = report_wrong if space.is_full else report_warning
-    return make_finding("disk", f"only {message}: make room, since ecos stops when the disk is full")
+    make_diagnosis = report_wrong if space.is_full else report_warning
+    return make_diagnosis("disk", f"only {message}: make room, since ecos stops when the disk is full")
 
 
-def check_file_permissions(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_file_permissions(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Warn of ledger and key files that other users may read, and name the command that prevents it."""
     key_paths = [environment.get(name, "").strip() for name in (PRIVATE_KEY_PATH_VARIABLE, KEY_FILE_VARIABLE)]
     keys = [Path(path) for path in key_paths if os.path.isfile(path)]  # noqa: PTH113 false for a key given as its path
@@ -159,5 +159,5 @@ def check_file_permissions(environment: Mapping[str, str]) -> Iterator[DoctorFin
         yield report_ok("files", f"no other user may read {' or '.join(checked)}")
 
 
-def _report_readable_files(file_names: str, fix_command: str) -> DoctorFinding:
+def _report_readable_files(file_names: str, fix_command: str) -> Diagnosis:
     return report_warning("files", f"other users may read {file_names}: run `{fix_command}`")

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning
 from bot.cli.notify.record import hash_address, load_records
 from bot.config.notify import read_notify_addresses
 from bot.config.variables import get_data_dir
@@ -10,7 +10,7 @@ from bot.config.variables import get_data_dir
 _SUBJECT = "notifications"
 
 
-def check_messages(settings: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_messages(settings: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Report on each address that ``ecos up`` last used, also if only its own terminal names that address."""
     records = load_records(get_data_dir(settings))
     for position, record in enumerate(records.values(), 1):

@@ -7,7 +7,7 @@ import asyncio
 from dataclasses import replace
 
 from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
@@ -44,10 +44,10 @@ _TEST_QUESTION = Brief(
 )
 
 
-def probe_model(settings: CrewSettings, subject: str, model_name: str) -> DoctorFinding:
-    """Ask the model the test question, and return a finding on whether it answered correctly.
+def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Diagnosis:
+    """Ask the model the test question, and return a diagnosis on whether it answered correctly.
 
-    ``model_name`` is the name by which the finding calls the model.
+    ``model_name`` is the name by which the diagnosis calls the model.
     """
     model = replace(settings.model, attempts=1, record=None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:

@@ -7,7 +7,7 @@ from contextlib import suppress
 import httpx
 
 from bot.basics.errors import Misconfigured
-from bot.cli.checkup.finding import DoctorFinding, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_wrong
 from bot.config.settings import Settings, read_settings
 from bot.config.user_token import build_user_auth
 from bot.system.network.clients import create_client
@@ -16,7 +16,7 @@ from bot.system.network.failures import ConnectionBlocked
 TIMEOUT_SECONDS = 5
 
 
-def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[DoctorFinding]:
+def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterator[Diagnosis]:
     """Check the configured proxy and certificate authorities.
 
     With a user's token and no running bot, also try to connect to GitHub.

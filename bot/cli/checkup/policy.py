@@ -6,7 +6,7 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import IssueId, IssueRef
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.registration import RegisteredApp
 from bot.config.policy import (
@@ -25,7 +25,7 @@ _REMEDY = "check the name, and that the App or the token reaches it"
 
 def check_policy(
     state: State, file: str, *, running: bool, grouped: bool = False, app: RegisteredApp | None = None
-) -> Iterator[DoctorFinding]:
+) -> Iterator[Diagnosis]:
     """Check that the policy is valid and in force, and that ecos knows its owners, repositories and master issues.
 
     ``file`` is the path of the policy file, or empty if there is none. ``app`` is what GitHub said about the
@@ -71,7 +71,7 @@ def check_policy(
         yield report_warning(subject, problem)
 
 
-def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[DoctorFinding]:
+def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[Diagnosis]:
     """Warn of hidden links and of public trust under the policy in ``file``, or else the one in force."""
     file_policy = None
     with suppress(Misconfigured):  # `check_policy` reports an invalid file.
@@ -82,10 +82,10 @@ def check_privacy(state: State, history: HistoryReader, file: str) -> Iterator[D
         yield report_warning("privacy", warning)
 
 
-def _check_owners(owners: Sequence[str], state: State, app: RegisteredApp | None) -> Iterator[DoctorFinding]:
+def _check_owners(owners: Sequence[str], state: State, app: RegisteredApp | None) -> Iterator[Diagnosis]:
     """Check that ecos is installed for each owner in the policy.
 
-    Without GitHub's list of installations, only the owners that the log does not know get a finding.
+    Without GitHub's list of installations, only the owners that the log does not know get a diagnosis.
     """
     listed_by_github = app.installed if app else None
     in_log = {account.login.casefold() for account in state.installations.values()}
@@ -112,7 +112,7 @@ def list_invalid_config_files(state: State) -> Iterator[tuple[str, str]]:
             yield f"{place.path} of {name}", advice
 
 
-def _check_master_issue(ref: IssueRef, state: State) -> DoctorFinding:
+def _check_master_issue(ref: IssueRef, state: State) -> Diagnosis:
     subject = f"master {ref}"
     repository = state.resolve_repository_name(ref.repo)
     if repository is None:

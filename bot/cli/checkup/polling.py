@@ -9,8 +9,8 @@ from dataclasses import dataclass
 import click
 
 from bot.basics.errors import Misconfigured, Outage
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
-from bot.cli.checkup.preflight import report_preflight_finding
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.preflight import report_preflight_obstacle
 from bot.cli.checkup.registration import AskViaBot, check_clock_skew, check_rate_limit, require_answer_body
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import describe_polling_progress, describe_writer, runs_with_user_token
@@ -70,7 +70,7 @@ def detect_run_mode(environment: Mapping[str, str], report: BotReport) -> RunMod
     return RunMode()
 
 
-def check_polling_progress(report: BotReport) -> Iterator[DoctorFinding]:
+def check_polling_progress(report: BotReport) -> Iterator[Diagnosis]:
     """Report how far the bot has polled and under which account it writes, and warn of failed reads and
     forbidden writes.
     """
@@ -78,8 +78,8 @@ def check_polling_progress(report: BotReport) -> Iterator[DoctorFinding]:
     if polling is None:
         return
     if problem := polling["unreachable"]:
-        make_finding = report_wrong if TOKEN_REFUSED_PHRASE in problem else report_warning
-        yield make_finding("polling", f"{describe_polling_progress(polling)}; ecos keeps trying, and then catches up")
+        make_diagnosis = report_wrong if TOKEN_REFUSED_PHRASE in problem else report_warning
+        yield make_diagnosis("polling", f"{describe_polling_progress(polling)}; ecos keeps trying, and then catches up")
         yield report_skipped("GitHub", "not asked, since it does not answer the bot")
         return
     yield report_ok("polling", f"ecos asks GitHub for changes, and {describe_polling_progress(polling)}")
@@ -93,7 +93,7 @@ def check_polling_progress(report: BotReport) -> Iterator[DoctorFinding]:
         )
 
 
-def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
+def check_user_token(ask: AskViaBot, state: State) -> Iterator[Diagnosis]:
     """Ask GitHub about the user's token, and check its scopes, its rate limit, the clock, and the owners that
     it reaches.
 
@@ -113,16 +113,16 @@ def check_user_token(ask: AskViaBot, state: State) -> Iterator[DoctorFinding]:
             yield report_warning(f"owner {account.login}", message)
 
 
-def _check_token_scopes(scopes: str | None) -> Iterator[DoctorFinding]:
+def _check_token_scopes(scopes: str | None) -> Iterator[Diagnosis]:
     if scopes is None:
         yield report_skipped("token", f"GitHub does not say what it may do. It needs {FINE_GRAINED_PERMISSIONS}")
     elif missing := find_missing_scopes(scopes):
-        yield from map(report_preflight_finding, missing)
+        yield from map(report_preflight_obstacle, missing)
     else:
         yield report_ok("token", "it has the scope `repo`, and `workflow` too")
 
 
-def check_token_available(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_token_available(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Check whether a bot started from this terminal would find a user's token."""
     with suppress(Misconfigured):  # the settings have their own lines
         settings = read_settings(environment, complete=False)

@@ -5,7 +5,7 @@ from fnmatch import filter as filter_names
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
-from bot.cli.checkup.finding import DoctorFinding, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_warning
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
@@ -14,7 +14,7 @@ from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
 
 
-def check_pauses(state: State, now: Instant) -> Iterator[DoctorFinding]:
+def check_pauses(state: State, now: Instant) -> Iterator[Diagnosis]:
     """Warn of each profile that a person or a fault has paused."""
     for name in sorted(PROFILE_ACCOUNTS.of(state)):
         budget = build_budget(name, state, now)
@@ -22,7 +22,7 @@ def check_pauses(state: State, now: Instant) -> Iterator[DoctorFinding]:
             yield report_warning("profiles", explain_pause(budget.pause, budget))
 
 
-def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[DoctorFinding]:
+def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Diagnosis]:
     """Warn of each repository name or pattern in the profiles and accepted tests that matches no served repository.
 
     The commands that are configured for it would never run.

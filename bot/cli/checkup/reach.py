@@ -3,12 +3,12 @@
 from collections.abc import Iterator
 from datetime import UTC, datetime
 
-from bot.cli.checkup.finding import DoctorFinding, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_warning
 from bot.state.model import State
 from bot.state.reachability import list_retention_deadlines
 
 
-def check_reach(state: State) -> Iterator[DoctorFinding]:
+def check_reach(state: State) -> Iterator[Diagnosis]:
     """Yield a warning for each repository that is out of reach."""
     for repo, deadline in sorted(list_retention_deadlines(state).items()):
         name = state.repositories[repo].snapshot.name

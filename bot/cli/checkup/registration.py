@@ -10,7 +10,7 @@ from typing import Any
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Instant
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
 from bot.github.app_auth import JWT_BACKDATING, MIN_CLOCK_CORRECTION
 from bot.github.app_permissions import (
     EFFECT_IF_MISSING,
@@ -85,8 +85,8 @@ def fetch_registered_app(ask: AskViaBot, *, keyless: bool) -> RegisteredApp | No
 
 def check_app_registration(
     ask: AskViaBot, owners: frozenset[str], now: Callable[[], Instant], *, keyless: bool = False, polls: bool = False
-) -> Iterator[DoctorFinding]:
-    """Yield all findings about the App on GitHub.
+) -> Iterator[Diagnosis]:
+    """Yield all diagnoses about the App on GitHub.
 
     ``owners`` are the case-folded owners whose events are handled; if it is empty, all are. ``keyless`` says
     that the bot is a PBFT replica, for which the executor asks only about the App itself. An App that
@@ -115,7 +115,7 @@ def check_app_registration(
         yield from _check_installations(ask, owners, app, () if polls else app.events or ())
 
 
-def _check_permissions(granted: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def _check_permissions(granted: Mapping[str, str]) -> Iterator[Diagnosis]:
     insufficient = set(find_missing_permissions(granted))
     for name, level in PERMISSIONS.items():
         granted_level = granted.get(name, "none")
@@ -133,7 +133,7 @@ def _check_permissions(granted: Mapping[str, str]) -> Iterator[DoctorFinding]:
             )
 
 
-def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[DoctorFinding]:
+def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[Diagnosis]:
     subscribed_names = set(subscribed)
     for name in EVENTS:
         if name in subscribed_names:
@@ -147,7 +147,7 @@ def _check_event_subscriptions(subscribed: Iterable[str]) -> Iterator[DoctorFind
             yield report_wrong(f"event {name}", "not subscribed: tick it in the App's settings")
 
 
-def _check_webhook_config(answer: GitHubAnswer) -> Iterator[DoctorFinding]:
+def _check_webhook_config(answer: GitHubAnswer) -> Iterator[Diagnosis]:
     try:
         hook = parse_shape(require_answer_body(answer), dict[str, object], "the webhook")
     except Outage as outage:
@@ -173,9 +173,7 @@ def _check_webhook_config(answer: GitHubAnswer) -> Iterator[DoctorFinding]:
         yield report_warning("webhook, certificate", "GitHub does not check it: enable SSL verification")
 
 
-def _check_installations(
-    ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
-) -> Iterator[DoctorFinding]:
+def _check_installations(ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames) -> Iterator[Diagnosis]:
     answer = ask(INSTALLATIONS_PATH, None)
     try:
         grants = parse_shape(require_answer_body(answer), list[InstallationGrant], "installations")
@@ -190,7 +188,7 @@ def _check_installations(
 
 def _check_installation(
     grant: InstallationGrant, ask: AskViaBot, owners: frozenset[str], app: App, events: EventNames
-) -> Iterator[DoctorFinding]:
+) -> Iterator[Diagnosis]:
     """Check that one installation is active, is in the policy, has accepted all that ecos needs, and has
     requests left.
     """
@@ -204,9 +202,9 @@ def _check_installation(
         return
     pending = tuple(_list_unaccepted(grant, app, events))
     for name in pending:
-        make_finding = report_warning if name.partition(":")[0] in OPTIONAL_GRANTS else report_wrong
+        make_diagnosis = report_warning if name.partition(":")[0] in OPTIONAL_GRANTS else report_wrong
         kind = "permission" if ":" in name else "event"
-        yield make_finding(
+        yield make_diagnosis(
             subject, f"has not accepted the {kind} {name}, so {EFFECT_IF_MISSING[name]}: its owner accepts it on GitHub"
         )
     if not pending:
@@ -239,16 +237,16 @@ class _RateLimitResponse(GitHubShape):
     resources: _RateLimitResources
 
 
-def check_rate_limit(subject: str, answer: GitHubAnswer) -> DoctorFinding:
+def check_rate_limit(subject: str, answer: GitHubAnswer) -> Diagnosis:
     try:
         core = parse_shape(require_answer_body(answer), _RateLimitResponse, "the rate limit").resources.core
     except Outage as outage:
         return report_warning(subject, f"cannot be checked: {outage}")
-    make_finding = report_ok if core.remaining >= core.limit * LOW_RATE_LIMIT_SHARE else report_warning
-    return make_finding(subject, f"{core.remaining} of {core.limit} requests left this hour")
+    make_diagnosis = report_ok if core.remaining >= core.limit * LOW_RATE_LIMIT_SHARE else report_warning
+    return make_diagnosis(subject, f"{core.remaining} of {core.limit} requests left this hour")
 
 
-def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool = True) -> DoctorFinding:
+def check_clock_skew(answer: GitHubAnswer, local_time: Instant, *, signs: bool = True) -> Diagnosis:
     """Compare ``local_time`` with the date in GitHub's answer.
 
     A large skew is an error only if ecos ``signs`` its requests with the time, as an App does.

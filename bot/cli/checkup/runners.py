@@ -8,8 +8,8 @@ from contextlib import aclosing
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_skipped, report_warning, report_wrong
-from bot.cli.checkup.preflight import check_agent_work, report_preflight_finding
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.preflight import check_agent_work, report_preflight_obstacle
 from bot.cli.client.remote import call_as_operator, call_operation
 from bot.config.folder import get_ledger_path
 from bot.config.messaging import read_remote_settings
@@ -33,7 +33,7 @@ def is_runner_machine(environment: Mapping[str, str]) -> bool:
     return bool(variables["ECOS_URL"] and variables["ECOS_TOKEN"]) and not has_ledger
 
 
-def check_runner_machine(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_runner_machine(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Check what ``ecos run`` needs here, and what the bot tells an agent's token."""
     try:
         settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
@@ -57,7 +57,7 @@ def check_runner_machine(environment: Mapping[str, str]) -> Iterator[DoctorFindi
         yield from judge_server_report(report)
 
 
-def check_server(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[DoctorFinding]:
+def check_server(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[Diagnosis]:
     """Check the bot on this machine: its address, runners, planner and right to merge, and the work for agents."""
     setup = None
     try:
@@ -76,7 +76,7 @@ def check_server(environment: Mapping[str, str], *, test_bases: bool) -> Iterato
         yield from check_agent_work(environment, test_bases=test_bases)
 
 
-async def _check_rpc_route(url: str) -> DoctorFinding:
+async def _check_rpc_route(url: str) -> Diagnosis:
     """Call ``url`` with a wrong token. Only ecos names its own command in the refusal."""
     try:
         async with asyncio.timeout(ROUTE_TIMEOUT_SECONDS), aclosing(HttpxRpcClient(BotAddress(url, "none"))) as client:
@@ -94,8 +94,8 @@ async def _check_rpc_route(url: str) -> DoctorFinding:
     )
 
 
-def judge_server_report(report: ServerReport) -> Iterator[DoctorFinding]:
-    yield from map(report_preflight_finding, report.missing_permissions)
+def judge_server_report(report: ServerReport) -> Iterator[Diagnosis]:
+    yield from map(report_preflight_obstacle, report.missing_permissions)
     if (setup := report.runners) is None:
         return
     if not setup.requires_label:
@@ -108,7 +108,7 @@ def judge_server_report(report: ServerReport) -> Iterator[DoctorFinding]:
     yield _judge_planner(setup)
 
 
-def _judge_connection(setup: RunnerSetup) -> DoctorFinding:
+def _judge_connection(setup: RunnerSetup) -> Diagnosis:
     if setup.connected_agents:
         return report_ok("runner", f"connected for {', '.join(setup.connected_agents)}")
     if setup.is_starting:
@@ -116,7 +116,7 @@ def _judge_connection(setup: RunnerSetup) -> DoctorFinding:
     return report_warning("runner", "not connected: start its service, or `ecos run --agent PROFILE`")
 
 
-def _judge_planner(setup: RunnerSetup) -> DoctorFinding:
+def _judge_planner(setup: RunnerSetup) -> Diagnosis:
     if not (setup.planner or setup.may_have_model):
         cause = "none is set"
         remedy = "set ECOS_PLANNER on the server to the runner's agent, or to none, and restart ecos"

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import Instant
-from bot.cli.checkup.finding import DoctorFinding, report_ok, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, report_wrong
 from bot.cli.client.ledger import open_ledger_reader
 from bot.cli.client.service import fetch_bot_report
 from bot.config.folder import find_ledger_to_read
@@ -23,12 +23,12 @@ from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
 
 
-def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_runtime(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Yield the problems with the bot's background tasks, its clock, a lost ledger, and log entries dated in
     the future.
 
     Nothing is yielded for what is in order. That all tasks run is one of the bot's readiness checks, which
-    have their own findings.
+    have their own diagnoses.
     """
     report = fetch_bot_report(environment)
     yield from check_background_tasks(report)
@@ -44,15 +44,15 @@ def check_runtime(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
             yield from check_future_entries(history, report.get("clock", {}).get("now") or wall_clock())
 
 
-def check_background_tasks(report: BotReport) -> Iterator[DoctorFinding]:
-    """Report each background task that fails, except the tasks of messaging, which have findings of their own."""
+def check_background_tasks(report: BotReport) -> Iterator[Diagnosis]:
+    """Report each background task that fails, except the tasks of messaging, which have diagnoses of their own."""
     messaging_faults = report.get("messaging", {}).get("faults", {})
     for name, fault in report.get("background", {}).get("faults", {}).items():
         if name not in messaging_faults:
             yield report_wrong(f"task {name}", f"{fault}; ecos keeps restarting it")
 
 
-def check_clock_jump(full_report: BotReport) -> Iterator[DoctorFinding]:
+def check_clock_jump(full_report: BotReport) -> Iterator[Diagnosis]:
     """Report if the machine's clock differs from the time that the running bot goes by."""
     clock_report = full_report.get("clock")
     if not clock_report or not clock_report["ahead"]:
@@ -66,7 +66,7 @@ def check_clock_jump(full_report: BotReport) -> Iterator[DoctorFinding]:
         yield report_warning("time", f"{times} until GitHub confirms it: check the clock and the network")
 
 
-def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[DoctorFinding]:
+def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Diagnosis]:
     """Warn if the log ends with entries that are dated after ``now``."""
     last_recorded_at = history.get_head().recorded_at
     if last_recorded_at is None or not is_beyond_clock_skew(last_recorded_at, now):
@@ -81,7 +81,7 @@ def check_future_entries(history: HistoryReader, now: Instant) -> Iterator[Docto
     )
 
 
-def check_messaging(full_report: BotReport) -> Iterator[DoctorFinding]:
+def check_messaging(full_report: BotReport) -> Iterator[Diagnosis]:
     """Check the publishing of events and the job queues, from the report of the running bot."""
     messaging_report = full_report.get("messaging")
     if messaging_report is None:
@@ -99,7 +99,7 @@ def check_messaging(full_report: BotReport) -> Iterator[DoctorFinding]:
             yield report_warning(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")
 
 
-def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def check_start_obstacles(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Report what would keep the bot from starting: an unusable token file, or a Redis that it cannot use.
 
     A malformed Redis address is not reported here, since the check of the settings does that.

@@ -11,7 +11,7 @@ import click
 
 from bot.cli.checkup.architecture import SetupDescription, describe_setup
 from bot.cli.checkup.design import plans, replicas, work
-from bot.cli.checkup.design.model import SOURCE_BY_RULE, DesignFinding, FindingLevel, InspectedSetup
+from bot.cli.checkup.design.model import SOURCE_BY_RULE, DesignDiagnosis, DiagnosisLevel, InspectedSetup
 from bot.cli.output.formatting import format_count, show_result
 from bot.cli.terminal import json_option, pass_settings
 from bot.state.feature_tables.agents import list_all_agents
@@ -56,17 +56,17 @@ def count_checked_objects(setup: InspectedSetup) -> dict[str, int]:
     return {"replicas": replicas or 1} | {noun: count for noun, count in counts.items() if count}
 
 
-def run_design_checks(setup: InspectedSetup) -> Iterator[DesignFinding]:
-    """Run all design checks on ``setup``, and yield their findings.
+def run_design_checks(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
+    """Run all design checks on ``setup``, and yield their diagnoses.
 
     A check passes only if it found nothing and left nothing unchecked.
     """
     yield from replicas.check_fault_tolerance(setup)
     for name, check, passed_message in _CHECKS:
-        yield from [*check(setup)] or [DesignFinding(name, passed_message, level=FindingLevel.OK)]
+        yield from [*check(setup)] or [DesignDiagnosis(name, passed_message, level=DiagnosisLevel.OK)]
 
 
-_LABEL_SEQUENCE = (*FindingLevel, "accepted")
+_LABEL_SEQUENCE = (*DiagnosisLevel, "accepted")
 _LABEL_INDENT = " " * 11
 _NOTHING_CHECKED_MESSAGE = (
     "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no deadline or queue setting here.\n"
@@ -118,32 +118,34 @@ def wazaa_command(environment: Mapping[str, str], /, **options: Any) -> int:
 
 
 def _build_report(description: SetupDescription, accept: Sequence[str], *, strict: bool) -> dict[str, Any]:
-    """Run the checks, and build the JSON report, with the findings that ``accept`` names marked as accepted."""
-    findings = [*description.doubts, *run_design_checks(description.setup)]
+    """Run the checks, and build the JSON report, with the diagnoses that ``accept`` names marked as accepted."""
+    diagnoses = [*description.doubts, *run_design_checks(description.setup)]
     if description.empty:  # ecos's own defaults say nothing about anybody's set-up
-        findings = [finding for finding in findings if finding.level is not FindingLevel.OK]
-    failing_levels = {*FindingLevel} - {FindingLevel.OK} if strict else {FindingLevel.WRONG}
+        diagnoses = [diagnosis for diagnosis in diagnoses if diagnosis.level is not DiagnosisLevel.OK]
+    failing_levels = {*DiagnosisLevel} - {DiagnosisLevel.OK} if strict else {DiagnosisLevel.WRONG}
     rows = [
-        {"id": finding.id, "level": finding.level, "accepted": any(map(finding.is_accepted_by, accept))}
-        | {"reason": finding.reason, "source": SOURCE_BY_RULE.get(finding.rule, ""), "mend": finding.mend}
-        for finding in findings
+        {"id": diagnosis.id, "level": diagnosis.level, "accepted": any(map(diagnosis.is_accepted_by, accept))}
+        | {"reason": diagnosis.reason, "source": SOURCE_BY_RULE.get(diagnosis.rule, ""), "mend": diagnosis.mend}
+        for diagnosis in diagnoses
     ]
     return {
         "passed": not description.empty and failing_levels.isdisjoint(map(_choose_label, rows)),
         "checked": {} if description.empty else count_checked_objects(description.setup),
         "read": description.read,
         "findings": sorted(rows, key=_build_sort_key),
-        "unused_accepts": [name for name in accept if not any(finding.is_accepted_by(name) for finding in findings)],
+        "unused_accepts": [
+            name for name in accept if not any(diagnosis.is_accepted_by(name) for diagnosis in diagnoses)
+        ],
     }
 
 
 def _choose_label(row: Mapping[str, Any]) -> str:
-    """Return the label that is printed before a finding: "accepted", or else its level."""
+    """Return the label that is printed before a diagnosis: "accepted", or else its level."""
     return "accepted" if row["accepted"] else str(row["level"])
 
 
 def _build_sort_key(row: Mapping[str, Any]) -> tuple[int, str]:
-    """Return the key that sorts findings by severity, and then by their remedy."""
+    """Return the key that sorts diagnoses by severity, and then by their remedy."""
     return _LABEL_SEQUENCE.index(_choose_label(row)), row["mend"]
 
 
@@ -154,11 +156,11 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
         label = _choose_label(row)
         yield _wrap_with_label(f"{row['id'].removeprefix(f'{label}:')}  {row['reason']}", label)
         next_has_same_fix = (
-            label == FindingLevel.UNCHECKED and following and _build_sort_key(following) == _build_sort_key(row)
+            label == DiagnosisLevel.UNCHECKED and following and _build_sort_key(following) == _build_sort_key(row)
         )
         if row["mend"] and not row["accepted"] and not next_has_same_fix:
             yield _wrap_with_label(f"Fix: {row['mend']}")
-        if sources and label in (FindingLevel.WRONG, FindingLevel.WARN):
+        if sources and label in (DiagnosisLevel.WRONG, DiagnosisLevel.WARN):
             yield _wrap_with_label(f"Source: {row['source']}")
     yield ""
     for name in report["unused_accepts"]:

@@ -13,9 +13,9 @@ from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.checkup import deliveries, machine, polling, registration, runners
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
-from bot.cli.checkup.finding import (
-    DoctorFinding,
-    FindingStatus,
+from bot.cli.checkup.diagnosis import (
+    Diagnosis,
+    DiagnosisStatus,
     report_ok,
     report_skipped,
     report_warning,
@@ -58,9 +58,9 @@ from bot.system.clock import wall_clock
 from bot.system.terminal import substitute_program_name
 
 _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
-"""The subjects whose findings mean nothing for a PBFT member that has never run."""
+"""The subjects whose diagnoses mean nothing for a PBFT member that has never run."""
 _ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "/rpc")
-"""The subjects whose findings are printed even if the check passed."""
+"""The subjects whose diagnoses are printed even if the check passed."""
 _NOT_SET_UP = """wrong  ecos is not set up here.
        On a laptop, run `ecos up`. On a server, run `ecos setup`.
        If it is set up in another folder, name that in ECOS_DATA_DIR."""
@@ -121,15 +121,15 @@ def doctor_command(
         return 1
     member_file = None if file is None else read_member_file(Path(file))
     member = member_file.name if isinstance(member_file, PbftFile) else find_pbft_member_name(environment)
-    # Bot and runner often share a token, and so its findings.
-    findings = [*dict.fromkeys(_run_checks(environment, settings_fault, member, quick=quick))]
+    # Bot and runner often share a token, and so its diagnoses.
+    diagnoses = [*dict.fromkeys(_run_checks(environment, settings_fault, member, quick=quick))]
     if isinstance(member_file, PbftFile) and not find_pbft_member_name(environment):  # it has never run here
-        findings = [finding for finding in findings if finding.about not in _SUBJECTS_NEEDING_A_START]
-        findings += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
-    passed = all(finding.status is not FindingStatus.WRONG for finding in findings)
+        diagnoses = [diagnosis for diagnosis in diagnoses if diagnosis.about not in _SUBJECTS_NEEDING_A_START]
+        diagnoses += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
+    passed = all(diagnosis.status is not DiagnosisStatus.WRONG for diagnosis in diagnoses)
     redact = terminal.redaction
-    rows = [{"level": row.status, "check": row.about, "message": redact(row.words)} for row in findings]
-    text = substitute_program_name(redact("\n".join(_render_findings(findings, everything=everything))))
+    rows = [{"level": row.status, "check": row.about, "message": redact(row.words)} for row in diagnoses]
+    text = substitute_program_name(redact("\n".join(_render_diagnoses(diagnoses, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
 
@@ -140,25 +140,25 @@ def _has_any_setup(environment: Mapping[str, str]) -> bool:
     return has_variable or os.path.lexists(get_data_dir(environment))
 
 
-def _render_findings(findings: Sequence[DoctorFinding], *, everything: bool) -> Iterator[str]:
-    """Yield one line for each finding, the worst first. Unless ``everything`` is set, most passed checks are
+def _render_diagnoses(diagnoses: Sequence[Diagnosis], *, everything: bool) -> Iterator[str]:
+    """Yield one line for each diagnosis, the worst first. Unless ``everything`` is set, most passed checks are
     only counted.
     """
-    for status in FindingStatus:
-        lines = [str(finding) for finding in findings if finding.status is status]
-        if status is FindingStatus.OK and lines and not everything:
-            yield from (str(row) for row in findings if row.status is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
+    for status in DiagnosisStatus:
+        lines = [str(diagnosis) for diagnosis in diagnoses if diagnosis.status is status]
+        if status is DiagnosisStatus.OK and lines and not everything:
+            yield from (str(row) for row in diagnoses if row.status is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
             yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
         else:
             yield from lines
 
 
 def _run_checks(
-    environment: Mapping[str, str], settings_fault: DoctorFinding | None, member: str | None, *, quick: bool
-) -> Iterator[DoctorFinding]:
-    """Run all checks that suit this installation, and yield their findings.
+    environment: Mapping[str, str], settings_fault: Diagnosis | None, member: str | None, *, quick: bool
+) -> Iterator[Diagnosis]:
+    """Run all checks that suit this installation, and yield their diagnoses.
 
-    ``settings_fault`` says why the settings file cannot be used, if so. It replaces the findings on single
+    ``settings_fault`` says why the settings file cannot be used, if so. It replaces the diagnoses on single
     settings, most of which would only seem to be missing. ``member`` is this member's name in a PBFT group.
     """
     yield machine.check_disk(environment)
@@ -171,8 +171,8 @@ def _run_checks(
         yield from _check_scanned_folder(environment)
         return
     keyless = member not in (None, EXECUTOR_NAME)
-    replica_findings = list(machine.check_replica(environment))
-    running = all(finding.status is FindingStatus.OK for finding in replica_findings)
+    replica_diagnoses = list(machine.check_replica(environment))
+    running = all(diagnosis.status is DiagnosisStatus.OK for diagnosis in replica_diagnoses)
     run_mode = polling.detect_run_mode(environment, report)
     can_ask_github = running and not report.get("polling", {}).get("unreachable")
     if settings_fault:
@@ -200,7 +200,7 @@ def _run_checks(
     except (Misconfigured, Outage) as error:
         yield report_wrong("ledger", str(error))
     yield from machine.check_file_permissions(environment)
-    yield from replica_findings
+    yield from replica_diagnoses
     yield from check_runtime(environment)
     yield from check_messages(environment)
     yield from polling.check_polling_progress(report)
@@ -214,8 +214,8 @@ def _run_checks(
         executor_subjects = "deliveries, webhook, installations, policy and crews"
         yield report_skipped("executor", f"run `ecos doctor` there for {executor_subjects}")
         return
-    policy_findings = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
-    yield from (_drop_passed_findings(policy_findings) if settings_fault or state is None else policy_findings)
+    policy_diagnoses = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
+    yield from (_drop_passed_diagnoses(policy_diagnoses) if settings_fault or state is None else policy_diagnoses)
     if state:
         yield from check_profiles(environment, state)
         yield from check_pauses(state, wall_clock())
@@ -225,17 +225,17 @@ def _run_checks(
         yield from runners.check_server(environment, test_bases=not quick)
 
 
-def _drop_passed_findings(findings: Iterable[DoctorFinding]) -> Iterator[DoctorFinding]:
-    """Return the findings without those that passed.
+def _drop_passed_diagnoses(diagnoses: Iterable[Diagnosis]) -> Iterator[Diagnosis]:
+    """Return the diagnoses without those that passed.
 
     This is for checks that lacked the settings or the log, where a pass cannot be trusted.
     """
-    return (finding for finding in findings if finding.status is not FindingStatus.OK)
+    return (diagnosis for diagnosis in diagnoses if diagnosis.status is not DiagnosisStatus.OK)
 
 
 def _check_github(
     environment: Mapping[str, str], ask: AskViaBot, state: State | None, run_mode: polling.RunMode, keyless: bool
-) -> Iterator[DoctorFinding]:
+) -> Iterator[Diagnosis]:
     """Run the checks that ask GitHub: the user's token or the App, the required checks, and the webhook deliveries."""
     owners = name_lookup.list_ecosystem_owners(state or State())
     try:
@@ -261,7 +261,7 @@ def _is_scan_without_app(environment: Mapping[str, str]) -> bool:
     return False
 
 
-def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[DoctorFinding]:
+def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Run the checks that suit a data folder which a scan has filled and no bot has used yet."""
     if get_settings_path(get_data_dir(environment)).exists():
         start_advice = "start it with `ecos up`, or with `ecos serve --poll`"
@@ -281,7 +281,7 @@ def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[DoctorFind
     yield from machine.check_file_permissions(environment)
 
 
-def _check_served_accounts(state: State, report: BotReport, app: RegisteredApp | None) -> Iterator[DoctorFinding]:
+def _check_served_accounts(state: State, report: BotReport, app: RegisteredApp | None) -> Iterator[Diagnosis]:
     """Check that ecos works for at least one account, and does not stand back for another installation.
 
     With an App, an account in the log counts as served only if GitHub lists its installation too.
@@ -290,8 +290,8 @@ def _check_served_accounts(state: State, report: BotReport, app: RegisteredApp |
     if is_standing_back(state):
         yield report_wrong("service", f"it stands back: {STANDING_BACK_MESSAGE}")
     elif unserved_reason is not None:
-        make_finding = report_warning if report.get("surveyed") is False else report_wrong
-        yield make_finding("service", f"nobody is served: {unserved_reason}")
+        make_diagnosis = report_warning if report.get("surveyed") is False else report_wrong
+        yield make_diagnosis("service", f"nobody is served: {unserved_reason}")
     elif report.get("running") and runs_with_user_token(state, report):
         yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
     elif app is not None and app.installed is not None:
@@ -304,9 +304,7 @@ def _check_served_accounts(state: State, report: BotReport, app: RegisteredApp |
             yield report_ok("service", f"for {', '.join(list_served_accounts(state))}")
 
 
-def _check_bot_report(
-    state: State, history: HistoryReader, report: BotReport, *, running: bool
-) -> Iterator[DoctorFinding]:
+def _check_bot_report(state: State, history: HistoryReader, report: BotReport, *, running: bool) -> Iterator[Diagnosis]:
     """Check what the running bot says in its ``report``: deliveries, signatures, its group, messaging and
     waiting work.
     """
@@ -327,8 +325,8 @@ def _check_bot_report(
             yield _check_waiting_work(wait, wall_clock())
 
 
-def _check_waiting_work(wait: PendingWork, now: int) -> DoctorFinding:
-    """Return the finding for work that waits. It passes only if the bot is working on it and it has not stalled."""
+def _check_waiting_work(wait: PendingWork, now: int) -> Diagnosis:
+    """Return the diagnosis for work that waits. It passes only if the bot is working on it and it has not stalled."""
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))
     if wait.is_stalled(now):
@@ -336,7 +334,7 @@ def _check_waiting_work(wait: PendingWork, now: int) -> DoctorFinding:
     return report_ok("waits", str(wait))
 
 
-def _check_webhook_signatures(report: BotReport) -> Iterator[DoctorFinding]:
+def _check_webhook_signatures(report: BotReport) -> Iterator[Diagnosis]:
     signatures = report.get("signatures")
     if signatures is None or "polling" in report:
         return

@@ -156,8 +156,8 @@ def _run_group(
             if dashboard_settings
             else None
         )
-        for finding in check_start_obstacles(environment):
-            raise Misconfigured(finding.words)
+        for diagnosis in check_start_obstacles(environment):
+            raise Misconfigured(diagnosis.words)
         local = LocalGroup(get_local_group_path(data))
         if local.path.exists():
             options = _check_existing_group(data, options)

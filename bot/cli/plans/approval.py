@@ -28,7 +28,7 @@ from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
-from bot.preflight.texts import describe_base_test, describe_finding, describe_settings, join_repeated_findings
+from bot.preflight.texts import describe_base_test, describe_obstacle, describe_settings, join_repeated_obstacles
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem
 from bot.runner_api.runs import Together
@@ -68,7 +68,7 @@ def approve_draft(
     words: Sequence[str],
     together: bool | None,
 ) -> int:
-    """Approve the draft that ``words`` name, and return the exit code. No finding stops a script."""
+    """Approve the draft that ``words`` name, and return the exit code. No obstacle stops a script."""
     command = parse_command_words(environment, ("approve", *words))
     if not isinstance(command, Approve):
         return send_approval(environment, words)  # Its answer names the wrong word.
@@ -118,7 +118,7 @@ def run_preflight(environment: Mapping[str, str], request: PreflightRequest, ref
         preflight = client.check_work(request)
         _show_preflight(preflight)
         if request.test_bases:
-            ends_early = any(finding.problem is Problem.STEP_BETWEEN for finding in preflight.findings)
+            ends_early = any(obstacle.problem is Problem.STEP_BETWEEN for obstacle in preflight.findings)
             if ends_early and not click.confirm("Approve it with that step?", default=True, err=True):
                 raise UserMistake(refusal)
             confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal)
@@ -195,9 +195,9 @@ def _describe_issue(issue: WrittenIssue) -> str:
 def _show_preflight(preflight: Preflight) -> None:
     for line in describe_settings(preflight):
         _print_line(line)
-    for finding in join_repeated_findings(preflight.findings):
-        label = "Note" if finding.is_advice else "Warning"
-        _print_line(f"{label}: {describe_finding(finding)}")
+    for obstacle in join_repeated_obstacles(preflight.findings):
+        label = "Note" if obstacle.is_advice else "Warning"
+        _print_line(f"{label}: {describe_obstacle(obstacle)}")
     for test in preflight.base_tests:
         _show_base_test(test)
 

@@ -26,7 +26,7 @@ from bot.cli.plans.merge_summary import (
     describe_shared_lines,
     describe_summary,
     format_item_names,
-    format_pin_finding,
+    format_pin_side_effect,
     offer_to_close_plan,
 )
 from bot.cli.plans.next_step import read_next_step
@@ -287,7 +287,7 @@ def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]
 def _describe_pins(row: MergeListRow) -> Iterator[str]:
     if row.pins:
         yield row.pins
-    yield from map(format_pin_finding, row.pin_findings)
+    yield from map(format_pin_side_effect, row.pin_findings)
 
 
 def _choose_to_wait(merge_list: MergeList) -> bool:

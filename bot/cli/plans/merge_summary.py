@@ -9,7 +9,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text
 from bot.features.pulls.merging.operations import CLOSE_OPERATION
-from bot.features.pulls.merging.request.arguments import ClosePlan, MergeList, MergeStepName, PinFinding
+from bot.features.pulls.merging.request.arguments import ClosePlan, MergeList, MergeStepName, PinSideEffect
 from bot.text.equal_diffs import group_equal, group_repeated
 
 MAX_OPEN_ENTRIES_SHOWN = 10
@@ -20,8 +20,8 @@ def format_item_names(names: Sequence[str]) -> str:
     return f"{', '.join(names)}: each" if names[1:] else names[0]
 
 
-def format_pin_finding(finding: PinFinding) -> str:
-    return f"Warning: {finding.words}" if finding.is_warning else finding.words
+def format_pin_side_effect(side_effect: PinSideEffect) -> str:
+    return f"Warning: {side_effect.words}" if side_effect.is_warning else side_effect.words
 
 
 def describe_shared_lines(lines_by_name: Mapping[str, Sequence[str]]) -> Iterator[str]:

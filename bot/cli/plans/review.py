@@ -9,7 +9,7 @@ from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.plans.conversation import format_conversation
-from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_finding
+from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_side_effect
 from bot.cli.plans.remarks import format_remarks
 from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_review_cost
 from bot.features.agents.runs.turns.live_facts import LiveFacts
@@ -235,7 +235,7 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
     if pull.pins and not (pull.merge and pull.merge.words in pull.pins.words):
         yield f"  {pull.pins.words}"
     if pull.pins:
-        yield from (f"  {format_pin_finding(finding)}" for finding in pull.pins.findings)
+        yield from (f"  {format_pin_side_effect(finding)}" for finding in pull.pins.findings)
     if pull.has_unread_push:
         yield "  A runner has pushed a newer commit, which ecos has not read yet."
     if pull.has_untested_commits:

@@ -19,7 +19,7 @@ from bot.github.app_auth import UserAuth
 from bot.lab.examples.example import Example, build_profile, install_profile
 from bot.lab.runs.lab import PROFILE
 from bot.preflight.rights import check_token_scopes
-from bot.preflight.texts import describe_finding
+from bot.preflight.texts import describe_obstacle
 from bot.record.policy import RepositorySelection
 from bot.runner.git.clone import add_credentials
 from bot.runner.git.program import Git
@@ -73,10 +73,10 @@ class Preparation:
 
     async def check_token(self) -> str:
         async with RunnerGitHub(self.api_url, self.auth) as github:
-            findings = await check_token_scopes(github.send)
-        for finding in findings:
-            if finding.problem is not Problem.NO_WORKFLOW_SCOPE:
-                raise UserMistake(describe_finding(finding))
+            obstacles = await check_token_scopes(github.send)
+        for obstacle in obstacles:
+            if obstacle.problem is not Problem.NO_WORKFLOW_SCOPE:
+                raise UserMistake(describe_obstacle(obstacle))
         return "GitHub accepts it"
 
     async def check_repositories(self) -> str:

@@ -15,7 +15,7 @@ from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
 from bot.preflight.texts import (
     describe_base_test,
-    describe_finding,
+    describe_obstacle,
     describe_other_clone,
     describe_proposed_commands,
     describe_search,
@@ -69,7 +69,7 @@ async def describe_preflight(
     can_edit = parts.preflight.editor is not None
     local = [planned for planned in preflight.commands if not planned.is_remote]
     lacking = {planned.repository for planned in local if not planned.test}
-    with_code = [finding for finding in preflight.findings if not finding.has_only_documents]
+    with_code = [obstacle for obstacle in preflight.findings if not obstacle.has_only_documents]
     untested = [row.subject for row in with_code if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # Proposing commands reads a repository's manifests, which is too much for all repositories with work.
     tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
@@ -78,14 +78,14 @@ async def describe_preflight(
     )
     offered = proposed.commands if proposed else {}
     notes = [row for row in preflight.findings if row.has_nothing_to_run and row.subject not in offered]
-    findings = [row for row in preflight.findings if row not in notes]
+    obstacles = [row for row in preflight.findings if row not in notes]
     return {
-        "settings": [*describe_settings(preflight, language), *(describe_finding(note, language) for note in notes)],
+        "settings": [*describe_settings(preflight, language), *(describe_obstacle(note, language) for note in notes)],
         "warnings": [
             *(
-                describe_proposed_commands(finding, proposed, language) or describe_finding(finding, language)
-                for finding in findings
-                if not (offers_adoption and finding.problem is Problem.NOT_ADOPTED)
+                describe_proposed_commands(obstacle, proposed, language) or describe_obstacle(obstacle, language)
+                for obstacle in obstacles
+                if not (offers_adoption and obstacle.problem is Problem.NOT_ADOPTED)
             ),
             *(describe_base_test(test, language) for test in tests if test.has_problem),
             *(describe_other_clone(test, language) for test in tests if test.tests_of_other_clone),

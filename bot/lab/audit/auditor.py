@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.lab.audit.deeds import audit_deeds
 from bot.lab.audit.deliveries import audit_decisions, audit_deliveries
-from bot.lab.audit.evidence import Evidence, Findings, Scene
+from bot.lab.audit.evidence import Discrepancies, Evidence, Scene
 from bot.lab.audit.expectations import judge
 from bot.lab.audit.journal_file import read_journal
 from bot.lab.audit.ledger_file import read_ledger
@@ -45,31 +45,31 @@ class Audit:
 def audit(journal: Path, ledger: Path, scene: Scene, expect: tuple[Expectation, ...]) -> Audit:
     """Check both files. Raises UserMistake for a meaningless expectation, Misconfigured for an unreadable file."""
     evidence = gather(journal, ledger, scene)
-    findings = Findings()
+    discrepancies = Discrepancies()
     if evidence.file.broken is not None:
-        findings.wrong(f"the chain of hashes is broken: {evidence.file.broken}")
-    deliveries = (audit_deliveries if scene.polled is None else audit_changes)(evidence, findings)
-    decided = audit_decisions(evidence, findings)
-    actions = audit_deeds(evidence, findings)
-    audit_sections(evidence, findings)
-    _audit_words(evidence, findings)
+        discrepancies.wrong(f"the chain of hashes is broken: {evidence.file.broken}")
+    deliveries = (audit_deliveries if scene.polled is None else audit_changes)(evidence, discrepancies)
+    decided = audit_decisions(evidence, discrepancies)
+    actions = audit_deeds(evidence, discrepancies)
+    audit_sections(evidence, discrepancies)
+    _audit_words(evidence, discrepancies)
     drafted = [fact["data"] for fact in evidence.book.facts_in_effect() if fact["kind"] == "drafted"]
     quoted = {one["data"]["draft"] for one in evidence.book.facts_in_effect() if one["kind"] == "notes-quoted"}
     for one in expect:
         instead = judge(one, evidence)
         if instead is not None:
-            findings.wrong(instead)
+            discrepancies.wrong(instead)
     return Audit(
         deliveries=deliveries,
         decided=decided,
         actions=actions,
         links=len(evidence.standing.confirmed()),
         comments=len(list(evidence.shown())),
-        duplicates=findings.duplicates,
-        lost=findings.lost,
+        duplicates=discrepancies.duplicates,
+        lost=discrepancies.lost,
         twins_healed=evidence.book.twins_healed,
         parked=len(evidence.book.parked),
-        failures=tuple(findings.failures),
+        failures=tuple(discrepancies.failures),
         drafts=len(drafted),
         engines=Counter(
             "session" if one["draft"] in quoted and one["engine"] == "template" else one["engine"] for one in drafted
@@ -94,7 +94,7 @@ def _moves(book: Logbook) -> Mapping[Place, Place]:
     }
 
 
-def _audit_words(evidence: Evidence, findings: Findings) -> None:
+def _audit_words(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the words that prove a link contain the number of its other end, or a former number."""
     former = defaultdict[Place, set[int]](set)
     for place in evidence.moves:
@@ -106,7 +106,7 @@ def _audit_words(evidence: Evidence, findings: Findings) -> None:
             words = "" if text is None else text[proof.start : proof.end]
             numbers = "|".join(map(str, {other[1], *former[other]}))
             if words and not re.search(rf"(?<!\d)(?:{numbers})(?!\d)", words):
-                findings.wrong(
+                discrepancies.wrong(
                     f"{evidence.spell(link.source)} {link.relation} {evidence.spell(link.target)}"
                     f" rests on {words!r}, which does not name it"
                 )

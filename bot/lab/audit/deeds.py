@@ -3,7 +3,7 @@
 from collections import defaultdict
 from hashlib import sha256
 
-from bot.lab.audit.evidence import Evidence, Findings
+from bot.lab.audit.evidence import Discrepancies, Evidence
 from bot.lab.audit.journal_file import Comment, marker
 from bot.lab.audit.logbook import LoggedAction, Place, Receipt
 
@@ -13,24 +13,24 @@ _KEPT = {"links": "roll-up", "run": "run's comment"}
 _MIRRORED = {"sub-issue": "part-of", "blocked-by": "depends-on"}
 
 
-def audit_deeds(evidence: Evidence, findings: Findings) -> int:
+def audit_deeds(evidence: Evidence, discrepancies: Discrepancies) -> int:
     """Compare actions, receipts and GitHub with one another. Returns the number of actions with a receipt."""
     book = evidence.book
     for deed in book.deeds.values():
         receipt = book.receipts.get(deed.id)
         if receipt is not None:
-            _done(deed, receipt, evidence, findings)
+            _done(deed, receipt, evidence, discrepancies)
         elif not _excused(deed, evidence):
             why = book.given_up.get(deed.id, "it has no receipt")
-            findings.missing(f"{_name(deed, evidence)} was never done: {why}")
+            discrepancies.missing(f"{_name(deed, evidence)} was never done: {why}")
     for name in book.receipts.keys() - book.deeds.keys():
-        findings.wrong(f"there is a receipt for {name}, which nobody decided")
-    _comments(evidence, findings)
-    _pins(evidence, findings)
-    _reactions(evidence, findings)
-    _labels(evidence, findings)
-    _work(evidence, findings)
-    _relations(evidence, findings)
+        discrepancies.wrong(f"there is a receipt for {name}, which nobody decided")
+    _comments(evidence, discrepancies)
+    _pins(evidence, discrepancies)
+    _reactions(evidence, discrepancies)
+    _labels(evidence, discrepancies)
+    _work(evidence, discrepancies)
+    _relations(evidence, discrepancies)
     return len(book.receipts.keys() & book.deeds.keys())
 
 
@@ -54,53 +54,53 @@ def _same_aim(one: LoggedAction, other: LoggedAction) -> bool:
     return (one.kind, one.place, one.what) == (other.kind, other.place, other.what)
 
 
-def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _done(deed: LoggedAction, receipt: Receipt, evidence: Evidence, discrepancies: Discrepancies) -> None:
     match deed.kind, deed.what:
         case "reply", _:
-            _replied(deed, receipt, evidence, findings)
+            _replied(deed, receipt, evidence, discrepancies)
         case "react", reaction:
             target = (deed.place, deed.comment)
             if evidence.stands(deed) and not evidence.journal.reactions[target, reaction]:
-                findings.missing(f"{_name(deed, evidence)} has a receipt and does not show")
+                discrepancies.missing(f"{_name(deed, evidence)} has a receipt and does not show")
         case "refresh", what if what in _KEPT:
-            _wrote(deed, receipt, evidence, findings)
+            _wrote(deed, receipt, evidence, discrepancies)
         case "close", _ if not receipt.already and deed.place not in evidence.journal.closed:
-            findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
+            discrepancies.missing(f"{_name(deed, evidence)} has a receipt and was never done")
         case "assign", who if not receipt.already:
             if (deed.place, who) not in evidence.journal.assigned:
-                findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
+                discrepancies.missing(f"{_name(deed, evidence)} has a receipt and was never done")
         case "file-issue" | "file-part", _ if deed.id not in evidence.journal.filed.values():
-            findings.missing(f"{_name(deed, evidence)} has a receipt and was never done")
+            discrepancies.missing(f"{_name(deed, evidence)} has a receipt and was never done")
         case _:
             pass
 
 
-def _replied(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _replied(deed: LoggedAction, receipt: Receipt, evidence: Evidence, discrepancies: Discrepancies) -> None:
     name = _name(deed, evidence)
     written = [one for one in evidence.journal.comments.values() if marker(one.texts[0]) == ("reply", deed.id)]
     shown = [one for one in written if not one.gone]
     if not written:
-        findings.missing(f"{name} has a receipt and was never written")
+        discrepancies.missing(f"{name} has a receipt and was never written")
         return
-    findings.too_many(len(shown) - 1, f"{name} shows {len(shown)} times")
+    discrepancies.too_many(len(shown) - 1, f"{name} shows {len(shown)} times")
     if any(one.place != deed.place for one in written):
-        findings.wrong(f"{name} stands somewhere else")
+        discrepancies.wrong(f"{name} stands somewhere else")
     if receipt.comment not in {one.id for one in written}:
-        findings.wrong(f"the receipt of {name} names another comment")
+        discrepancies.wrong(f"the receipt of {name} names another comment")
     if receipt.text not in {digest(one.texts[0]) for one in written}:
-        findings.wrong(f"the receipt of {name} is for another text")
+        discrepancies.wrong(f"the receipt of {name} is for another text")
 
 
-def _wrote(deed: LoggedAction, receipt: Receipt, evidence: Evidence, findings: Findings) -> None:
+def _wrote(deed: LoggedAction, receipt: Receipt, evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the text in a kept comment's receipt was in that comment at some time."""
     if receipt.comment is None:
         return
     comment = evidence.journal.comments.get(receipt.comment)
     if comment is None or receipt.text not in {digest(text) for text in comment.texts}:
-        findings.missing(f"{_name(deed, evidence)} has a receipt for what was never written")
+        discrepancies.missing(f"{_name(deed, evidence)} has a receipt for what was never written")
 
 
-def _comments(evidence: Evidence, findings: Findings) -> None:
+def _comments(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that every comment of the App belongs to an action, and that each kept one shows once, up to date."""
     book, kept = evidence.book, defaultdict[tuple[Place, str], list[Comment]](list)
     wanted = {(deed.place, f"{deed.what} v1") for deed in book.deeds.values() if deed.what in _KEPT}
@@ -109,23 +109,23 @@ def _comments(evidence: Evidence, findings: Findings) -> None:
         if (comment.place, kind) in wanted:
             kept[comment.place, kind.removesuffix(" v1")] += [] if comment.gone else [comment]
         elif kind != "reply" or name not in book.deeds:
-            findings.too_many(1, f"comment {comment.id} of the App belongs to no action")
+            discrepancies.too_many(1, f"comment {comment.id} of the App belongs to no action")
     for (place, what), shown in kept.items():
         where = evidence.spell(place)
-        findings.too_many(len(shown) - 1, f"the {_KEPT[what]} of {where} shows {len(shown)} times")
+        discrepancies.too_many(len(shown) - 1, f"the {_KEPT[what]} of {where} shows {len(shown)} times")
         last = _last_text(place, what, evidence)
         if place in evidence.moves or place in evidence.journal.removed:
             continue
         if [digest(one.texts[-1]) for one in shown[:1]] != ([] if last is None else [last]):
-            findings.wrong(f"the {_KEPT[what]} that {where} shows is not that of the last receipt")
+            discrepancies.wrong(f"the {_KEPT[what]} that {where} shows is not that of the last receipt")
 
 
-def _pins(evidence: Evidence, findings: Findings) -> None:
+def _pins(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the App has pinned roll-ups only."""
     for number in sorted(evidence.journal.pins):
         comment = evidence.journal.comments.get(number)
         if comment is None or marker(comment.texts[0])[0] != "links v1":
-            findings.too_many(1, f"nobody decided to pin comment {number}")
+            discrepancies.too_many(1, f"nobody decided to pin comment {number}")
 
 
 def _last_text(place: Place, what: str, evidence: Evidence) -> str | None:
@@ -139,16 +139,16 @@ def _last_text(place: Place, what: str, evidence: Evidence) -> str | None:
     return texts[-1] if texts else None
 
 
-def _reactions(evidence: Evidence, findings: Findings) -> None:
+def _reactions(evidence: Evidence, discrepancies: Discrepancies) -> None:
     asked = {((one.place, one.comment), one.what) for one in evidence.book.deeds.values()}
     for (target, reaction), count in evidence.journal.reactions.items():
         where = evidence.spell(target[0])
-        findings.too_many(count - 1, f"{reaction} shows {count} times on {where}")
+        discrepancies.too_many(count - 1, f"{reaction} shows {count} times on {where}")
         if (target, reaction) not in asked:
-            findings.too_many(count, f"nobody decided {reaction} on {where}")
+            discrepancies.too_many(count, f"nobody decided {reaction} on {where}")
 
 
-def _labels(evidence: Evidence, findings: Findings) -> None:
+def _labels(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the App changed labels only where that was decided, and that each is as the receipts say."""
     book = evidence.book
     deeds = [deed for deed in book.deeds.values() if deed.what in ("blocked-label", "claim-label")]
@@ -160,15 +160,15 @@ def _labels(evidence: Evidence, findings: Findings) -> None:
             wanted[deed.place, deed.what] = receipt.text
     for place, label in evidence.journal.relabelled:
         if place not in places:
-            findings.too_many(1, f"nobody decided the label {label} on {evidence.spell(place)}")
+            discrepancies.too_many(1, f"nobody decided the label {label} on {evidence.spell(place)}")
     for (place, _), kept in wanted.items():
         where = evidence.spell(place)
         gone = place in evidence.moves or (place, kept) in evidence.journal.unlabelled
         if kept and not evidence.journal.labels.get((place, kept)) and not gone:
-            findings.missing(f"the label {kept} on {where} has a receipt and is off")
+            discrepancies.missing(f"the label {kept} on {where} has a receipt and is off")
 
 
-def _work(evidence: Evidence, findings: Findings) -> None:
+def _work(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the App opened, closed and assigned issues only as decided. It may close one that it filed twice."""
     journal, deeds = evidence.journal, evidence.book.deeds
     decided = {(one.kind, one.place, one.what) for one in deeds.values()}
@@ -176,26 +176,26 @@ def _work(evidence: Evidence, findings: Findings) -> None:
     for place, action in journal.filed.items():
         twin = first.setdefault(action, place) != place
         if action not in deeds or (twin and place not in journal.closed):
-            findings.too_many(1, f"nobody decided to open {evidence.spell(place)}")
+            discrepancies.too_many(1, f"nobody decided to open {evidence.spell(place)}")
     to_close = {deed.place for deed in deeds.values() if deed.kind in _CLOSING_KINDS}
     twins = journal.filed.keys() - first.values()
     for place in sorted(journal.closed - twins):
         filing = deeds.get(journal.filed.get(place, ""))
         undone = filing is not None and ("close-part", filing.place, filing.what) in decided
         if place not in to_close and not undone:
-            findings.too_many(1, f"nobody decided to close {evidence.spell(place)}")
+            discrepancies.too_many(1, f"nobody decided to close {evidence.spell(place)}")
     for place, login in sorted(journal.assigned):
         if ("assign", place, login) not in decided:
-            findings.too_many(1, f"nobody decided whether {login} has {evidence.spell(place)}")
+            discrepancies.too_many(1, f"nobody decided whether {login} has {evidence.spell(place)}")
 
 
-def _relations(evidence: Evidence, findings: Findings) -> None:
+def _relations(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the App changed GitHub's own relations only where a mirror was decided."""
     deeds = {(one.place, one.what) for one in evidence.book.deeds.values() if one.kind == "mirror"}
     for shown, place, (repo, number) in sorted(evidence.journal.related):
         if (place, f"{_MIRRORED[shown]} {repo}#{number}") not in deeds:
             where, other = evidence.spell(place), evidence.spell((repo, number))
-            findings.too_many(1, f"nobody decided that {where} is {shown} {other}")
+            discrepancies.too_many(1, f"nobody decided that {where} is {shown} {other}")
 
 
 def _name(deed: LoggedAction, evidence: Evidence) -> str:

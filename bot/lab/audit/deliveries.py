@@ -1,6 +1,6 @@
 """Checks that every delivery was received, and decided once."""
 
-from bot.lab.audit.evidence import Evidence, Findings
+from bot.lab.audit.evidence import Discrepancies, Evidence
 from bot.lab.audit.journal_file import Event
 
 HANDLED = {
@@ -22,7 +22,7 @@ HANDLED = {
 """The events that ecos must handle, with their actions if it handles only some."""
 
 
-def audit_deliveries(evidence: Evidence, findings: Findings) -> int:
+def audit_deliveries(evidence: Evidence, discrepancies: Discrepancies) -> int:
     """Count the deliveries that ecos must handle. One that is not in the ledger is lost."""
     book, prefix = evidence.book, f"{evidence.scene.app_id}:"
     ignored = {one.key for one in evidence.file.entries if one.kind == "reconciled"}
@@ -34,27 +34,27 @@ def audit_deliveries(evidence: Evidence, findings: Findings) -> int:
     for cause, event in expected.items():
         if cause not in book.received:
             label = f"{event.event} {event.action or ''}".strip()
-            findings.missing(f"delivery {cause} ({label}), {_fate(event)}, is not in the ledger")
+            discrepancies.missing(f"delivery {cause} ({label}), {_fate(event)}, is not in the ledger")
     for cause in book.received:
         guid = cause.removeprefix(prefix)
         if cause.startswith(prefix) and guid not in evidence.journal.events:
-            findings.wrong(f"the ledger holds delivery {cause}, which nobody sent")
+            discrepancies.wrong(f"the ledger holds delivery {cause}, which nobody sent")
     for cause in book.twice:
-        findings.too_many(1, f"delivery {cause} was taken for new twice")
+        discrepancies.too_many(1, f"delivery {cause} was taken for new twice")
     return len(expected)
 
 
-def audit_decisions(evidence: Evidence, findings: Findings) -> int:
+def audit_decisions(evidence: Evidence, discrepancies: Discrepancies) -> int:
     """Count the causes that were decided. One that was received and not decided is lost."""
     book = evidence.book
     for cause in book.received:
         if cause not in book.facts and cause not in book.parked and cause not in book.dropped:
-            findings.missing(f"{cause} was received and never decided")
+            discrepancies.missing(f"{cause} was received and never decided")
     for cause in book.facts:
         if cause not in book.received:
-            findings.wrong(f"{cause} was decided and never received")
+            discrepancies.wrong(f"{cause} was decided and never received")
     for cause, reason in book.parked.items():
-        findings.wrong(f"{cause} is parked: {reason}")
+        discrepancies.wrong(f"{cause} is parked: {reason}")
     return len(book.facts)
 
 

@@ -74,7 +74,7 @@ class Evidence:
 
 
 @dataclass(slots=True)
-class Findings:
+class Discrepancies:
     """``duplicates``: how many things show more often than was decided. ``lost``: how many are missing."""
 
     duplicates: int = 0

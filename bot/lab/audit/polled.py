@@ -5,7 +5,7 @@ A poll sees only the newest version of a text, so that is what the ledger must h
 
 from collections.abc import Iterator
 
-from bot.lab.audit.evidence import Evidence, Findings
+from bot.lab.audit.evidence import Discrepancies, Evidence
 from bot.lab.audit.ledger_file import Json
 from bot.lab.audit.logbook import Place, place_of
 
@@ -15,7 +15,7 @@ Subject = Place | int
 """An item, or the id of a comment."""
 
 
-def audit_changes(evidence: Evidence, findings: Findings) -> int:
+def audit_changes(evidence: Evidence, discrepancies: Discrepancies) -> int:
     """Count the acts that polling must find. One of which the ledger has no version as new is lost."""
     newest: dict[Subject, int] = {}
     for inbound in evidence.book.received.values():
@@ -25,13 +25,13 @@ def audit_changes(evidence: Evidence, findings: Findings) -> int:
     for subject, at, effect in expected:
         if newest.get(subject, 0) < at - at % 1_000:  # GitHub's times are whole seconds
             where = evidence.spell((effect["repo"], effect["number"]))
-            findings.missing(f"{effect['kind']} by {effect['by']} on {where} is not in the ledger")
+            discrepancies.missing(f"{effect['kind']} by {effect['by']} on {where} is not in the ledger")
     prefix = f"{evidence.scene.app_id}:"
     for cause in evidence.book.received:
         if cause.startswith(prefix):
-            findings.wrong(f"the ledger holds delivery {cause}, though ecos gets no webhooks")
+            discrepancies.wrong(f"the ledger holds delivery {cause}, though ecos gets no webhooks")
     for cause in evidence.book.twice:
-        findings.too_many(1, f"change {cause} was taken for new twice")
+        discrepancies.too_many(1, f"change {cause} was taken for new twice")
     return len(expected)
 
 

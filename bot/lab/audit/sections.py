@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Iterator
 from hashlib import sha256
 
-from bot.lab.audit.evidence import Evidence, Findings
+from bot.lab.audit.evidence import Discrepancies, Evidence
 from bot.lab.audit.journal_file import Body
 from bot.lab.audit.logbook import Place
 
@@ -47,7 +47,7 @@ def standing_section(place: Place, evidence: Evidence) -> str | None:
     return "\n\n".join(found[name] for name in sorted(found)) if found else None
 
 
-def audit_sections(evidence: Evidence, findings: Findings) -> None:
+def audit_sections(evidence: Evidence, discrepancies: Discrepancies) -> None:
     approved = dict(_approvals(evidence))
     for place, bodies in evidence.journal.bodies.items():
         where = evidence.spell(place)
@@ -59,13 +59,13 @@ def audit_sections(evidence: Evidence, findings: Findings) -> None:
             for name, section in sorted(sections - typed):
                 erased = approved.get((place, name, None), body.at + 1)
                 if approved.get((place, name, _digest(section)), erased) > body.at:
-                    findings.too_many(1, f"{where} got a section that nobody had approved")
-        _audit_words(where, bodies, findings)
-    _audit_receipts(evidence, findings)
-    _audit_steps(evidence, findings)
+                    discrepancies.too_many(1, f"{where} got a section that nobody had approved")
+        _audit_words(where, bodies, discrepancies)
+    _audit_receipts(evidence, discrepancies)
+    _audit_steps(evidence, discrepancies)
 
 
-def _audit_steps(evidence: Evidence, findings: Findings) -> None:
+def _audit_steps(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that no agent was asked twice for the same answer, even after a crash, and no draft proposed twice."""
     steps = Counter[tuple[str, str]]()
     for fact in evidence.book.facts_in_effect():
@@ -74,26 +74,26 @@ def _audit_steps(evidence: Evidence, findings: Findings) -> None:
         if fact["kind"] == "drafted" and fact["data"]["engine"] != "person":
             steps[fact["data"]["draft"], "report"] += 1
     for (draft, step), count in steps.items():
-        findings.too_many(count - 1, f"draft {draft} has its {step} {count} times")
+        discrepancies.too_many(count - 1, f"draft {draft} has its {step} {count} times")
     proposed = Counter(name for one in evidence.shown() for name in set(_PROPOSED.findall(one.texts[0])))
     for draft, count in proposed.items():
-        findings.too_many(count - 1, f"draft {draft} is proposed {count} times")
+        discrepancies.too_many(count - 1, f"draft {draft} is proposed {count} times")
 
 
-def _audit_words(where: str, bodies: list[Body], findings: Findings) -> None:
+def _audit_words(where: str, bodies: list[Body], discrepancies: Discrepancies) -> None:
     versions = [theirs(body.text) for body in bodies if not body.ours]
     if versions and theirs(bodies[-1].text) != versions[-1]:
-        findings.missing(f"what a person last wrote in the body of {where} does not stand there")
+        discrepancies.missing(f"what a person last wrote in the body of {where} does not stand there")
 
 
-def _audit_receipts(evidence: Evidence, findings: Findings) -> None:
+def _audit_receipts(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that each section with a receipt was in the body."""
     for name, receipt in evidence.book.receipts.items():
         deed = evidence.book.deeds.get(name)
         if deed is None or deed.what not in _NAMES or receipt.text is None:
             continue
         if receipt.text not in {_digest(one) for one in sections_at(deed.place, evidence)}:
-            findings.missing(f"the section of {evidence.spell(deed.place)} has a receipt and was never written")
+            discrepancies.missing(f"the section of {evidence.spell(deed.place)} has a receipt and was never written")
 
 
 def _approvals(evidence: Evidence) -> Iterator[tuple[tuple[Place, str, str | None], int]]:

@@ -115,13 +115,13 @@ def _repair_work(issue: ExampleIssue | None, remarks: str) -> str:
 
 def _review_plan(example: Example) -> dict[str, object]:
     """Return a review with the example's objections to the work that is there."""
-    findings = []
+    objections = []
     for issue in example["issues"]:
         name, text = next(iter(issue["files"].items()))
         path = f"{issue['repository']}/{name}"
         if "objection" in issue and Path(path).exists():
-            findings.append({"problem": issue["objection"], "place": f"{path}:{len(text.splitlines())}"})
-    return {"findings": findings}
+            objections.append({"problem": issue["objection"], "place": f"{path}:{len(text.splitlines())}"})
+    return {"findings": objections}
 
 
 def _review_work(issue: ExampleIssue | None, prompt: str) -> dict[str, object]:

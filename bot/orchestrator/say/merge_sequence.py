@@ -14,7 +14,7 @@ from typing import Any
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import DependencyFinding, collect_dependency_findings, list_dependencies
+from bot.orchestrator.say.dependency_report import DependencyEntry, build_dependency_report, list_dependencies
 from bot.state.cycles import ItemPath, find_cycles
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
@@ -29,7 +29,7 @@ class MergeStep:
     """An open item in a merge order, with what it waits for."""
 
     item: IssueId
-    waits: tuple[DependencyFinding, ...]
+    waits: tuple[DependencyEntry, ...]
     """The item's dependencies that are neither met nor waived."""
     unread: int
     """The number of dependencies in the item's description that name no item."""
@@ -138,7 +138,7 @@ def _build_step(item: IssueId, audience: Audience) -> MergeStep:
         return MergeStep(item, waits, 0, tuple(closer for closer in closers if audience.is_open(closer)))
     # a short name such as #12 means an item of the repository where it was written
     home_audience = audience.move_to_repo(item.repo)
-    misread = collect_dependency_findings(
+    misread = build_dependency_report(
         item, home_audience, {dependency.item for dependency in list_dependencies(item, home_audience)}
     ).misread
     return MergeStep(item, waits, len(misread), tuple(wait.item for wait in waits))

@@ -106,7 +106,7 @@ class AgentStage:
             self._claim.begin_stage("judge", "testing")
         changes = await workspace.collect_changes()
         did_work = changes.edited and changes.commit != commit_before
-        if not (changes.edited or changes.findings):
+        if not (changes.edited or changes.problems):
             self._claim.unpublished_work_path = ""
         is_idle = has_finished and not did_work
         must_ask = is_idle and self._has_had_its_chances
@@ -182,7 +182,7 @@ class AgentStage:
         if not self._has_remarks:
             return False
         changes = await workspace.collect_changes()
-        return not (changes.edited or changes.findings)
+        return not (changes.edited or changes.problems)
 
     async def _accept_reply(
         self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, words: str

@@ -125,8 +125,8 @@ class WorkJudge:
         Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
         """
         job = self._job
-        self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.findings else ""
-        workspace.raise_for_findings(changes)
+        self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.problems else ""
+        workspace.raise_for_problems(changes)
         is_idle = bool(job.turn) and not (changes.edited or passed_before)
         has_work = bool(changes.files)
         if job.joint and not job.turn:

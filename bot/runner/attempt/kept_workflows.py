@@ -33,7 +33,7 @@ async def _find_obstacle_to_approval(parts: RunnerParts, job: RunnerJob, refusal
     if not needs_workflow_right(refusal.paths):
         return ""
     with suppress(Outage):  # Then the push will tell.
-        findings = await check_token_scopes(parts.pulls.github.send)
-        if any(finding.problem is Problem.NO_WORKFLOW_SCOPE for finding in findings):
+        obstacles = await check_token_scopes(parts.pulls.github.send)
+        if any(obstacle.problem is Problem.NO_WORKFLOW_SCOPE for obstacle in obstacles):
             return "the token lacks the scope `workflow`"
     return ""

@@ -118,9 +118,9 @@ class ScriptStage:
         """Publish what the script has left, unless that is nothing, or what the branch has already."""
         self._claim.begin_stage("judge", "testing")
         changes = await workspace.collect_changes()
-        if not (changes.findings or (changes.files and changes.edited)):
+        if not (changes.problems or (changes.files and changes.edited)):
             return await self._report_no_change(workspace)
-        if self._published and not (changes.findings or await workspace.has_changed_since(self._published.commit)):
+        if self._published and not (changes.problems or await workspace.has_changed_since(self._published.commit)):
             await workspace.return_to(self._published)
             return await self._keep_earlier_result(workspace, context)
         return await self._judge.judge_work(workspace, context, changes)

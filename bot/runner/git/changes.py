@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from bot.runner.git.check import Findings
+from bot.runner.git.check import PathProblems
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,7 +17,7 @@ class CheckedChanges:
     """The paths that agents changed since the last push."""
     edited: bool
     """Whether there is more to publish than a clean merge of the base."""
-    findings: Findings
+    problems: PathProblems
     """The problems that forbid publishing, by path."""
 
     @property

@@ -22,8 +22,8 @@ MAX_FILE_BYTES = 50 * MEBIBYTE
 
 GitHub refuses a file of twice this size, so no profile can allow that.
 """
-MAX_FINDINGS_PER_MESSAGE = 10
-"""The largest number of findings that one message names."""
+MAX_PROBLEMS_PER_MESSAGE = 10
+"""The largest number of problems that one message names."""
 _BATCH_BYTES = 16 * MEBIBYTE
 _CONFLICT_MARKER_PATTERN = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
@@ -43,7 +43,7 @@ class PathProblem(Enum):
     SERVED_ADDRESS = "has the address of the runner's copy of a repository: write its address on GitHub"
 
 
-Findings = Mapping[str, PathProblem]
+PathProblems = Mapping[str, PathProblem]
 """The problem of each path that may not be published."""
 
 
@@ -72,12 +72,15 @@ class PublishRules:
 
 
 async def check_changes(
-    git: Git, diffs_by_parent: Mapping[str, Mapping[str, FileChange]], workspace_findings: Findings, rules: PublishRules
-) -> Findings:
+    git: Git,
+    diffs_by_parent: Mapping[str, Mapping[str, FileChange]],
+    workspace_problems: PathProblems,
+    rules: PublishRules,
+) -> PathProblems:
     """Return the problems that forbid publishing a tree. Content that GitHub already has is no problem.
 
     ``diffs_by_parent`` has the difference from each parent of the future commit to the tree.
-    ``workspace_findings`` are the problems that only the workspace shows.
+    ``workspace_problems`` are the problems that only the workspace shows.
     """
     diffs = list(diffs_by_parent.values())
     if rules.siblings and any(map(is_dependency_file, diffs[0])):
@@ -88,18 +91,18 @@ async def check_changes(
         if change.has_content and all(path in diff for diff in diffs)
     ]
     sizes = await read_blob_sizes(git, _collect_object_ids(changed_files))
-    findings = dict(workspace_findings)
+    problems = dict(workspace_problems)
     ids_on_github = {change.old_id for diff in diffs for change in diff.values()}
     files_to_read = []
     for versions in changed_files:
         if problem := _check_name_and_size(versions, sizes, rules):
-            findings[versions[0].path] = problem
+            problems[versions[0].path] = problem
         elif versions[0].new_id not in ids_on_github:  # A file that was only moved shows nothing new.
             files_to_read.append(versions)
     for batch in _split_into_batches(files_to_read, sizes):
         contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
-        findings |= await asyncio.to_thread(_check_contents, batch, contents, rules)
-    return findings
+        problems |= await asyncio.to_thread(_check_contents, batch, contents, rules)
+    return problems
 
 
 async def _exempt_known_siblings(git: Git, parents: Iterable[str], rules: PublishRules) -> PublishRules:
@@ -112,11 +115,11 @@ async def _exempt_known_siblings(git: Git, parents: Iterable[str], rules: Publis
     return replace(rules, siblings=tuple(siblings))
 
 
-def describe_findings(findings: Findings, secrets: SecretScanner) -> str:
-    """Format ``findings`` as one line for the agent, with secrets masked in the paths."""
-    lines = [f"{sanitize_message(secrets.mask(path))} {problem.value}" for path, problem in findings.items()]
-    if len(lines) > MAX_FINDINGS_PER_MESSAGE:
-        lines[MAX_FINDINGS_PER_MESSAGE:] = [f"and {len(lines) - MAX_FINDINGS_PER_MESSAGE} more"]
+def describe_path_problems(problems: PathProblems, secrets: SecretScanner) -> str:
+    """Format ``problems`` as one line for the agent, with secrets masked in the paths."""
+    lines = [f"{sanitize_message(secrets.mask(path))} {problem.value}" for path, problem in problems.items()]
+    if len(lines) > MAX_PROBLEMS_PER_MESSAGE:
+        lines[MAX_PROBLEMS_PER_MESSAGE:] = [f"and {len(lines) - MAX_PROBLEMS_PER_MESSAGE} more"]
     return "; ".join(lines)
 
 
@@ -169,9 +172,9 @@ def _is_example_or_allowed(path: str, rules: PublishRules) -> bool:
 
 def _check_contents(
     batch: Sequence[ChangesFromParents], contents: Mapping[str, bytes], rules: PublishRules
-) -> Findings:
+) -> PathProblems:
     """Find the files in ``batch`` that add a secret, a key file, conflict markers or a path of this machine."""
-    findings = {}
+    problems = {}
     for versions in batch:
         path = versions[0].path
         text = _decode_content(contents[versions[0].new_id])
@@ -180,18 +183,18 @@ def _check_contents(
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
         if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
-            findings[path] = PathProblem.SECRET
+            problems[path] = PathProblem.SECRET
         elif (
             starts_with_private_key_header(text) and not any(earlier_texts) and not _is_example_or_allowed(path, rules)
         ):
-            findings[path] = PathProblem.PRIVATE_FILE
+            problems[path] = PathProblem.PRIVATE_FILE
         elif marker_count and all(
             marker_count > len(_CONFLICT_MARKER_PATTERN.findall(earlier_text)) for earlier_text in earlier_texts
         ):
-            findings[path] = PathProblem.MARKERS
+            problems[path] = PathProblem.MARKERS
         elif problem := _check_local_paths(path, text, earlier_texts, rules):
-            findings[path] = problem
-    return findings
+            problems[path] = problem
+    return problems
 
 
 def _check_local_paths(path: str, text: str, earlier_texts: Sequence[str], rules: PublishRules) -> PathProblem | None:

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.looks import Sighting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import build_branch_name
-from bot.runner.git.check import PublishRules, check_changes, describe_findings
+from bot.runner.git.check import PublishRules, check_changes, describe_path_problems
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import COMPARABLE_DIFF_OPTIONS, read_diff
 from bot.runner.git.intent import WorkIntent
@@ -76,8 +76,10 @@ class TrialTree:
         """Return a sighting with the change up to ``revision``. Raises TrialFailed if that may not be published."""
         base = self.clone.commit
         changes = await read_diff(tree.git, base, revision)
-        if findings := await check_changes(tree.git, {base: changes}, tree.uncommittable_paths, self._rules):
-            raise TrialFailed(f"the change cannot be published: {describe_findings(findings, self._rules.secrets)}")
+        if problems := await check_changes(tree.git, {base: changes}, tree.uncommittable_paths, self._rules):
+            raise TrialFailed(
+                f"the change cannot be published: {describe_path_problems(problems, self._rules.secrets)}"
+            )
         if not changes:
             return Sighting(self.clone.target.repo)
         diff = await tree.git("diff-tree", *COMPARABLE_DIFF_OPTIONS, base, revision)

@@ -12,9 +12,9 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.pins.combination import Combination, CombinationBuilder
-from bot.runner.pins.findings import describe_rehearsal
 from bot.runner.pins.lock_patches import build_lock_patch
 from bot.runner.pins.moving import PinCommandFailed
+from bot.runner.pins.side_effects import describe_rehearsal
 from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.comparison import NewFailure, compare_runs
 from bot.runner.testing.judging import CommitJudge

@@ -32,7 +32,7 @@ _SILENT_TOOL_REMEDY = "If that tool waits for a person, turn it off in the agent
 
 
 @dataclass(frozen=True, slots=True)
-class ProfileFinding:
+class ProfileDiagnosis:
     """The result of checking one aspect of a profile."""
 
     subject: Literal["program", "model", "tools", "cost", "push"]
@@ -44,13 +44,13 @@ class ProfileFinding:
 
 async def check_agent(
     profile: AgentLaunchProfile, environment: Mapping[str, str], scratch: Path
-) -> list[ProfileFinding]:
+) -> list[ProfileDiagnosis]:
     """Give the agent the trivial task in the empty folder ``scratch``, and return what works and what does not.
 
     Aspects that cannot be checked because of an earlier failure are left out.
     """
     if profile.makes_copies:
-        return [ProfileFinding("program", "ok", "it needs none")]
+        return [ProfileDiagnosis("program", "ok", "it needs none")]
     job = launch.LaunchJob(
         replace(profile, silence=min(profile.silence, MAX_SILENCE_SECONDS)),
         repository="",
@@ -67,45 +67,45 @@ async def check_agent(
     try:
         program = job.resolve_program(job.build_agent_command())[0]
         if profile.script:
-            return [ProfileFinding("program", "ok", program)]
+            return [ProfileDiagnosis("program", "ok", program)]
         outcome = await probe.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
-        return [ProfileFinding("program", "failed", str(error))]
-    findings = [ProfileFinding("program", "ok", program)]
+        return [ProfileDiagnosis("program", "failed", str(error))]
+    diagnoses = [ProfileDiagnosis("program", "ok", program)]
     last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
     if outcome.ended.silent_tool:  # Only a model that has answered calls a tool.
-        silence = ProfileFinding("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)
-        return [*findings, ProfileFinding("model", "ok", "it answered"), silence]
+        silence = ProfileDiagnosis("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)
+        return [*diagnoses, ProfileDiagnosis("model", "ok", "it answered"), silence]
     has_finished = outcome.ended.kind == "exited"
     if not (outcome.has_changes or (has_finished and progress.dollars)):
         remedy = _REMEDIES.get(outcome.ended.kind, _DEFAULT_REMEDY)
         detail = f"{outcome.ended.detail}, and changed nothing. {remedy}"
-        return [*findings, ProfileFinding("model", "failed", detail, last_lines)]
+        return [*diagnoses, ProfileDiagnosis("model", "failed", detail, last_lines)]
     if has_finished:
-        findings.append(ProfileFinding("model", "ok", "it answered"))
+        diagnoses.append(ProfileDiagnosis("model", "ok", "it answered"))
     else:
         detail = f"it answered, but then {outcome.ended.detail}"
-        findings.append(ProfileFinding("model", "failed", detail, last_lines))
-    return [*findings, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars)]
+        diagnoses.append(ProfileDiagnosis("model", "failed", detail, last_lines))
+    return [*diagnoses, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars)]
 
 
-def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileFinding:
+def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileDiagnosis:
     if (job.workspace / probe.PROBE_FILE_NAME).is_file():
-        return ProfileFinding("tools", "ok", f"the agent created {probe.PROBE_FILE_NAME}")
+        return ProfileDiagnosis("tools", "ok", f"the agent created {probe.PROBE_FILE_NAME}")
     detail = f"the agent did not create {probe.PROBE_FILE_NAME}. Choose a model that can call tools, and allow edits."
-    return ProfileFinding("tools", "failed", detail, last_lines)
+    return ProfileDiagnosis("tools", "failed", detail, last_lines)
 
 
-def _check_cost_reporting(dollars: float | None) -> ProfileFinding:
+def _check_cost_reporting(dollars: float | None) -> ProfileDiagnosis:
     if dollars:
-        return ProfileFinding("cost", "ok", f"the agent reported ${dollars:.4f}")
+        return ProfileDiagnosis("cost", "ok", f"the agent reported ${dollars:.4f}")
     detail = "the agent reported none, so limit its minutes, not its dollars"
-    return ProfileFinding("cost", "warning", detail)
+    return ProfileDiagnosis("cost", "warning", detail)
 
 
 async def check_push_access(
     pulls: PullRequestClient, repository: RepoName | None, git: Git, scratch: Path
-) -> ProfileFinding:
+) -> ProfileDiagnosis:
     """Ask GitHub whether the token may push to ``repository``.
 
     Without a repository, the user's own repository with the newest push is tried.
@@ -114,12 +114,12 @@ async def check_push_access(
         repository = repository or await pulls.find_last_pushed_repository()
         if repository is None:
             detail = "the token shows no repository of your own: name one with --repository"
-            return ProfileFinding("push", "warning", detail)
+            return ProfileDiagnosis("push", "warning", detail)
         remote = await pulls.fetch_repository(repository)
         await BareClone(scratch, git, pulls.token).check_push_access(remote)
     except GitFailed as refusal:
         remedy = "The token needs the scope repo, or write access to Contents there."
-        return ProfileFinding("push", "failed", f"git cannot push to {repository}: {refusal}. {remedy}")
+        return ProfileDiagnosis("push", "failed", f"git cannot push to {repository}: {refusal}. {remedy}")
     except Outage as error:
-        return ProfileFinding("push", "failed", str(error))
-    return ProfileFinding("push", "ok", f"the token may push to {repository}")
+        return ProfileDiagnosis("push", "failed", str(error))
+    return ProfileDiagnosis("push", "ok", f"the token may push to {repository}")

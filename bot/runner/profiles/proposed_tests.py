@@ -11,14 +11,14 @@ from functools import cache, partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.github.port import GitHub
-from bot.preflight.texts import describe_finding
+from bot.preflight.texts import describe_obstacle
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.toolchains.proposals.selection import CommandList, Selection
 from bot.toolchains.suites.task_files import PRE_COMMIT_FILE
 
@@ -93,8 +93,8 @@ def propose_tests(
                 "or let your agent find others with --ask-agent"
             )
         elif result.has_only_documents:
-            finding = PreflightFinding(Problem.NO_TESTS, name, has_only_documents=True)
-            proposals.settled[name] = describe_finding(finding)
+            obstacle = PreflightObstacle(Problem.NO_TESTS, name, has_only_documents=True)
+            proposals.settled[name] = describe_obstacle(obstacle)
         else:
             proposals.unfitting.append(name)
         proposals.notes += describe_selection(name, result, profiles)

@@ -4,6 +4,7 @@
 """
 
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
@@ -29,7 +30,7 @@ class BranchHealth(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class LandingFindings:
+class BranchObservation:
     """What GitHub shows of a default branch after a merge."""
 
     health: BranchHealth = BranchHealth.UNREAD
@@ -48,9 +49,11 @@ class LandingFindings:
 class Landing:
     """The merge of one pull request into a default branch."""
 
+    STORED_NAMES = MappingProxyType({"observation": "findings"})
+
     at: Instant
     entry: Index
-    findings: LandingFindings
+    observation: BranchObservation
     judged_base: str = ""
     """The commit into which ecos meant to merge. It is empty after a merge by hand."""
     plan: IssueId | None = None
@@ -62,12 +65,12 @@ class Landing:
     @property
     def was_overtaken(self) -> bool:
         """Whether somebody pushed to the branch between ecos's last read and its merge."""
-        return bool(self.judged_base) and self.findings.landed_on not in ("", self.judged_base)
+        return bool(self.judged_base) and self.observation.landed_on not in ("", self.judged_base)
 
     @property
     def is_harmful(self) -> bool:
         """Whether the branch is red, or was overtaken and has not passed since."""
-        health = self.findings.health
+        health = self.observation.health
         return health is BranchHealth.RED or (self.was_overtaken and health is not BranchHealth.FINE)
 
 
@@ -77,7 +80,7 @@ LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)
 
 def get_branch_health(merged: IssueId, state: State) -> BranchHealth:
     landing = LANDINGS.of(state).get(merged)
-    return landing.findings.health if landing else BranchHealth.UNREAD
+    return landing.observation.health if landing else BranchHealth.UNREAD
 
 
 def list_built_on(pull: IssueId, state: State) -> set[IssueId]:

@@ -92,24 +92,24 @@ def split_into_spans_and_links(
     """
     if not _MARKUP_CHARACTER.search(content):
         return [InlineSpan(0, len(content), InlineKind.TEXT)], []
-    findings = InlineMarkupCollector()
-    env = {**references, "notes": findings}
+    collector = InlineMarkupCollector()
+    env = {**references, "notes": collector}
     parser = _get_parser()
     tokens = parser.inline.parse(content, parser, env, [])
     ignored_ranges: list[tuple[int, int]] = []
     strikethrough_start = 0
-    for start, end, index in findings.delimiters:
+    for start, end, index in collector.delimiters:
         token = tokens[index]  # a sign that became markup has lost its content
-        findings.add_span(start, end, InlineKind.TEXT if token.content else InlineKind.MARK)
+        collector.add_span(start, end, InlineKind.TEXT if token.content else InlineKind.MARK)
         if token.type == "s_open":
             strikethrough_start = start
         elif token.type == "s_close":
             ignored_ranges.append((strikethrough_start, end))
-    spans = sorted(findings.marks)
+    spans = sorted(collector.marks)
     ignored_ranges += _find_ignored_html_element_ranges(content, spans)
     all_spans = _mask_ignored_ranges(_fill_gaps_with_text_spans(spans, len(content)), ignored_ranges)
     ignored_starts = {span.start for span in all_spans if span.kind is InlineKind.BREAK}
-    links = [*findings.links, *_find_html_links(content, spans)]
+    links = [*collector.links, *_find_html_links(content, spans)]
     return all_spans, sorted(inline_link for inline_link in links if inline_link.start not in ignored_starts)
 
 
@@ -146,13 +146,13 @@ def _wrap_rule_to_record_matches(
     """Wrap an inline rule of markdown-it so that ``record`` is called with the start of each match."""
 
     def run_and_record(state: StateInline, silent: bool) -> bool:
-        findings: InlineMarkupCollector = state.env["notes"]
-        if silent or findings.quiet:
+        collector: InlineMarkupCollector = state.env["notes"]
+        if silent or collector.quiet:
             return rule(state, silent)
         start = state.pos
         if not rule(state, silent):
             return False
-        record(state, findings, start)
+        record(state, collector, start)
         return True
 
     return run_and_record
@@ -160,46 +160,46 @@ def _wrap_rule_to_record_matches(
 
 def _parse_image_as_ignored_span(state: StateInline, silent: bool) -> bool:
     """Run markdown-it's rule for images, and record the whole image, including its description, as one ignored span."""
-    findings: InlineMarkupCollector = state.env["notes"]
-    if silent or findings.quiet:
+    collector: InlineMarkupCollector = state.env["notes"]
+    if silent or collector.quiet:
         return image(state, silent)
     start = state.pos
-    findings.quiet = True
+    collector.quiet = True
     matched = image(state, silent)
-    findings.quiet = False
+    collector.quiet = False
     if matched:
-        findings.add_span(start, state.pos, InlineKind.BREAK)
+        collector.add_span(start, state.pos, InlineKind.BREAK)
     return matched
 
 
-def _record_backslash_escape(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_backslash_escape(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     if state.tokens[-1].type == "hardbreak":
-        findings.add_span(start, start + 1, InlineKind.MARK)
+        collector.add_span(start, start + 1, InlineKind.MARK)
     elif state.tokens[-1].content != state.tokens[-1].markup:
-        findings.add_span(start, state.pos, InlineKind.BREAK)
+        collector.add_span(start, state.pos, InlineKind.BREAK)
 
 
-def _record_html_entity(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_html_entity(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     is_blank = not state.tokens[-1].content.strip()
-    findings.add_span(start, state.pos, InlineKind.SPACE if is_blank else InlineKind.BREAK)
+    collector.add_span(start, state.pos, InlineKind.SPACE if is_blank else InlineKind.BREAK)
 
 
-def _record_code_span(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_code_span(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     if state.src[start : state.pos].strip("`"):
-        findings.add_span(start, state.pos, InlineKind.CODE)
+        collector.add_span(start, state.pos, InlineKind.CODE)
 
 
-def _record_inline_html(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_inline_html(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     is_tag = state.src[start + 1] not in "!?"
-    findings.add_span(start, state.pos, InlineKind.TAG if is_tag else InlineKind.BREAK)
+    collector.add_span(start, state.pos, InlineKind.TAG if is_tag else InlineKind.BREAK)
 
 
-def _record_autolink(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
-    findings.add_span(start, start + 1, InlineKind.MARK)
-    findings.add_span(state.pos - 1, state.pos, InlineKind.MARK)
+def _record_autolink(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
+    collector.add_span(start, start + 1, InlineKind.MARK)
+    collector.add_span(state.pos - 1, state.pos, InlineKind.MARK)
 
 
-def _record_link(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_link(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     label_end = state.md.helpers.parseLinkLabel(state, start, True)
     opening_index = len(state.tokens) - 1
     depth = 1
@@ -207,20 +207,20 @@ def _record_link(state: StateInline, findings: InlineMarkupCollector, start: int
         opening_index -= 1
         depth -= state.tokens[opening_index].nesting
     href = str(state.tokens[opening_index].attrs["href"])
-    findings.add_span(start, start + 1, InlineKind.MARK)
-    findings.add_span(label_end, state.pos, InlineKind.MARK)
-    findings.links.append(InlineHyperlink(start, state.pos, start + 1, label_end, href))
+    collector.add_span(start, start + 1, InlineKind.MARK)
+    collector.add_span(label_end, state.pos, InlineKind.MARK)
+    collector.links.append(InlineHyperlink(start, state.pos, start + 1, label_end, href))
 
 
-def _record_emphasis_delimiters(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_emphasis_delimiters(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     for offset in range(state.pos - start):
         index = len(state.tokens) - (state.pos - start) + offset
-        findings.delimiters.append((start + offset, start + offset + 1, index))
+        collector.delimiters.append((start + offset, start + offset + 1, index))
 
 
-def _record_strikethrough_delimiter(state: StateInline, findings: InlineMarkupCollector, start: int) -> None:
+def _record_strikethrough_delimiter(state: StateInline, collector: InlineMarkupCollector, start: int) -> None:
     if state.pos - start <= 2:  # three and more are plain text on GitHub
-        findings.delimiters.append((start, state.pos, len(state.tokens) - 1))
+        collector.delimiters.append((start, state.pos, len(state.tokens) - 1))
 
 
 _RECORDED_RULES: tuple[tuple[str, InlineRule, Callable[[StateInline, InlineMarkupCollector, int], None]], ...] = (

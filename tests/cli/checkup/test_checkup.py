@@ -12,7 +12,7 @@ from immutables import Map
 from bot.basics.vocabulary import AttemptId, DeliveryId, Index, Instant
 from bot.cli.checkup import registration
 from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries
-from bot.cli.checkup.finding import DoctorFinding, FindingStatus
+from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus
 from bot.cli.checkup.machine import check_replica, check_settings
 from bot.cli.checkup.policy import check_policy
 from bot.config.document import Entry
@@ -38,7 +38,7 @@ def bodies() -> Bodies:
     }  # fmt: skip
 
 
-def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset()) -> list[DoctorFinding]:
+def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset()) -> list[Diagnosis]:
     date = format_datetime(datetime.fromtimestamp((NOW + skew) / 1000, UTC), usegmt=True)
 
     def ask(path: str, installation: int | None) -> Mapping[str, Any]:
@@ -53,7 +53,7 @@ def looked_at(told: Bodies, *, skew: int = 0, owners: frozenset[str] = frozenset
 def test_doctor_passes_all_checks_for_correctly_configured_app() -> None:
     found = looked_at(bodies(), owners=frozenset({"gerivdb"}))
 
-    assert {finding.status for finding in found} == {FindingStatus.OK}
+    assert {finding.status for finding in found} == {DiagnosisStatus.OK}
     about = [finding.about for finding in found]
     assert {f"permission {name}" for name in PERMISSIONS} <= set(about)
     assert {f"event {name}" for name in EVENTS} <= set(about)
@@ -231,5 +231,5 @@ def test_doctor_warns_about_unknown_owner_repository_and_master_issue_in_policy(
         "warn   repository gerivdb/Nowhere",
         "warn   master gerivdb/Nowhere#1",
     ]
-    assert [finding.status for finding in check_policy(State(), "", running=False)] == [FindingStatus.OK]
-    assert [finding.status for finding in check_policy(new, "", running=False)] == [FindingStatus.SKIP]
+    assert [finding.status for finding in check_policy(State(), "", running=False)] == [DiagnosisStatus.OK]
+    assert [finding.status for finding in check_policy(new, "", running=False)] == [DiagnosisStatus.SKIP]

@@ -11,7 +11,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, Instant
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
-from bot.cli.checkup.finding import FindingStatus
+from bot.cli.checkup.diagnosis import DiagnosisStatus
 from bot.record.draft import ModelUsage
 from bot.state.model import State
 
@@ -26,7 +26,7 @@ def told(state: State | None = None, **variables: str) -> dict[str, str]:
     given = {"ECOS_CREW_PYTHON": "/nowhere/python"} | variables
     found = list(check_crews(given, state or State(), NOW))
     assert SECRET not in repr(found)
-    assert all(finding.status is not FindingStatus.WRONG for finding in found), "the template drafts all the same"
+    assert all(finding.status is not DiagnosisStatus.WRONG for finding in found), "the template drafts all the same"
     return {finding.about.removeprefix("crews, "): f"{finding.status} {finding.words}" for finding in found}
 
 

@@ -9,9 +9,9 @@ from bot.basics.errors import UserMistake
 from bot.cli.plans import approval
 from bot.features.agents.proposals.comment import WrittenIssue
 from bot.features.plans.drafts.commands import Approve
-from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
+from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 
-STEP_BETWEEN = PreflightFinding(Problem.STEP_BETWEEN, "N2", "N3")
+STEP_BETWEEN = PreflightObstacle(Problem.STEP_BETWEEN, "N2", "N3")
 QUESTION = "Approve it with that step?"
 
 
@@ -73,7 +73,7 @@ def test_script_is_warned_of_a_step_between_two_issues_and_not_asked(approving, 
 
 
 def test_other_finding_needs_no_question(approving):
-    approving.run(PreflightFinding(Problem.ON_BATTERY))
+    approving.run(PreflightObstacle(Problem.ON_BATTERY))
 
     assert (approving.questions, approving.send.called) == ([], True)
 

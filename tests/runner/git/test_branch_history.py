@@ -163,7 +163,7 @@ async def test_conflict_that_is_resolved_by_keeping_the_file_is_work_and_no_clea
     run_git_command(work.path, "add", "a.txt")
 
     changes = await work.collect_changes()
-    assert (changes.edited, changes.findings) == (True, {})
+    assert (changes.edited, changes.problems) == (True, {})
 
 
 async def test_digest_of_a_diff_ignores_only_line_numbers_and_distant_lines(tmp_path):

@@ -38,7 +38,7 @@ async def test_secrets_and_other_refused_files_block_the_push_and_never_enter_th
     write_files(work.path, {"app/page.js": "hello"})
     run_git_command(work.path, "init", "app")
 
-    assert (await work.collect_changes()).findings == {
+    assert (await work.collect_changes()).problems == {
         "key.py": PathProblem.SECRET,
         "wide.txt": PathProblem.SECRET,
         "web/.env.local": PathProblem.PRIVATE_FILE,
@@ -99,7 +99,7 @@ async def test_modified_file_deleted_on_the_base_branch_stays_a_conflict_until_i
     origin.push("main", {"a.txt": None})
     assert await work.prepare() == ("a.txt",)
     commit_files(work.path, {"a.txt": "still more\n"})
-    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.DELETED}
+    assert (await work.collect_changes()).problems == {"a.txt": PathProblem.DELETED}
 
     await publish_workspace(work, {"a.txt": None})
     assert origin.files(work.branch) == ["b.txt"]
@@ -111,7 +111,7 @@ async def test_binary_conflict_is_reported_until_the_agent_stages_the_file(origi
     await publish_workspace(work, {"logo.png": "\0ours"})
     base = origin.push("main", {"logo.png": "\0theirs"})
     await work.prepare()
-    assert (await work.collect_changes()).findings == {"logo.png": PathProblem.CONFLICT}
+    assert (await work.collect_changes()).problems == {"logo.png": PathProblem.CONFLICT}
 
     await work.prepare()
     run_git_command(work.path, "add", "logo.png")
@@ -149,7 +149,7 @@ async def test_tool_artifact_counts_as_a_change_once_the_profile_allows_its_path
 async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
     work = await origin.open_prepared_workspace()
     write_files(work.path, {".env": "A=1", "out/page.html": ""})
-    assert (await work.collect_changes()).findings
+    assert (await work.collect_changes()).problems
     write_files(work.path, {".gitignore": ".env\nout/\n", "out/wanted.html": ""})
     run_git_command(work.path, "add", "--force", "out/wanted.html")
     await publish_workspace(work)
@@ -164,7 +164,7 @@ async def test_agents_stash_conflict_without_markers_is_detected(origin, committ
     commit_files(work.path, {"a.txt": committed})
     with pytest.raises(AssertionError):
         run_git_command(work.path, "stash", "pop")
-    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.CONFLICT}
+    assert (await work.collect_changes()).problems == {"a.txt": PathProblem.CONFLICT}
 
 
 @pytest.mark.long
@@ -173,7 +173,7 @@ async def test_rename_rename_conflict_is_detected_and_can_be_resolved(origin):
     await publish_workspace(work, {"a.txt": None, "ours.txt": "one\n"})
     origin.push("main", {"a.txt": None, "theirs.txt": "one\n"})
     await work.prepare()
-    assert {*(await work.collect_changes()).findings} == {"ours.txt", "theirs.txt"}
+    assert {*(await work.collect_changes()).problems} == {"ours.txt", "theirs.txt"}
 
     await work.prepare()
     run_git_command(work.path, "add", "theirs.txt")
@@ -196,7 +196,7 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     point_submodule(work.branch, "2")
     point_submodule("main", "3")
     assert await work.prepare() == ("lib",)
-    assert (await work.collect_changes()).findings == {"lib": PathProblem.CONFLICT}
+    assert (await work.collect_changes()).problems == {"lib": PathProblem.CONFLICT}
 
 
 @pytest.mark.slow
@@ -206,4 +206,4 @@ async def test_work_that_merges_the_base_is_checked_without_the_files_of_the_bas
     origin.push("main", {".env": "A=1"})
     await work.prepare()
     write_files(work.path, {"b.txt": UNKNOWN_TOKEN})
-    assert (await work.collect_changes()).findings == {"b.txt": PathProblem.SECRET}
+    assert (await work.collect_changes()).problems == {"b.txt": PathProblem.SECRET}

@@ -8,7 +8,7 @@ import pytest
 from bot.config.variables import NOTIFY_VARIABLE
 from bot.runner.git import check
 from bot.runner.git.branches import list_earlier_branches
-from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings
+from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_path_problems
 from bot.runner.git.clone import PushRejected
 from bot.runner.git.diff import ABSENT_MODE, FileChange
 from bot.runner.git.litter import find_litter
@@ -130,7 +130,9 @@ async def test_all_files_are_checked_except_for_what_was_moved_or_merged_in(monk
 
 
 def test_secret_is_masked_in_the_name_of_a_refused_file_and_in_githubs_refusal():
-    assert describe_findings({f"{KEY}.json": PathProblem.SECRET}, RULES.secrets).startswith("***.json holds a secret")
+    assert describe_path_problems({f"{KEY}.json": PathProblem.SECRET}, RULES.secrets).startswith(
+        "***.json holds a secret"
+    )
     assert PushRejected("", errors=f"remote: found {KEY}").describe_reason(RULES.secrets) == "found ***"
 
 

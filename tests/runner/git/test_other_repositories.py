@@ -64,7 +64,7 @@ async def test_new_path_to_a_sibling_is_refused_unless_allowed_or_known(tmp_path
 
     changes = await work.collect_changes()
 
-    assert changes.findings == (dict.fromkeys(lock_files, PathProblem.SIBLING_PATH) if is_refused else {})
+    assert changes.problems == (dict.fromkeys(lock_files, PathProblem.SIBLING_PATH) if is_refused else {})
 
 
 async def open_workspace_with_submodule(tmp_path):

@@ -88,5 +88,5 @@ async def test_file_content_is_never_committed_in_place_of_lfs_pointer(origin: F
     changes = await work.collect_changes()
 
     assert changes.files == ("art/moved.bin", "art/there.bin")
-    assert changes.findings == {"art/edited.bin": PathProblem.LFS, "art/new.bin": PathProblem.LFS}
+    assert changes.problems == {"art/edited.bin": PathProblem.LFS, "art/new.bin": PathProblem.LFS}
     assert (work.path / "art/edited.bin").read_bytes() == b"new"

@@ -177,7 +177,7 @@ async def test_meant_settings_and_line_ends_are_work_and_are_still_checked_for_s
     write_files(work.path, meant | {"opencode.json": '{\n "$schema": "x",\n "a": 1\n}'})
     changes = await work.collect_changes()
     assert changes.files == tuple(meant)
-    assert changes.findings == {".kilo/kilo.json": PathProblem.SECRET}
+    assert changes.problems == {".kilo/kilo.json": PathProblem.SECRET}
 
 
 @pytest.mark.slow

@@ -94,11 +94,11 @@ async def test_merge_conflicts_are_left_to_agent_and_leftover_markers_are_report
     assert not merely.edited
     theirs = origin.push("main", {"a.txt": "theirs\n"})
     assert await work.prepare() == ("a.txt",)
-    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.MARKERS}
+    assert (await work.collect_changes()).problems == {"a.txt": PathProblem.MARKERS}
     assert await work.prepare() == ("a.txt",)
     write_files(work.path, {"a.txt": "both\n"})
     changes = await work.collect_changes()
-    assert (changes.files, changes.findings, changes.edited) == (("a.txt",), {}, True)
+    assert (changes.files, changes.problems, changes.edited) == (("a.txt",), {}, True)
     await publish_workspace(work)
     assert theirs in origin.history(work.branch)
 
@@ -202,7 +202,7 @@ async def test_runner_never_executes_git_hooks_or_filters_configured_by_agent(or
     async with work.discard_test_writes():
         write_files(work.path, {"nested/n.txt": "3"})
     await work.prepare()
-    assert (await work.collect_changes()).findings == {"nested": PathProblem.NESTED}
+    assert (await work.collect_changes()).problems == {"nested": PathProblem.NESTED}
     shutil.rmtree(nested)
     await publish_workspace(work)
     await work.remove()

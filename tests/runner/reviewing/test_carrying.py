@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewObjection
 from bot.runner.attempt.reviewing.carrying import carry_review_over
 from bot.runner.git.program import Git
 from bot.runner.saved_reviews import SavedReviews
@@ -36,7 +36,7 @@ async def test_review_holds_only_for_the_same_change(tmp_path, start, work, plac
         entries = "".join(f"100644 blob {blob}\t{number}\n" for number, blob in enumerate(blobs))
         return (await git("mktree", stdin=entries)).strip()
 
-    review = ModelReview("judge", findings=tuple(ReviewFinding("", place) for place in ("0:1", "0:3", "0")))
+    review = ModelReview("judge", findings=tuple(ReviewObjection("", place) for place in ("0:1", "0:3", "0")))
     saved = SavedReviews(0, "", review, tree=await write_tree("abXcd"), start=await write_tree("abcd"))
 
     carried = await carry_review_over(git, saved, start=await write_tree(start), tree=await write_tree(work))

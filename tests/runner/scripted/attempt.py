@@ -8,7 +8,7 @@ import pytest
 from msgspec import structs
 
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.record.proof import BrokenFile, FileCheck, FileFault, ModelReview, ReviewFailure, ReviewFinding
+from bot.record.proof import BrokenFile, FileCheck, FileFault, ModelReview, ReviewFailure, ReviewObjection
 from bot.runner.agents import supervise
 from bot.runner.attempt import judge, work_tests
 from bot.runner.attempt.executor import AttemptExecutor
@@ -76,7 +76,7 @@ class ScriptedWorkspace(Workspace):
             files=() if self.commit == "base" else (path,),
             unpublished=(path,) if self.has_unpublished_commit else (),
             edited=self.has_unpublished_commit,
-            findings={path: PathProblem.SECRET} if self.commit == "secret" else {},
+            problems={path: PathProblem.SECRET} if self.commit == "secret" else {},
         )
 
     async def save_intent(self, intent):
@@ -178,7 +178,7 @@ class ScriptedAttempt:
         words = self.reviews.pop(0)
         if words == "fails":
             return ModelReview("judge", ReviewFailure.FAILED)
-        return ModelReview("judge", findings=(ReviewFinding(words),) if words else ())
+        return ModelReview("judge", findings=(ReviewObjection(words),) if words else ())
 
     async def check_work_files(self, parts, job, target):
         """Find a fault in the work `broken`."""

@@ -1,4 +1,4 @@
-"""The data types of ``ecos wazaa``: the description of a set-up, and the findings of the checks."""
+"""The data types of ``ecos wazaa``: the description of a set-up, and the diagnoses of the checks."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -71,7 +71,7 @@ class InspectedSetup:
         return [token.name for token in self.tokens if queue in token.queues]
 
 
-class FindingLevel(StrEnum):
+class DiagnosisLevel(StrEnum):
     WRONG = "wrong"
     WARN = "warn"
     UNCHECKED = "unchecked"
@@ -107,7 +107,7 @@ START_BOT_ADVICE = "Run this on the bot's machine while the bot runs."
 
 
 @dataclass(frozen=True, slots=True)
-class DesignFinding:
+class DesignDiagnosis:
     """One result of a design check of ``ecos wazaa``."""
 
     id: str
@@ -115,19 +115,19 @@ class DesignFinding:
     reason: str
     mend: str = ""
     """The advice on how to fix the problem."""
-    level: FindingLevel = FindingLevel.WARN
+    level: DiagnosisLevel = DiagnosisLevel.WARN
 
     @property
     def rule(self) -> str:
         return self.id.partition(":")[0]
 
     def is_accepted_by(self, name: str) -> bool:
-        """Return whether ``--accept name`` covers this finding, by its rule or its full id. It never covers a
+        """Return whether ``--accept name`` covers this diagnosis, by its rule or its full id. It never covers a
         passed check.
         """
-        return self.level is not FindingLevel.OK and name.casefold() in (self.rule, self.id.casefold())
+        return self.level is not DiagnosisLevel.OK and name.casefold() in (self.rule, self.id.casefold())
 
 
-def report_unchecked(subject: str, reason: str, advice: str = USE_LEDGER_ADVICE) -> DesignFinding:
-    """Return a finding which says that ``subject`` could not be checked, and why."""
-    return DesignFinding(f"unchecked:{subject}", reason, advice, FindingLevel.UNCHECKED)
+def report_unchecked(subject: str, reason: str, advice: str = USE_LEDGER_ADVICE) -> DesignDiagnosis:
+    """Return a diagnosis which says that ``subject`` could not be checked, and why."""
+    return DesignDiagnosis(f"unchecked:{subject}", reason, advice, DiagnosisLevel.UNCHECKED)

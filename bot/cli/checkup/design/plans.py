@@ -4,7 +4,13 @@ from collections.abc import Iterator
 from functools import cache
 
 from bot.basics.vocabulary import IssueId
-from bot.cli.checkup.design.model import START_BOT_ADVICE, DesignFinding, FindingLevel, InspectedSetup, report_unchecked
+from bot.cli.checkup.design.model import (
+    START_BOT_ADVICE,
+    DesignDiagnosis,
+    DiagnosisLevel,
+    InspectedSetup,
+    report_unchecked,
+)
 from bot.record.session import NoteConsistencyStrategy, SessionId
 from bot.state.cycles import find_cycles
 from bot.state.feature_tables.sessions import LIMIT_WARNING_FRACTION, MAX_LOGGED_NOTES, SESSIONS, SessionRecord
@@ -14,7 +20,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.work.status import build_work_for_readers
 
 
-def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignFinding]:
+def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     """Report each cycle of blockers and parts that makes a master issue wait for itself."""
     state = setup.state
     plans = find_master_issues(setup.state)
@@ -28,16 +34,16 @@ def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignFinding]:
         yield report_unchecked("circles", reason, "`ecos doctor` says why.")
     for path in find_cycles(plans, cache(build_work_for_readers(state, None).list_awaited_items)):
         if names := sorted(_format_item(item, state) for item in plans.intersection(path)):
-            yield DesignFinding(
+            yield DesignDiagnosis(
                 f"circle:{'+'.join(names)}",
                 "Each of these waits for the next, as a blocker or as a part, so none can finish first: "
                 f"{' → '.join(_format_item(item, state) for item in path)}.",
                 "Remove one link with `/ecos unlink`, or let it point at the one part that is needed.",
-                FindingLevel.WRONG,
+                DiagnosisLevel.WRONG,
             )
 
 
-def check_sessions(setup: InspectedSetup) -> Iterator[DesignFinding]:
+def check_sessions(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     if not setup.ledger:
         yield report_unchecked("sessions", "Sessions are in the ledger.")
     for name, session in sorted(SESSIONS.of(setup.state).items()):
@@ -63,11 +69,11 @@ def list_sessions_that_can_diverge(setup: InspectedSetup) -> list[SessionId]:
     )
 
 
-def _check_session(name: SessionId, session: SessionRecord, setup: InspectedSetup) -> Iterator[DesignFinding]:
+def _check_session(name: SessionId, session: SessionRecord, setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     """Warn if a session has too few copies, is strong and nearly full, or is eventual although several decide in it."""
     subject = f"The session of {_format_item(session.item, setup.state)}"
     if session.replicas > setup.acting_member_count:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"session-copies:{name}",
             f"{subject} asked for {session.replicas} copies, and has {setup.acting_member_count}.",
             f"Run {session.replicas} members, or close it and create one without --replicas.",
@@ -76,14 +82,14 @@ def _check_session(name: SessionId, session: SessionRecord, setup: InspectedSetu
         session.strategy is NoteConsistencyStrategy.STRONG
         and len(session.logged) >= LIMIT_WARNING_FRACTION * MAX_LOGGED_NOTES
     ):
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"session-strong:{name}",
             f"{subject} is strong, which suits few notes. "
             f"It has {len(session.logged):,} of at most {MAX_LOGGED_NOTES:,}.",
             "Close it, and create one with --sync-strategy eventual-consistency.",
         )
     if len(writers := setup.deciders.get(name, ())) > 1:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"session-eventual:{name}",
             f"{subject} is eventually consistent, but {', '.join(sorted(writers))} take tasks or decide in it. "
             "At replicas that are cut off, two can take the same task or decide differently without noticing.",

@@ -8,8 +8,8 @@ from math import ceil
 from bot.basics.vocabulary import CheckLevel
 from bot.cli.checkup.design.model import (
     START_BOT_ADVICE,
-    DesignFinding,
-    FindingLevel,
+    DesignDiagnosis,
+    DiagnosisLevel,
     GroupLayout,
     InspectedSetup,
     report_unchecked,
@@ -28,7 +28,7 @@ _ONE_PARTY_ADVICE = (
 )
 
 
-def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
+def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     """Report how many members may fail, and what reduces that number, such as shared machines or members that
     are down.
     """
@@ -38,7 +38,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
             reason = "There is no ledger and no file of a group, so one process is assumed."
             yield report_unchecked("group", reason, _NAME_GROUP_FOLDER_ADVICE)
         reason = "One process survives no failure. After a restart it asks GitHub for what it missed."
-        yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
+        yield DesignDiagnosis("tolerance", reason, level=DiagnosisLevel.OK)
         yield from _check_gate_without_spare(setup.state)
     elif group.engine is None:
         reason = "The ledger does not say whether the group uses Raft or etcd."
@@ -54,7 +54,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
             f"With {'etcd' if etcd else 'Raft'}, {size - needed} of {size} members may fail "
             f"({', '.join(group.machines)})."
         )
-        yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
+        yield DesignDiagnosis("tolerance", reason, level=DiagnosisLevel.OK)
         yield from _check_etcd_endpoints(group) if etcd else _check_even_member_count(size)
         yield from _check_shared_machines(group, size - needed)
         yield from _check_members_down(group, needed)
@@ -62,7 +62,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignFinding]:
             yield from _check_gate_without_spare(setup.state)
 
 
-def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
+def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignDiagnosis]:
     if not (size := len(group.machines)):
         yield report_unchecked(
             "group", "The ledger does not list the replicas of a PBFT group.", _NAME_GROUP_FOLDER_ADVICE
@@ -73,10 +73,10 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
         f"and {compute_max_faulty(size)} may lie "
         f"({', '.join(group.machines)}). Nothing is written while the executor is down."
     )
-    yield DesignFinding("tolerance", reason, level=FindingLevel.OK)
+    yield DesignDiagnosis("tolerance", reason, level=DiagnosisLevel.OK)
     yield from _check_shared_machines(group, size - compute_quorum_size(size))
     if replicas_beside_executor := [name for name, host in group.machines.items() if host == group.executor]:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"shared-machine:{_EXECUTOR}",
             f"The executor shares its machine with {', '.join(replicas_beside_executor)}. "
             "Whoever controls it has the App's key.",
@@ -84,21 +84,21 @@ def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignFinding]:
         )
     if group.voting is not None and _EXECUTOR not in group.voting:
         reason = "The executor is down, so nothing is written."
-        yield DesignFinding(f"member-down:{_EXECUTOR}", reason, "Start it.", FindingLevel.WRONG)
+        yield DesignDiagnosis(f"member-down:{_EXECUTOR}", reason, "Start it.", DiagnosisLevel.WRONG)
     yield from _check_members_down(group, compute_quorum_size(size), "Start it.")
     for name in group.liars:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"member-lied:{name}",
             f"{name} signed two votes that contradict each other.",
             "Replace it. `ecos group status` shows the proof.",
-            FindingLevel.WRONG,
+            DiagnosisLevel.WRONG,
         )
 
 
-def _check_even_member_count(size: int) -> Iterator[DesignFinding]:
+def _check_even_member_count(size: int) -> Iterator[DesignDiagnosis]:
     """Warn of an even number of Raft members, which survives no more failures than one member fewer."""
     if size % 2 == 0:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"even-members:{size}",
             f"{size} members survive no more failures than {size - 1}, since a majority is {size // 2 + 1}. "
             "One of them is wasted.",
@@ -106,7 +106,7 @@ def _check_even_member_count(size: int) -> Iterator[DesignFinding]:
         )
 
 
-def _check_etcd_endpoints(group: GroupLayout) -> Iterator[DesignFinding]:
+def _check_etcd_endpoints(group: GroupLayout) -> Iterator[DesignDiagnosis]:
     yield report_unchecked(
         "etcd",
         "The group also needs a majority of etcd's nodes, which were not counted.",
@@ -115,14 +115,14 @@ def _check_etcd_endpoints(group: GroupLayout) -> Iterator[DesignFinding]:
     if not group.endpoints:
         yield report_unchecked("endpoints", "The addresses of etcd are not known.", _NAME_GROUP_FOLDER_ADVICE)
     elif len({*group.endpoints}) == 1:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             "one-endpoint",
             "The group knows one address of etcd, and stops when that one fails.",
             "List all nodes under `endpoints` in each member's file.",
         )
 
 
-def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignFinding]:
+def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignDiagnosis]:
     """Warn of each machine that runs several members. ``spare`` is the number of members that may fail."""
     if unknown := [name for name, host in group.machines.items() if host is None]:
         yield report_unchecked("machines", f"`listen` names no machine for {', '.join(unknown)}.")
@@ -132,7 +132,7 @@ def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignFin
     for host in (host for host, count in hosts if count > 1):
         names = ", ".join(name for name, member_host in group.machines.items() if member_host == host)
         effect = f"Only {survived} of the {len(sizes)} machines may fail."
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"shared-machine:{host}",
             f"{names} run on {host} and fail with it. "
             + (effect if survived else "The loss of one machine can stop the group."),
@@ -142,7 +142,7 @@ def _check_shared_machines(group: GroupLayout, spare: int) -> Iterator[DesignFin
 
 def _check_members_down(
     group: GroupLayout, needed: int, advice: str = "Start it, or remove it."
-) -> Iterator[DesignFinding]:
+) -> Iterator[DesignDiagnosis]:
     """Report each member that is down. That is an error if fewer than ``needed`` members are up."""
     if group.voting is None:
         yield report_unchecked("members", "No running member said who is up.", START_BOT_ADVICE)
@@ -150,27 +150,27 @@ def _check_members_down(
     spare = len(group.voting & group.machines.keys()) - needed
     effect = f"{spare or 'No'} more may fail." if spare >= 0 else "Too few are up to decide anything."
     for name in sorted(group.machines.keys() - group.voting):
-        yield DesignFinding(
+        yield DesignDiagnosis(
             f"member-down:{name}",
             f"{name} is down or still joins. {effect}",
             f"{advice} `ecos group status` says more.",
-            FindingLevel.WARN if spare >= 0 else FindingLevel.WRONG,
+            DiagnosisLevel.WARN if spare >= 0 else DiagnosisLevel.WRONG,
         )
 
 
-def _check_gate_without_spare(state: State, advice: str = _THREE_MEMBERS_ADVICE) -> Iterator[DesignFinding]:
+def _check_gate_without_spare(state: State, advice: str = _THREE_MEMBERS_ADVICE) -> Iterator[DesignDiagnosis]:
     """Warn if ``checks: gate`` is in use. Call this only for a set-up that a single failure stops."""
     checks = state.policy.checks
     levels: set[CheckLevel | None] = {get_check_level(state, repo) for repo in state.repositories}
     if CheckLevel.GATE in (levels or {checks.default, *dict(checks.named).values()}):
-        yield DesignFinding(
+        yield DesignDiagnosis(
             "gate-without-spare",
             "`checks: gate` is set, and one failure stops ecos. Where its check is required, nobody can merge then.",
             advice,
         )
 
 
-def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
+def check_trust(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     """Report if parties that do not trust each other run the members, or may do so, beyond what the group tolerates."""
     if setup.group is not None and setup.group.engine == "pbft":
         yield _check_pbft_trust(len(setup.group.machines), setup.parties)
@@ -178,7 +178,7 @@ def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
     risk = "Each member has the App's key and the whole log, and the others believe what it says."
     if setup.parties is not None and setup.parties > 1:
         reason = f"{setup.parties} parties that do not trust each other run ecos. {risk}"
-        yield DesignFinding("distrust:parties", reason, _ONE_PARTY_ADVICE, FindingLevel.WRONG)
+        yield DesignDiagnosis("distrust:parties", reason, _ONE_PARTY_ADVICE, DiagnosisLevel.WRONG)
     if setup.parties is not None or setup.group is None or setup.acting_member_count == 1:
         return
     hosts = {*setup.group.machines.values()}
@@ -186,7 +186,7 @@ def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
     if len(hosts) == 1 and None not in hosts:
         return
     if len(sides) > 1:
-        yield DesignFinding(
+        yield DesignDiagnosis(
             "distrust:owners",
             f"The group serves owners that no `trust` connects ({'; '.join(sides)}), "
             f"so different parties may run its members. {risk}",
@@ -197,17 +197,17 @@ def check_trust(setup: InspectedSetup) -> Iterator[DesignFinding]:
         yield report_unchecked("parties", "No setting says who runs the members.", advice)
 
 
-def _check_pbft_trust(size: int, parties: int | None) -> DesignFinding:
+def _check_pbft_trust(size: int, parties: int | None) -> DesignDiagnosis:
     """Check that, with the replicas spread evenly over ``parties``, no party runs more of them than may lie."""
     if parties is None or parties == 1 or not size or ceil(size / parties) <= compute_max_faulty(size):
         reason = "With PBFT, only the executor has the App's key. Whoever runs it is trusted."
-        return DesignFinding("trust", reason, level=FindingLevel.OK)
-    return DesignFinding(
+        return DesignDiagnosis("trust", reason, level=DiagnosisLevel.OK)
+    return DesignDiagnosis(
         "distrust:parties",
         f"One of {parties} parties runs at least {ceil(size / parties)} of the {size} replicas, "
         f"and only {compute_max_faulty(size)} may lie.",
         "Let four or more parties run the replicas, each fewer than a third of them.",
-        FindingLevel.WRONG,
+        DiagnosisLevel.WRONG,
     )
 
 

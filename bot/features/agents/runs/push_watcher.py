@@ -21,7 +21,7 @@ from bot.state.model import State
 RETRY_DELAY = Duration(15_000)
 """The wait before GitHub is asked again about a pull request that it did not show."""
 
-_Finding = AnnouncedPushFound | PushedWorkFound | PushAbandoned
+_Observation = AnnouncedPushFound | PushedWorkFound | PushAbandoned
 _DueRead = tuple[IssueId, PendingPush, IssueId, str]
 """An issue and its push, with the pull request in which to look for it, and the head of that."""
 
@@ -96,12 +96,12 @@ class PushWatcher(FeatureWorker):
         call = build_containment_call(repository.installation, repository.snapshot.name, head, commit)
         return read_containment(await self._context.send(call))
 
-    async def _propose(self, finding: _Finding) -> None:
+    async def _propose(self, observation: _Observation) -> None:
         context = self._context
-        if finding in context.inbounds.values():  # It may be parked.
+        if observation in context.inbounds.values():  # It may be parked.
             return
-        cause = f"push:{finding.item.repo}/{finding.item.number}@{context.state.applied_index}"
-        await context.propose(Received(finding), cause)
+        cause = f"push:{observation.item.repo}/{observation.item.number}@{context.state.applied_index}"
+        await context.propose(Received(observation), cause)
         await context.wait_for_decision(cause)
 
 

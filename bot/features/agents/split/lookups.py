@@ -265,11 +265,11 @@ class SplitLookups(TextTrustChecker):
         await self._fetch_named_items(brief)  # After a restart, this tells which diffs the crew has seen.
         texts = (brief.text, *(comment.text for comment in discussion.comments))
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
-        findings = verify.LookupFindings(
+        lookup_results = verify.LookupResults(
             repos_without_issues=frozenset(self._repos_without_issues),
             quotes_private_code=self.code_tools.make_leak_check(brief, is_record_complete=self._knows_all_files_read),
         )
-        check = partial(verify.verify_proposal, findings=findings)
+        check = partial(verify.verify_proposal, lookup_results=lookup_results)
         return await self._context.run_in_thread(partial(check, marked_proposal, brief, self._build_audience()))
 
     def describe_unseen_sources(self, brief: Brief) -> list[Markdown]:

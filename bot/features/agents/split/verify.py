@@ -61,7 +61,7 @@ _LIST_ITEM = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE
 
 
 @dataclass(frozen=True, slots=True)
-class LookupFindings:
+class LookupResults:
     """What the planner's lookups have found out that the state does not know."""
 
     repos_without_issues: frozenset[RepoId] = frozenset()
@@ -76,14 +76,14 @@ def verify_proposal(
     audience: Audience,
     *,
     by_model: bool = True,
-    findings: LookupFindings | None = None,
+    lookup_results: LookupResults | None = None,
 ) -> VerifiedProposal:
     """Verify ``proposal``, drop its flawed issues, and return the others in dependency order with the problems found.
 
     If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
     existing work. A manual step never needs a quote or criteria.
     """
-    verifier = _ProposalVerifier(proposal, brief, audience, by_model, findings or LookupFindings())
+    verifier = _ProposalVerifier(proposal, brief, audience, by_model, lookup_results or LookupResults())
     valid_issues = dict[str, CheckedIssue]()
     problems = list[ProposalProblem]()
     key_counts = Counter(issue.key for issue in proposal.issues)
@@ -136,9 +136,9 @@ class _ProposalVerifier:
     """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
 
     def __init__(
-        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool, findings: LookupFindings
+        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool, lookup_results: LookupResults
     ) -> None:
-        self._text_checker = TextChecker(brief, audience, findings.quotes_private_code, by_model=by_model)
+        self._text_checker = TextChecker(brief, audience, lookup_results.quotes_private_code, by_model=by_model)
         self._brief = brief
         self._audience = audience
         self._by_model = by_model
@@ -147,7 +147,9 @@ class _ProposalVerifier:
             issue.key: resolve_repository_field(issue.repository, audience) for issue in proposal.issues
         }
         chosen = list_chosen_repositories(brief, audience)
-        self._destinations = {*list_destination_repos(brief.target, audience, chosen)} - findings.repos_without_issues
+        self._destinations = {
+            *list_destination_repos(brief.target, audience, chosen)
+        } - lookup_results.repos_without_issues
         self._plan_lines = read_whole_plan(brief.target, audience).lines
         self._quotable_words = normalize_to_words(join_quotable_texts(brief))
 

@@ -6,7 +6,7 @@ from itertools import chain
 
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import Brief
-from bot.crews.findings import counts_as_work
+from bot.crews.item_results import counts_as_work
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue

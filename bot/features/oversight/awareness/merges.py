@@ -48,7 +48,7 @@ def describe_half_merge(half: HalfMerge, next_step: Markdown, audience: Audience
     texts = TEXTS[language]
     landings = LANDINGS.of(audience.state)
     merged = (
-        texts.merged_as(item=audience.render_item_link(pull), commit=landings[pull].findings.commit[:7])
+        texts.merged_as(item=audience.render_item_link(pull), commit=landings[pull].observation.commit[:7])
         for pull in half.merged
     )
     stopped = []

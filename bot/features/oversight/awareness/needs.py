@@ -192,7 +192,7 @@ def _build_page_url(path: str, live: LiveFacts) -> str:
 def _list_merge_needs(audience: Audience, live: LiveFacts, within: Collection[IssueId] | None) -> Iterator[Entry]:
     """Yield an entry for each default branch that a merge has harmed, and for each half-merged plan."""
     for pull, landing in find_harmful_landings(audience, within):
-        is_red = landing.findings.health is BranchHealth.RED
+        is_red = landing.observation.health is BranchHealth.RED
         rule = NeedKind.BRANCH_RED if is_red else NeedKind.BRANCH_UNTESTED
         yield Entry(_build_entry_key(rule, pull), rule, pull, landing.at)
     for half in find_half_merges(audience, within):

@@ -1,4 +1,4 @@
-"""Defines the findings of the awareness rules, and the table of the rules that people have silenced.
+"""Defines the signals of the awareness rules, and the table of the rules that people have silenced.
 
 ``features/oversight/awareness`` writes that table.
 """
@@ -52,7 +52,7 @@ BLOCKING_CONCERNS = frozenset(
 )
 """The rules that report work which stops until a person acts.
 
-The findings of the other rules are only reminders.
+The signals of the other rules are only reminders.
 """
 
 FIGURE_NAMES = {
@@ -85,7 +85,7 @@ Where a sentence lists items, the first figure is the number of these items.
 
 @dataclass(frozen=True, slots=True)
 class AwarenessSignal:
-    """A finding of an awareness rule: ``rule`` applies to ``item``."""
+    """A result of an awareness rule: ``rule`` applies to ``item``."""
 
     rule: AwarenessRuleId
     item: IssueId
@@ -94,9 +94,9 @@ class AwarenessSignal:
     evidence: tuple[IssueId, ...] = ()
     """The items because of which the rule applies."""
     figures: tuple[int, ...] = ()
-    """The numbers that appear in the sentence about this finding."""
+    """The numbers that appear in the sentence about this signal."""
     weight: int = 1
-    """The number of open items that the finding affects."""
+    """The number of open items that the signal affects."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,27 +2,27 @@
 
 from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 
 _FORBIDDING_RULE_TYPES = ("update", "lock_branch", "merge_queue", "required_deployments")
 """The rules that a pull request does not meet just by passing its checks."""
 
 
-async def check_branch_rules(remote: RemoteRepository) -> list[PreflightFinding]:
+async def check_branch_rules(remote: RemoteRepository) -> list[PreflightObstacle]:
     """Return the rules that would stop a merge into the default branch. Raises Outage."""
     name = str(remote.name)
     settings = await remote.fetch_merge_settings()
     rules = await remote.fetch_rules_if_protected(settings.default_branch)
     rule_types = {rule.type for rule in rules}
-    findings = [
-        PreflightFinding(Problem.FORBIDDING_RULE, name, rule_type)
+    obstacles = [
+        PreflightObstacle(Problem.FORBIDDING_RULE, name, rule_type)
         for rule_type in _FORBIDDING_RULE_TYPES
         if rule_type in rule_types
     ]
     if any(rule.parameters and rule.parameters.needs_approval for rule in rules):
-        findings.append(PreflightFinding(Problem.REVIEW_REQUIRED, name))
+        obstacles.append(PreflightObstacle(Problem.REVIEW_REQUIRED, name))
     if "required_signatures" in rule_types:
-        findings.append(PreflightFinding(Problem.SIGNATURES_REQUIRED, name))
+        obstacles.append(PreflightObstacle(Problem.SIGNATURES_REQUIRED, name))
     if not list_merge_methods(settings, rules):
-        findings.append(PreflightFinding(Problem.NO_MERGE_METHOD, name))
-    return findings
+        obstacles.append(PreflightObstacle(Problem.NO_MERGE_METHOD, name))
+    return obstacles

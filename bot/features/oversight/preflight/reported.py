@@ -41,11 +41,11 @@ def select_rows(report: MachineReport, job_input: MachineCheckInput, agent: str 
     A runner with a token speaks only for its ``agent``, whatever it calls its profile.
     """
     names = job_input.repositories
-    findings = (
-        finding
-        for finding in report.findings
-        if finding.problem in _MACHINE_PROBLEMS
-        or (finding.problem in _REPOSITORY_PROBLEMS and finding.subject in names)
+    obstacles = (
+        obstacle
+        for obstacle in report.findings
+        if obstacle.problem in _MACHINE_PROBLEMS
+        or (obstacle.problem in _REPOSITORY_PROBLEMS and obstacle.subject in names)
     )
     return MachineReport(
         commands=tuple(
@@ -53,7 +53,7 @@ def select_rows(report: MachineReport, job_input: MachineCheckInput, agent: str 
             for row in report.commands
             if row.repository in names
         ),
-        findings=tuple(findings),
+        findings=tuple(obstacles),
         reviewers=tuple(replace(row, profile=agent or row.profile) for row in report.reviewers),
         bases=tuple(
             replace(base, test=replace(base.test, profile=agent or base.test.profile))

@@ -1,7 +1,7 @@
 """Defines what a server tells ``ecos doctor`` about its runners, its planner and its right to merge."""
 
 from bot.basics.frozen import dataclass
-from bot.runner_api.preflight import PreflightFinding
+from bot.runner_api.preflight import PreflightObstacle
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -26,5 +26,5 @@ class RunnerSetup:
 class ServerReport:
     runners: RunnerSetup | None
     """None unless a runner is connected, or is meant to be always there."""
-    missing_permissions: tuple[PreflightFinding, ...]
+    missing_permissions: tuple[PreflightObstacle, ...]
     """What the App lacks although merging is on."""

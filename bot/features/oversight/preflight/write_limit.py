@@ -1,6 +1,6 @@
 """Estimates for how long GitHub's limit on writes will hold a plan back. Pure."""
 
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 
 WRITES_PER_ISSUE = 3
 """The writes that count against that limit: the issue, its pull request and the merge."""
@@ -8,7 +8,7 @@ WRITES_PER_HOUR = 400
 """The part of GitHub's 500 that ecos uses with a person's token."""
 
 
-def check_write_limit(issue_count: int) -> list[PreflightFinding]:
+def check_write_limit(issue_count: int) -> list[PreflightObstacle]:
     writes = issue_count * WRITES_PER_ISSUE
     hours = (writes - 1) // WRITES_PER_HOUR
-    return [PreflightFinding(Problem.WRITE_LIMIT, str(writes), str(60 * hours))] if hours > 0 else []
+    return [PreflightObstacle(Problem.WRITE_LIMIT, str(writes), str(60 * hours))] if hours > 0 else []

@@ -63,7 +63,7 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.findings.finding import Finding
 from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import DependencyFinding
+from bot.orchestrator.say.dependency_report import DependencyEntry
 from bot.orchestrator.say.merge_sequence import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES
@@ -292,7 +292,7 @@ def _describe_pin_commit(result: CommitResult) -> PinCommit:
     )
 
 
-def _describe_dependency(dependency: DependencyFinding, audience: Audience) -> AwaitedItem:
+def _describe_dependency(dependency: DependencyEntry, audience: Audience) -> AwaitedItem:
     closers = sorted(audience.work.get_neighbours(dependency.item).closed_by)
     return AwaitedItem(
         item=name_item(dependency.item, audience),

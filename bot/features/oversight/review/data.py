@@ -11,7 +11,7 @@ from bot.basics.vocabulary import PinStage
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.agents.runs.turns.texts import TurnDescription
 from bot.features.agents.split.wishes.texts import WishRow
-from bot.features.pulls.merging.request.arguments import CheckSummary, PinFinding
+from bot.features.pulls.merging.request.arguments import CheckSummary, PinSideEffect
 from bot.findings.command_results import CommandResults
 from bot.findings.kinds import FindingKind
 from bot.findings.remark import Remark
@@ -95,7 +95,7 @@ class MergeProgress:
 class PinProgress:
     stage: PinStage
     words: str
-    findings: tuple[PinFinding, ...] = ()
+    findings: tuple[PinSideEffect, ...] = ()
     """What the move does besides moving the pins."""
     changes: tuple[PackageChange, ...] = ()
     """The packages of ``findings``, as data."""

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import PinProgress
 from bot.features.pulls.checks.rendering import find_head_commit
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MergeStage, PinnedPull, find_merge_request
@@ -27,11 +27,11 @@ def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -
         sentences = f"{audience.render_short_name(pull)} {words}"
     else:
         sentences = announce_pins(pinned, reader)
-    findings = list_pin_findings(pinned, reader, in_full=True)
+    side_effects = list_pin_side_effects(pinned, reader, in_full=True)
     return PinProgress(
         stage=stage,
         words=strip_markdown(sentences),
-        findings=tuple(replace(finding, words=strip_markdown(finding.words)) for finding in findings),
+        findings=tuple(replace(side_effect, words=strip_markdown(side_effect.words)) for side_effect in side_effects),
         changes=pinned.rehearsal.changes if pinned.rehearsal and reader.may_see_names(pull) else (),
     )
 

@@ -21,8 +21,8 @@ from bot.features.plans.drafts.watchers.section_updater import SectionUpdater
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.plans.drafts.write import MAINTAINED_ASPECTS, WRITES
 from bot.features.plans.drafts.writers import draft_runner, earlier_answer, theory_runner
-from bot.features.plans.drafts.writers.findings_writer import FindingsWriter
 from bot.features.plans.drafts.writers.papers_writer import PapersWriter
+from bot.features.plans.drafts.writers.session_notes_writer import SessionNotesWriter
 from bot.orchestrator.feature import Extension, Feature
 
 DRAFTS = Feature(
@@ -54,7 +54,7 @@ DRAFTS = Feature(
     workers=(
         draft_runner.DraftRunner,
         theory_runner.TheoryRunner,
-        FindingsWriter,
+        SessionNotesWriter,
         PapersWriter,
         ProposalWatcher,
         SectionUpdater,

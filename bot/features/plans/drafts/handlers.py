@@ -27,7 +27,7 @@ from bot.features.plans.drafts.messages import (
     DraftingConfirmed,
     DraftSettled,
     DraftsShown,
-    NoFindings,
+    NoSessionNotes,
     TogetherNeedsSplit,
 )
 from bot.features.plans.drafts.purposes import get_purpose_definition
@@ -122,7 +122,7 @@ def handle_docs(
         facts = (AutoUpdateStopped(item, command.purpose, by),) if had_auto_update else ()
         return CommandAnswer(AutoUpdateEnded(item, news=had_auto_update), facts)
     if definition.shows_session_notes and not list_item_sessions(item, situation.known):
-        return CommandAnswer(NoFindings())
+        return CommandAnswer(NoSessionNotes())
     open_ids = [*list_open_drafts(item, situation.known, command.purpose)]
     if speaker.was_answered:
         return _end_superseded_drafts(open_ids, speaker, situation)

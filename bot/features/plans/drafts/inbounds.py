@@ -111,7 +111,7 @@ class DraftJudged(FeatureInbound):
 
 
 @kind("findings-due")
-class FindingsDue(FeatureInbound):
+class SessionNotesDue(FeatureInbound):
     """Reports that a session of ``item`` is closed, so its findings can be proposed."""
 
     item: IssueId
@@ -175,4 +175,4 @@ InboundAboutDraft = (
     | ProposalFoundClosed
 )
 """The inbounds that concern one existing draft."""
-DraftInbound = InboundAboutDraft | SectionDue | FindingsDue | MastersSeen
+DraftInbound = InboundAboutDraft | SectionDue | SessionNotesDue | MastersSeen

@@ -21,11 +21,11 @@ from bot.features.plans.drafts.inbounds import (
     DraftJudged,
     DraftLapsed,
     DraftOutdated,
-    FindingsDue,
     MastersSeen,
     NotesRead,
     ProposalFoundClosed,
     SectionDue,
+    SessionNotesDue,
 )
 from bot.features.plans.drafts.proposal_closing import ProposalClosed
 from bot.features.plans.drafts.purposes import get_purpose_definition
@@ -58,11 +58,11 @@ def _describe_proposal_found_closed(inbound: ProposalFoundClosed, log: LogFormat
     return f"the proposal of draft {inbound.draft} of {log.format_item(inbound.item)} says that it has ended"
 
 
-def _describe_findings_inbound(inbound: FindingsDue | NotesRead | DraftOutdated, log: LogFormatter) -> str:
+def _describe_notes_inbound(inbound: SessionNotesDue | NotesRead | DraftOutdated, log: LogFormatter) -> str:
     """Describe an inbound about the findings of sessions, or about an outdated quotation, for `ecos why`."""
     item_name = log.format_item(inbound.item)
     match inbound:
-        case FindingsDue():
+        case SessionNotesDue():
             return f"a closed session of {item_name} waits for its draft"
         case NotesRead(draft, _, body):
             return f"draft {draft} of {item_name}: the sessions have {'new' if body else 'no new'} findings"
@@ -145,9 +145,9 @@ LOG_DESCRIPTIONS = (
     LogDescription(DraftLapsed, _describe_draft_inbound),
     LogDescription(ProposalFoundClosed, _describe_proposal_found_closed),
     LogDescription(SectionDue, _describe_draft_inbound),
-    LogDescription(FindingsDue, _describe_findings_inbound),
-    LogDescription(NotesRead, _describe_findings_inbound),
-    LogDescription(DraftOutdated, _describe_findings_inbound),
+    LogDescription(SessionNotesDue, _describe_notes_inbound),
+    LogDescription(NotesRead, _describe_notes_inbound),
+    LogDescription(DraftOutdated, _describe_notes_inbound),
     LogDescription(
         MastersSeen, lambda seen, log: f"the master issues linked to {log.format_item(seen.item)} were compared"
     ),

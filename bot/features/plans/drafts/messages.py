@@ -121,7 +121,7 @@ class NoBibliography(Message):
 
 
 @kind("no-findings")
-class NoFindings(Message):
+class NoSessionNotes(Message):
     """Says that the sessions have no new findings to propose."""
 
     unheard: int = 0

@@ -62,9 +62,7 @@ def get_purpose_definition(purpose: DraftPurpose) -> PurposeDefinition:
 
 SECTION_DEFINITIONS = (
     PurposeDefinition(DraftPurpose.LINK_THEORY, stamps.is_link_theory_stale, "section", allows_auto_update=True),
-    PurposeDefinition(
-        DraftPurpose.FINDINGS, session_quotes.is_findings_draft_stale, "findings", shows_session_notes=True
-    ),
+    PurposeDefinition(DraftPurpose.FINDINGS, session_quotes.is_notes_draft_stale, "findings", shows_session_notes=True),
     PurposeDefinition(DraftPurpose.UPDATES, stamps.has_other_cited_item_changed, "updates"),
     PurposeDefinition(DraftPurpose.SUMMARY, stamps.has_cited_item_changed, "summary"),
     PurposeDefinition(DraftPurpose.CHANGELOG, stamps.has_cited_item_changed, "changelog"),

@@ -27,12 +27,12 @@ from bot.features.plans.drafts.inbounds import (
     DraftJudged,
     DraftLapsed,
     DraftOutdated,
-    FindingsDue,
     InboundAboutDraft,
     MastersSeen,
     NotesRead,
     ProposalFoundClosed,
     SectionDue,
+    SessionNotesDue,
 )
 from bot.features.plans.drafts.messages import (
     AutoUpdateEnded,
@@ -40,7 +40,7 @@ from bot.features.plans.drafts.messages import (
     DraftProposed,
     DraftSettled,
     NoBibliography,
-    NoFindings,
+    NoSessionNotes,
     WishNeedsModel,
 )
 from bot.features.plans.drafts.proposal_editing import EditProposal
@@ -87,8 +87,8 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
         draft = OPEN_DRAFTS.of(situation.known).get(inbound.draft)
         return EMPTY_DECISION if draft is None else _decide_without_repeating_answer(inbound, draft, situation)
     match inbound:
-        case FindingsDue(item):
-            return _request_findings_draft(item, situation)
+        case SessionNotesDue(item):
+            return _request_notes_draft(item, situation)
         case MastersSeen():
             return _decide_masters_seen(inbound, situation)
         case SectionDue(item):
@@ -126,7 +126,7 @@ def _decide_for_open_draft(inbound: InboundAboutDraft, draft: Draft, situation: 
         case CrewReported():
             return EMPTY_DECISION if draft.body is not None else _decide_crew_report(inbound, draft, situation)
         case NotesRead():
-            return EMPTY_DECISION if draft.body is not None else _propose_findings(inbound, draft, situation)
+            return EMPTY_DECISION if draft.body is not None else _propose_notes(inbound, draft, situation)
         case BibliographyPapersChecked():
             return EMPTY_DECISION if draft.body is not None else _propose_bibliography(inbound, draft, situation)
         case DraftOutdated():
@@ -251,7 +251,7 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
     return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _request_findings_draft(item: IssueId, situation: Situation) -> Decision:
+def _request_notes_draft(item: IssueId, situation: Situation) -> Decision:
     """Request a draft of the findings of the closed sessions of ``item``, unless another draft is open."""
     waiting_sessions = list_sessions_awaiting_draft(item, situation.known)
     if not waiting_sessions or any(list_open_drafts(item, situation.known)):
@@ -262,7 +262,7 @@ def _request_findings_draft(item: IssueId, situation: Situation) -> Decision:
     return Decision((DraftAsked(draft_id, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),))
 
 
-def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> Decision:
+def _propose_notes(report: NotesRead, draft: Draft, situation: Situation) -> Decision:
     """Propose the findings that were read from the sessions' notes.
 
     If there are none, ecos says so only if somebody asked, or if some may be missing.
@@ -272,7 +272,7 @@ def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> 
     if report.body is None:
         ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY),))
         stays_silent = draft.unasked and not report.unheard
-        return ended if stays_silent else ended + decide_reply(item, NoFindings(report.unheard), situation)
+        return ended if stays_silent else ended + decide_reply(item, NoSessionNotes(report.unheard), situation)
     facts = (
         NotesQuoted(draft_id, report.quotes, report.extends),
         DraftTextRecorded(draft_id, DraftAuthorKind.TEMPLATE, report.body),

@@ -25,7 +25,7 @@ def list_sessions_awaiting_draft(item: IssueId, state: State) -> tuple[SessionId
     )
 
 
-def is_findings_draft_stale(draft: Draft, state: State) -> bool:
+def is_notes_draft_stale(draft: Draft, state: State) -> bool:
     """Return whether something was erased in a session that ``draft`` quotes, or the section that it repeats
     was undone.
     """
@@ -42,11 +42,11 @@ def list_quoted_texts(draft: Draft) -> tuple[TextId, ...]:
 
 
 def are_quotes_outdated(draft: Draft, state: State, get_text: Callable[[TextId], str | None]) -> bool:
-    """Return whether ``draft`` is stale by :func:`is_findings_draft_stale`, or a logged note that it quotes is erased.
+    """Return whether ``draft`` is stale by :func:`is_notes_draft_stale`, or a logged note that it quotes is erased.
 
     The state does not show the erasure of a logged note, so ``get_text`` is asked for each.
     """
-    return is_findings_draft_stale(draft, state) or any(get_text(text) is None for text in list_quoted_texts(draft))
+    return is_notes_draft_stale(draft, state) or any(get_text(text) is None for text in list_quoted_texts(draft))
 
 
 def make_notes_place(draft_id: DraftId, item: IssueId) -> Place:

@@ -15,7 +15,7 @@ from bot.features.plans.drafts.messages import (
     DraftSettled,
     DraftsShown,
     NoBibliography,
-    NoFindings,
+    NoSessionNotes,
     SectionRemoved,
     TogetherNeedsSplit,
 )
@@ -311,7 +311,9 @@ MESSAGE_RENDERERS = (
     MessageRenderer(DraftProposed, _render_proposal),
     MessageRenderer(DraftFailed, _render_draft_failed),
     MessageRenderer(DraftSettled, _render_draft_settled),
-    MessageRenderer(NoFindings, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)),
+    MessageRenderer(
+        NoSessionNotes, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)
+    ),
     MessageRenderer(
         AutoUpdateRefused,
         lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),

@@ -26,7 +26,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import get_link_repos
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import collect_dependency_findings
+from bot.orchestrator.say.dependency_report import build_dependency_report
 from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, RefreshItemAspect
@@ -73,20 +73,20 @@ def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun |
         return None
     pulls = _list_pulls_merging_with_commit(action, commit, state)
     merged_by_queue = pulls if action.aspect == QUEUE_CHECK else ()
-    all_findings = [collect_dependency_findings(pull, audience, merged_by_queue) for pull in pulls]
+    reports = [build_dependency_report(pull, audience, merged_by_queue) for pull in pulls]
     level = get_check_level(state, item.repo)
     own_check = state.written_aspects.get((item, action.aspect))
     stored_run = own_check.details.get(CheckKept) if own_check else None
     is_written = stored_run is not None and stored_run.commit == commit
     is_required = level is CheckLevel.GATE or action.aspect == QUEUE_CHECK
-    if not (is_required or is_written) and all(pull_findings.is_empty for pull_findings in all_findings):
+    if not (is_required or is_written) and all(pull_report.is_empty for pull_report in reports):
         return None
-    run = render_check_run(all_findings, commit, level, audience)
+    run = render_check_run(reports, commit, level, audience)
     hidden = tuple(repo for repo in (own_check.names if own_check else ()) if not audience.can_name_repo(repo))
     newly_hidden = {*hidden}.difference(stored_run.hidden if stored_run else ())
     cleared = str(TEXTS[audience.language].cleared()) if newly_hidden else ""
-    cycle = next((pull_findings.circle for pull_findings in all_findings if pull_findings.circle), ())
-    result = ResultShown(run.conclusion, not all(pull_findings.can_merge for pull_findings in all_findings))
+    cycle = next((pull_report.circle for pull_report in reports if pull_report.circle), ())
+    result = ResultShown(run.conclusion, not all(pull_report.can_merge for pull_report in reports))
     return replace(run, known=stored_run, cleared=cleared, hidden=hidden, details=Details(CycleShown(cycle), result))
 
 

@@ -13,7 +13,7 @@ from bot.features.pulls.checks.messages import NotAPull, UnwaiveConfirmed, Waive
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, CommandSubject, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import list_dependencies
+from bot.orchestrator.say.dependency_report import list_dependencies
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason

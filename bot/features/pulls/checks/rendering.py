@@ -11,7 +11,7 @@ from bot.features.pulls.checks.facts import HEAD_CHECK
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import DependencyFinding, DependencyFindings
+from bot.orchestrator.say.dependency_report import DependencyEntry, DependencyReport
 from bot.orchestrator.say.name_suggestion import suggest_reference
 from bot.orchestrator.say.unresolved import UnresolvedCause, UnresolvedDependency
 from bot.orchestrator.say.wording import format_minute
@@ -49,41 +49,39 @@ Row = TypeVar("Row")
 
 
 def render_check_run(
-    all_findings: Sequence[DependencyFindings], commit: str, level: CheckLevel, audience: Audience
+    reports: Sequence[DependencyReport], commit: str, level: CheckLevel, audience: Audience
 ) -> CheckRun:
     """Render one check run for all pull requests that merge with ``commit``. It passes if each of them may merge."""
     say = TEXTS[audience.language]
-    parts = [_render_pull_summary(findings, audience) for findings in all_findings]
-    if len(all_findings) > 1:
+    parts = [_render_pull_summary(report, audience) for report in reports]
+    if len(reports) > 1:
         parts = [
-            f"{say.pull(name=audience.render_item_link(findings.item))}\n\n{part}"
-            for findings, part in zip(all_findings, parts, strict=True)
+            f"{say.pull(name=audience.render_item_link(report.item))}\n\n{part}"
+            for report, part in zip(reports, parts, strict=True)
         ]
     check_run = CheckRun(
         name=DEPENDENCIES_CHECK_NAME,
         commit=commit,
-        conclusion=_choose_conclusion(all_findings, level),
-        title=_render_title(all_findings, audience),
-        summary="\n\n".join((*parts, *_render_level_note(all_findings, level, say))),
+        conclusion=_choose_conclusion(reports, level),
+        title=_render_title(reports, audience),
+        summary="\n\n".join((*parts, *_render_level_note(reports, level, say))),
         annotations=tuple(
             _build_annotation(reference, audience)
-            for findings in all_findings
-            for reference in findings.unread
-            if reference.origin == Origin(findings.item)
+            for report in reports
+            for reference in report.unread
+            if reference.origin == Origin(report.item)
         ),
-        buttons=tuple(_list_buttons(all_findings, say)),
+        buttons=tuple(_list_buttons(reports, say)),
     )
-    return _convert_to_commit_status(check_run, all_findings, audience) if audience.uses_commit_statuses else check_run
+    return _convert_to_commit_status(check_run, reports, audience) if audience.uses_commit_statuses else check_run
 
 
-def _convert_to_commit_status(
-    check_run: CheckRun, all_findings: Sequence[DependencyFindings], audience: Audience
-) -> CheckRun:
+def _convert_to_commit_status(check_run: CheckRun, reports: Sequence[DependencyReport], audience: Audience) -> CheckRun:
     """Convert ``check_run`` to a commit status, whose single line explains the result.
 
     The status links to the first open dependency, or else to the item whose text needs correcting.
     """
-    waiting = next((pull for pull in all_findings if not pull.can_merge), all_findings[0])
+    waiting = next((pull for pull in reports if not pull.can_merge), reports[0])
     item = waiting.item
     reason = ""
     if waiting.open:
@@ -103,42 +101,40 @@ def _convert_to_commit_status(
     return check_run.convert_to_commit_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
 
 
-def _render_level_note(
-    all_findings: Sequence[DependencyFindings], level: CheckLevel, say: TemplateMacros
-) -> Iterator[str]:
+def _render_level_note(reports: Sequence[DependencyReport], level: CheckLevel, say: TemplateMacros) -> Iterator[str]:
     """Yield a footnote that explains the repository's check level, if a dependency is open."""
-    if not all(findings.can_merge for findings in all_findings):
+    if not all(report.can_merge for report in reports):
         yield f"<sub>{say.level_note(level=level.value)}</sub>"
 
 
-def _choose_conclusion(all_findings: Sequence[DependencyFindings], level: CheckLevel) -> Conclusion:
+def _choose_conclusion(reports: Sequence[DependencyReport], level: CheckLevel) -> Conclusion:
     if level is CheckLevel.OBSERVE:
         return Conclusion.NEUTRAL
-    if all(findings.can_merge for findings in all_findings):
+    if all(report.can_merge for report in reports):
         # Only a runner can clear a pin. Without one, a failure would outlast a person's own move of it.
-        return Conclusion.NEUTRAL if any(findings.may_have_old_pin for findings in all_findings) else Conclusion.SUCCESS
+        return Conclusion.NEUTRAL if any(report.may_have_old_pin for report in reports) else Conclusion.SUCCESS
     return Conclusion.FAILURE if level is CheckLevel.GATE else Conclusion.NEUTRAL
 
 
-def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience) -> str:
+def _render_title(reports: Sequence[DependencyReport], audience: Audience) -> str:
     """Render the title of the check. GitHub shows it as plain text, beside the check's name."""
     say = TEXTS[audience.language]
-    open_items = [dependency.item for findings in all_findings for dependency in findings.open]
+    open_items = [dependency.item for report in reports for dependency in report.open]
     if open_items:
-        are_alternatives = all(dependency.either for findings in all_findings for dependency in findings.open)
+        are_alternatives = all(dependency.either for report in reports for dependency in report.open)
         return str(
             say.waits(name=audience.render_short_name(open_items[0]), more=len(open_items) - 1, choice=are_alternatives)
         )
-    misread_count = sum(len(findings.misread) for findings in all_findings)
+    misread_count = sum(len(report.misread) for report in reports)
     if misread_count:
         return str(say.misread(count=misread_count))
-    waiver = next((findings.waiver for findings in all_findings if findings.relies_on_waiver), None)
+    waiver = next((report.waiver for report in reports if report.relies_on_waiver), None)
     if waiver is not None:
         return str(say.excused(login=waiver.by.login))
-    if any(findings.may_have_old_pin for findings in all_findings):
+    if any(report.may_have_old_pin for report in reports):
         return str(say.old_pin())
-    ready_text = say.free(any=any(findings.done for findings in all_findings))
-    left_open = [issue for findings in all_findings for issue, _ in findings.left_open]
+    ready_text = say.free(any=any(report.done for report in reports))
+    left_open = [issue for report in reports for issue, _ in report.left_open]
     return str(
         say.warns(free=ready_text, name=audience.render_short_name(left_open[0]), more=len(left_open) - 1)
         if left_open
@@ -146,31 +142,31 @@ def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience
     )
 
 
-def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> str:
+def _render_pull_summary(report: DependencyReport, audience: Audience) -> str:
     """Render the part of the check's summary that is about one pull request."""
     say = TEXTS[audience.language]
     parts = (
-        say.old_pin_advice() if findings.may_have_old_pin and findings.can_merge else "",
-        _render_list(say.open_head(), findings.open, lambda row: _render_dependency(row, audience), say),
-        _render_cycle(findings, audience),
+        say.old_pin_advice() if report.may_have_old_pin and report.can_merge else "",
+        _render_list(say.open_head(), report.open, lambda row: _render_dependency(row, audience), say),
+        _render_cycle(report, audience),
         _render_list(
-            say.unread_head(), findings.unread, lambda row: _render_unresolved_row(row, findings.item, audience), say
+            say.unread_head(), report.unread, lambda row: _render_unresolved_row(row, report.item, audience), say
         ),
-        _render_list(say.waived_head(), findings.waived, lambda row: _render_dependency(row, audience), say),
-        _render_waiver(findings, audience),
-        _render_list(say.done_head(), findings.done, lambda row: _render_dependency(row, audience), say),
-        _render_list(say.guessed_head(), findings.guessed, lambda row: _render_guessed_dependency(*row, audience), say),
-        _render_base_pull_hint(findings, audience),
+        _render_list(say.waived_head(), report.waived, lambda row: _render_dependency(row, audience), say),
+        _render_waiver(report, audience),
+        _render_list(say.done_head(), report.done, lambda row: _render_dependency(row, audience), say),
+        _render_list(say.guessed_head(), report.guessed, lambda row: _render_guessed_dependency(*row, audience), say),
+        _render_base_pull_hint(report, audience),
         _render_list(
             say.left_open_head(),
-            findings.left_open,
-            lambda row: _render_issue_left_open(*row, findings.item, audience),
+            report.left_open,
+            lambda row: _render_issue_left_open(*row, report.item, audience),
             say,
         ),
-        say.closed(names=Markdown(", ").join(map(audience.render_item_link, findings.closed[:MAX_LIST_ROWS])))
-        if findings.closed
+        say.closed(names=Markdown(", ").join(map(audience.render_item_link, report.closed[:MAX_LIST_ROWS])))
+        if report.closed
         else "",
-        _render_dependents(findings, audience),
+        _render_dependents(report, audience),
     )
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))
 
@@ -183,7 +179,7 @@ def _render_list(heading: str, rows: Sequence[Row], render_row: Callable[[Row], 
     return "\n".join((heading, "", *lines)) if rows else ""
 
 
-def _render_dependency(dependency: DependencyFinding, audience: Audience) -> str:
+def _render_dependency(dependency: DependencyEntry, audience: Audience) -> str:
     words = audience.words(dependency.proof.words.text) if dependency.proof else None
     quote = words[dependency.proof.words.start : dependency.proof.words.end] if words and dependency.proof else ""
     closes = audience.render_item_link(dependency.closes) if dependency.closes else ""
@@ -212,7 +208,7 @@ def find_head_commit(pull: IssueId, state: State) -> str:
     return state.head_commits.get(pull, stored_run.commit if stored_run else "")
 
 
-def describe_dependency_state(dependency: DependencyFinding, audience: Audience) -> str:
+def describe_dependency_state(dependency: DependencyEntry, audience: Audience) -> str:
     """Return the keyword for the state of ``dependency`` that the templates use, or an empty string if it is unknown.
 
     For a dropped dependency the keyword says why it was dropped. One that is merged only into a side branch
@@ -225,17 +221,17 @@ def describe_dependency_state(dependency: DependencyFinding, audience: Audience)
     return dependency.state.value if dependency.state else ""
 
 
-def _render_cycle(findings: DependencyFindings, audience: Audience) -> str:
-    if findings.circle is None:
+def _render_cycle(report: DependencyReport, audience: Audience) -> str:
+    if report.circle is None:
         return ""
-    names = Markdown(" → ").join(audience.render_item_link(item) for item in findings.circle[:MAX_NAMES_PER_SENTENCE])
+    names = Markdown(" → ").join(audience.render_item_link(item) for item in report.circle[:MAX_NAMES_PER_SENTENCE])
     return str(TEXTS[audience.language].circle(names=names))
 
 
-def _render_waiver(findings: DependencyFindings, audience: Audience) -> str:
+def _render_waiver(report: DependencyReport, audience: Audience) -> str:
     """Render who waived the dependencies that are still open, and why."""
-    waiver = findings.waiver
-    if waiver is None or not findings.relies_on_waiver:
+    waiver = report.waiver
+    if waiver is None or not report.relies_on_waiver:
         return ""
     words = audience.words(waiver.reason.text) if waiver.reason else None
     reason = words[waiver.reason.start : waiver.reason.end] if words and waiver.reason else ""
@@ -249,11 +245,11 @@ def _render_waiver(findings: DependencyFindings, audience: Audience) -> str:
     )
 
 
-def _render_dependents(findings: DependencyFindings, audience: Audience) -> str:
-    if not findings.needed_by:
+def _render_dependents(report: DependencyReport, audience: Audience) -> str:
+    if not report.needed_by:
         return ""
-    names = Markdown(", ").join(map(audience.render_item_link, findings.needed_by[:MAX_NAMES_PER_SENTENCE]))
-    more = max(0, len(findings.needed_by) - MAX_NAMES_PER_SENTENCE)
+    names = Markdown(", ").join(map(audience.render_item_link, report.needed_by[:MAX_NAMES_PER_SENTENCE]))
+    more = max(0, len(report.needed_by) - MAX_NAMES_PER_SENTENCE)
     return str(TEXTS[audience.language].needed(names=names, more=more))
 
 
@@ -268,12 +264,12 @@ def _render_guessed_dependency(link: Link, proof: Proof, audience: Audience) -> 
     )
 
 
-def _render_base_pull_hint(findings: DependencyFindings, audience: Audience) -> str:
+def _render_base_pull_hint(report: DependencyReport, audience: Audience) -> str:
     """Render a hint that the pull request's base is the branch of another open pull request, if it is."""
-    if not findings.based_on:
+    if not report.based_on:
         return ""
-    command = f"/ecos link {audience.render_short_name(findings.based_on[0])} as depends-on"
-    return str(TEXTS[audience.language].based_on(name=audience.render_item_link(findings.based_on[0]), command=command))
+    command = f"/ecos link {audience.render_short_name(report.based_on[0])} as depends-on"
+    return str(TEXTS[audience.language].based_on(name=audience.render_item_link(report.based_on[0]), command=command))
 
 
 def _render_issue_left_open(issue: IssueId, closer: IssueClosingOutcome, pull: IssueId, audience: Audience) -> str:
@@ -320,9 +316,9 @@ def _build_annotation(reference: UnresolvedDependency, audience: Audience) -> An
     )
 
 
-def _list_buttons(all_findings: Sequence[DependencyFindings], say: TemplateMacros) -> Iterator[Button]:
+def _list_buttons(reports: Sequence[DependencyReport], say: TemplateMacros) -> Iterator[Button]:
     yield Button(RECHECK_BUTTON, str(say.button_again()), str(say.about_again()))
-    if not all(findings.can_merge for findings in all_findings):
+    if not all(report.can_merge for report in reports):
         yield Button(WAIVE_BUTTON, str(say.button_waive()), str(say.about_waive()))
-    if any(findings.relies_on_waiver for findings in all_findings):
+    if any(report.relies_on_waiver for report in reports):
         yield Button(UNWAIVE_BUTTON, str(say.button_unwaive()), str(say.about_unwaive()))

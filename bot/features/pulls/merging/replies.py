@@ -23,8 +23,8 @@ from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
     describe_moved_pins,
     describe_old_pins,
-    list_pin_findings,
-    name_unshown_findings,
+    list_pin_side_effects,
+    name_unshown_side_effects,
 )
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.request.arguments import MAX_DETAILED_PULLS
@@ -176,12 +176,12 @@ def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) 
         announce_update(pinned, language),
         TEXTS[language].will_wait(words=wait) if wait else None,
     )
-    return Markdown(" ").join(filter(None, sentences)) + _render_findings(pinned, reader)
+    return Markdown(" ").join(filter(None, sentences)) + _render_side_effects(pinned, reader)
 
 
-def _render_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
-    findings = list_pin_findings(pinned, reader, in_full=True)
-    rows = (f"**{finding.words}**" if finding.is_warning else finding.words for finding in findings)
+def _render_side_effects(pinned: PinnedPull, reader: PinReader) -> Markdown:
+    side_effects = list_pin_side_effects(pinned, reader, in_full=True)
+    rows = (f"**{side_effect.words}**" if side_effect.is_warning else side_effect.words for side_effect in side_effects)
     return Markdown("".join(f"\n  - {row}" for row in rows))
 
 
@@ -197,13 +197,13 @@ def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
 def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
     """Say what will become of the pins of a pull request, with an inner list of what their rehearsal has found."""
     reader = PinReader(audience, audience.language)
-    return announce_pins(pinned, reader) + _render_findings(pinned, reader)
+    return announce_pins(pinned, reader) + _render_side_effects(pinned, reader)
 
 
 def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
     words = describe_stage(pinned, audience, audience.language)
-    findings = name_unshown_findings(pinned, PinReader(audience, audience.language))
-    return f"{words} {findings}".rstrip()
+    side_effects = name_unshown_side_effects(pinned, PinReader(audience, audience.language))
+    return f"{words} {side_effects}".rstrip()
 
 
 def foresee_halts(pulls: Iterable[PinnedPull], halted: Iterable[HaltedPull]) -> tuple[PinnedPull, ...]:

@@ -187,16 +187,16 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
     landing = LANDINGS.of(audience.state).get(pull)
     if landing is None:
         return None
-    findings = landing.findings
-    red = findings.checks if findings.health is BranchHealth.RED else ()
+    observation = landing.observation
+    red = observation.checks if observation.health is BranchHealth.RED else ()
     if not (red or landing.was_overtaken):
         return None
-    unstarted = findings.unstarted
+    unstarted = observation.unstarted
     repository = audience.state.repositories[pull.repo].snapshot.name
     return TEXTS[language].merged_with_harm(
-        branch=findings.branch,
-        commit=findings.commit[:7],
-        landed_on=findings.landed_on[:7],
+        branch=observation.branch,
+        commit=observation.commit[:7],
+        landed_on=observation.landed_on[:7],
         judged=landing.judged_base[:7] if landing.was_overtaken else "",
         failed=[name for name in red if not (unstarted and name in unstarted.names)],
         unstarted=unstarted,

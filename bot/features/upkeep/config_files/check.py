@@ -201,11 +201,11 @@ def _build_check_run(files_by_path: dict[str, ParsedConfigFile], plan: ConfigChe
         return None
     texts = TEXTS[plan.language]
     annotations = [
-        Annotation(path, finding.line, str(title), explain_mistake(finding, plan.language), level)
+        Annotation(path, problem.line, str(title), explain_mistake(problem, plan.language), level)
         for path, parsed_file in files_by_path.items()
-        for finding, title, level in (
-            *((finding, texts.mistake(), "failure") for finding in parsed_file.mistakes),
-            *((finding, texts.doubt(), "warning") for finding in parsed_file.doubts),
+        for problem, title, level in (
+            *((problem, texts.mistake(), "failure") for problem in parsed_file.mistakes),
+            *((problem, texts.doubt(), "warning") for problem in parsed_file.doubts),
         )
     ]
     mistake_count = sum(len(parsed_file.mistakes) for parsed_file in files_by_path.values())

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from bot.basics.frozen import replace
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.strict_json import MalformedJson
-from bot.record.proof import MAX_PROOF_ROWS, CriterionAnswer, CriterionStatus, ModelReview, ReviewFinding
+from bot.record.proof import MAX_PROOF_ROWS, CriterionAnswer, CriterionStatus, ModelReview, ReviewObjection
 from bot.text.code_places import split_place
 
 LineCounts = Mapping[str, int]
@@ -23,14 +23,14 @@ class _WrittenCriterion:
 
 
 @dataclass(frozen=True, slots=True)
-class _WrittenFinding:
+class _WrittenObjection:
     problem: str
     place: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class _WrittenAnswer:
-    findings: tuple[_WrittenFinding, ...]
+    findings: tuple[_WrittenObjection, ...]
     criteria: tuple[_WrittenCriterion, ...] = ()
     """The review of a plan has none."""
 
@@ -48,8 +48,10 @@ def read_review_answer(text: str, criteria: Sequence[str], profile: str) -> Mode
         CriterionAnswer(criterion, _read_status(row), row.place or "", row.reason or "")
         for criterion, row in zip(criteria, rows, strict=True)
     )
-    findings = [ReviewFinding(row.problem.strip(), row.place or "") for row in answer.findings if row.problem.strip()]
-    return ModelReview(profile, criteria=tuple(answers), findings=tuple(findings[:MAX_PROOF_ROWS]))
+    objections = [
+        ReviewObjection(row.problem.strip(), row.place or "") for row in answer.findings if row.problem.strip()
+    ]
+    return ModelReview(profile, criteria=tuple(answers), findings=tuple(objections[:MAX_PROOF_ROWS]))
 
 
 def _read_status(row: _WrittenCriterion) -> CriterionStatus:
@@ -90,8 +92,8 @@ def verify_places(review: ModelReview, line_counts: LineCounts) -> ModelReview:
         )
         for number, row in enumerate(review.criteria, 1)
     )
-    findings = (replace(row, place=_verify_place(row.place, line_counts)) for row in review.findings)
-    return replace(review, criteria=tuple(criteria), findings=tuple(findings))
+    objections = (replace(row, place=_verify_place(row.place, line_counts)) for row in review.findings)
+    return replace(review, criteria=tuple(criteria), findings=tuple(objections))
 
 
 def _is_exact_place(place: str, line_counts: LineCounts) -> bool:

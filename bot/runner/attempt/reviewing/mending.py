@@ -221,7 +221,7 @@ class MendingChance:
     async def _check_mend(self, workspace: Workspace, before: WorkBeforeMend) -> str:
         """Return why the mend is not worth a test, or nothing. Raises ContentRefused."""
         changes = await workspace.collect_changes()
-        workspace.raise_for_findings(changes)
+        workspace.raise_for_problems(changes)
         if not await workspace.has_changed_since(before.record.commit):
             return "the author changed nothing"
         return "" if changes.edited else "the mend undoes all of the work"

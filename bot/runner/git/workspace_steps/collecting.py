@@ -42,14 +42,14 @@ class CollectingSteps(WorkspaceBase):
                 record.unpublished.note_undone([path], unseen[path])
             old_commits = {record.start, record.base, *record.parents}
             diffs = {old: await read_diff(self._clone.git, old, record.commit) for old in old_commits}
-            workspace_findings = tree.uncommittable_paths | {
+            workspace_problems = tree.uncommittable_paths | {
                 path: PathProblem.DELETED if conflict.is_deleted else PathProblem.CONFLICT
                 for path, conflict in record.conflicts.items()
             }
             diffs_by_parent = {parent: diffs[parent] for parent in record.parents}
             rules = replace(self._rules, siblings=self.siblings)
-            findings = await check_changes(self._clone.git, diffs_by_parent, workspace_findings, rules)
-            record.has_sibling_path = PathProblem.SIBLING_PATH in findings.values()
+            problems = await check_changes(self._clone.git, diffs_by_parent, workspace_problems, rules)
+            record.has_sibling_path = PathProblem.SIBLING_PATH in problems.values()
             self._save_record(busy=record.busy)
             unpublished = tuple(diffs[record.start])
             is_edited = bool(unpublished) or record.had_conflicts or record.intent.restarts_checks
@@ -62,7 +62,7 @@ class CollectingSteps(WorkspaceBase):
                 files=tuple(diffs[record.base]),
                 unpublished=unpublished,
                 edited=is_edited,
-                findings=findings,
+                problems=problems,
             )
 
     async def has_changed_since(self, commit: str) -> bool:

@@ -10,7 +10,7 @@ from bot.runner.git.branches import (
     find_base_branch,
 )
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import MAX_FINDINGS_PER_MESSAGE, describe_findings
+from bot.runner.git.check import MAX_PROBLEMS_PER_MESSAGE, describe_path_problems
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, PushRejected
 from bot.runner.git.diff import read_diff_digest
 from bot.runner.git.issue_trailers import add_issue_trailer, find_joined_issues, read_branch_commits
@@ -70,10 +70,10 @@ class PublishingSteps(PreparingSteps):
         """Read the repository's template for pull requests; empty if it has none."""
         return await self._clone.read_pull_template(self._record.base)
 
-    def raise_for_findings(self, changes: CheckedChanges) -> None:
+    def raise_for_problems(self, changes: CheckedChanges) -> None:
         """Raise ContentRefused if the check has found any problem in ``changes``."""
-        if changes.findings:
-            raise ContentRefused(describe_findings(changes.findings, self._rules.secrets))
+        if changes.problems:
+            raise ContentRefused(describe_path_problems(changes.problems, self._rules.secrets))
 
     async def publish(self, changes: CheckedChanges, commit: str) -> bool:
         """Push ``commit``, which :meth:`build_commit` made of ``changes``, and return whether the work is published.
@@ -82,7 +82,7 @@ class PublishingSteps(PreparingSteps):
         must be collected and tested again. Besides Outage, this raises ContentRefused, PullClosed,
         PlanBranchConflict, ResultOutdated and NeedsPerson.
         """
-        self.raise_for_findings(changes)
+        self.raise_for_problems(changes)
         async with self._run_locked_step("push the branch of") as git:
             refs = await self._refresh_from_github()
             if changes.commit == self.commit and await self._is_up_to_date(refs):
@@ -201,7 +201,7 @@ class PublishingSteps(PreparingSteps):
     def _describe_push_by_hand(self, paths: Sequence[str], commit: str) -> str:
         target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
         command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
-        names = sanitize_message(", ".join(paths[:MAX_FINDINGS_PER_MESSAGE]))
-        if unnamed := paths[MAX_FINDINGS_PER_MESSAGE:]:
+        names = sanitize_message(", ".join(paths[:MAX_PROBLEMS_PER_MESSAGE]))
+        if unnamed := paths[MAX_PROBLEMS_PER_MESSAGE:]:
             names += f" and {len(unnamed)} more"
         return f"the work on {self.ref} changes {names}. Review it in {self.path}, and push it yourself: {command}"

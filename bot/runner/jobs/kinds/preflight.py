@@ -34,7 +34,7 @@ from bot.runner.profiles.renames import follow_renames_of_bot
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, PreflightFinding, Problem
+from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
@@ -49,40 +49,43 @@ _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", 
 
 
 async def run_job(session: JobSession) -> None:
-    """Report the findings, and the default branches that can be tested. No code of a repository runs. Raises Outage."""
+    """Report the obstacles, and the default branches that can be tested.
+
+    No code of a repository runs. Raises Outage.
+    """
     await session.report(await check_machine(session.parts, session.read_input(MachineCheckInput)))
 
 
 async def check_machine(parts: RunnerParts, job_input: MachineCheckInput) -> MachineReport:
     """Check the runner's profile or, for the operator's machine, those that are likely to work."""
     is_operators_machine = parts.profile.name == MACHINE_PROFILE
-    findings: list[PreflightFinding] = []
+    obstacles: list[PreflightObstacle] = []
     profiles = [parts.profile.with_accepted(await reload_accepted_commands(parts))]
     try:
-        findings += _check_disks(parts.folder.root, *([get_data_dir(parts.settings)] if is_operators_machine else ()))
+        obstacles += _check_disks(parts.folder.root, *([get_data_dir(parts.settings)] if is_operators_machine else ()))
         if is_operators_machine:
             await follow_renames_of_bot(parts.bot, parts.settings, partial(report_notice, parts))
             profiles = await asyncio.to_thread(_load_likely_profiles, parts, job_input)
     except Misconfigured as error:
         problem = Problem.NO_SCRIPT if isinstance(error, UnknownScript) else Problem.BROKEN_PROFILE
-        return MachineReport(findings=(*findings, PreflightFinding(problem, detail=str(error))))
+        return MachineReport(findings=(*obstacles, PreflightObstacle(problem, detail=str(error))))
     # No code runs on a guess, which may lack a wrapper.
     is_only_profile = len(profiles) == 1 and bool(profiles[0].name)
     is_choice_known = is_only_profile or not is_operators_machine or job_input.are_connected
-    test_bases = job_input.test_bases and is_choice_known and not findings
+    test_bases = job_input.test_bases and is_choice_known and not obstacles
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
         empty_clone = BareClone(Path(scratch), parts.workspaces.git, parts.pulls.token)
         checker = _ProfileChecker(replace(job_input, test_bases=test_bases), empty_clone)
-        findings += chain.from_iterable(
+        obstacles += chain.from_iterable(
             await asyncio.gather(*(checker.check_profile(replace(parts, profile=profile)) for profile in profiles))
         )
     if await asyncio.to_thread(is_on_battery):
-        findings.append(PreflightFinding(Problem.ON_BATTERY))
+        obstacles.append(PreflightObstacle(Problem.ON_BATTERY))
     return MachineReport(
         commands=tuple(
             describe_commands(profile, name, parts.settings) for profile in profiles for name in job_input.repositories
         ),
-        findings=tuple(findings),
+        findings=tuple(obstacles),
         reviewers=tuple(PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
         bases=tuple(sorted(checker.bases, key=lambda base: (base.test.profile, base.test.repository))),
     )
@@ -118,7 +121,7 @@ class _ProfileChecker:
         self._git_slots = asyncio.Semaphore(MAX_PARALLEL_REPOSITORIES)
         self._request_slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
 
-    async def check_profile(self, parts: RunnerParts) -> list[PreflightFinding]:
+    async def check_profile(self, parts: RunnerParts) -> list[PreflightObstacle]:
         """Check the profile's commands and programs, and what the runner's token may do."""
         names = self._input.repositories
         checks = asyncio.gather(
@@ -132,10 +135,10 @@ class _ProfileChecker:
         secrets = parts.gather_secrets()
         return [
             *untested,
-            *(replace(finding, detail=secrets.mask(finding.detail)) for finding in chain.from_iterable(results)),
+            *(replace(obstacle, detail=secrets.mask(obstacle.detail)) for obstacle in chain.from_iterable(results)),
         ]
 
-    async def _check_repository(self, parts: RunnerParts, name: str) -> list[PreflightFinding]:
+    async def _check_repository(self, parts: RunnerParts, name: str) -> list[PreflightObstacle]:
         """Check that git may push to the repository ``name``, and note its default branch."""
         profile = parts.profile
         try:
@@ -151,29 +154,29 @@ class _ProfileChecker:
         except (GitFailed, UnreadableRepository) as refusal:
             if isinstance(refusal, GitFailed) and not _REFUSAL_PATTERN.search(str(refusal)):
                 raise
-            return [PreflightFinding(Problem.NO_PUSH, name, str(refusal))]
+            return [PreflightObstacle(Problem.NO_PUSH, name, str(refusal))]
         return []
 
-    async def _note_lack_of_tests(self, parts: RunnerParts, repository: str) -> PreflightFinding:
-        """Return the finding for a repository without a test command. If GitHub lists no files, it has code."""
+    async def _note_lack_of_tests(self, parts: RunnerParts, repository: str) -> PreflightObstacle:
+        """Return the obstacle for a repository without a test command. If GitHub lists no files, it has code."""
         call = Call(None, "GET", f"/repos/{repository}/git/trees/HEAD", (("recursive", "1"),))
         paths: list[str] = []
         with suppress(Outage, TimeoutError):
             async with asyncio.timeout(self._seconds), self._request_slots:
                 outcome = await parts.pulls.github.send(call)
             paths = [entry.path for entry in read_tree_entries(outcome) or () if entry.is_regular_file]
-        finding = PreflightFinding(Problem.NO_TESTS, repository)
+        obstacle = PreflightObstacle(Problem.NO_TESTS, repository)
         if has_only_documents(paths):
-            return replace(finding, has_only_documents=True)
+            return replace(obstacle, has_only_documents=True)
         selection = await self._fetch_proposal(parts, repository)
         if selection is None or selection.commands.test:
-            return finding
+            return obstacle
         if selection.missing_programs:
-            return replace(finding, command_source=CommandSource.PROGRAM, detail=", ".join(selection.missing_programs))
+            return replace(obstacle, command_source=CommandSource.PROGRAM, detail=", ".join(selection.missing_programs))
         code_paths = (path for path in paths if not is_document(path))
         test_file = next(iter(selection.unrun_tests or filter(_TEST_PATH_PATTERN.search, code_paths)), "")
         source = CommandSource.SEARCH if test_file or not paths else CommandSource.NONE
-        return replace(finding, command_source=source, detail=test_file)
+        return replace(obstacle, command_source=source, detail=test_file)
 
     async def _fetch_proposal(self, parts: RunnerParts, repository: str) -> Selection | None:
         """Fetch what ``ecos run tests`` would propose, or return None if GitHub does not answer in time."""
@@ -200,25 +203,25 @@ async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | 
     return shown.commit.sha if shown and shown.commit else None
 
 
-def _check_programs(parts: RunnerParts) -> list[PreflightFinding]:
+def _check_programs(parts: RunnerParts) -> list[PreflightObstacle]:
     try:
         if parts.profile.command or parts.profile.makes_copies:
             parts.check_programs()
     except Misconfigured as error:
-        return [PreflightFinding(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
+        return [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
     if reviewer := parts.profile.reviewer_profile:
         try:
             replace(parts, profile=reviewer).check_programs()
         except Misconfigured as error:
-            return [PreflightFinding(Problem.BROKEN_REVIEWER, reviewer.name, str(error))]
+            return [PreflightObstacle(Problem.BROKEN_REVIEWER, reviewer.name, str(error))]
     return []
 
 
-def _check_disks(*folders: Path) -> Iterator[PreflightFinding]:
-    """Yield a finding for the first of ``folders`` that has little room. They mostly share a disk."""
+def _check_disks(*folders: Path) -> Iterator[PreflightObstacle]:
+    """Yield an obstacle for the first of ``folders`` that has little room. They mostly share a disk."""
     for folder in folders:
         with suppress(OSError):
             if (space := measure_disk_space(folder)).is_low:
                 megabytes = space.free_bytes // BYTES_PER_MB
-                yield PreflightFinding(Problem.LOW_DISK, str(space.folder), str(megabytes))
+                yield PreflightObstacle(Problem.LOW_DISK, str(space.folder), str(megabytes))
                 return

@@ -7,14 +7,14 @@ from bot.features.agents.runs.plan_review.report import describe_plan_review
 from bot.features.agents.runs.released.arguments import ReportPlanReview, TakePlanReview
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.record.proof import CommitProof, ModelReview, ReviewFinding
+from bot.record.proof import CommitProof, ModelReview, ReviewObjection
 from bot.runner_api import runs
 from tests.features.agents.runs.joint_harness import JointHarness
 from tests.features.agents.runs.review_harness import begin_review, report_review
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.oversight.awareness.needs_harness import view
 
-FINDING = ReviewFinding("Nothing stores the cards.", "WAZAA/1.py:1")
+FINDING = ReviewObjection("Nothing stores the cards.", "WAZAA/1.py:1")
 
 
 class PlanHarness(JointHarness):

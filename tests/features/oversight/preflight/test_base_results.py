@@ -10,11 +10,11 @@ from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import (
     describe_base_test,
     describe_command_outcome,
-    describe_finding,
+    describe_obstacle,
     describe_other_clone,
     describe_proposed_commands,
     describe_settings,
-    join_repeated_findings,
+    join_repeated_obstacles,
     summarize_base_test,
 )
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -24,7 +24,7 @@ from bot.runner.testing.base_results import describe_suite_run
 from bot.runner.testing.comparison import NewFailure
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.wording import describe_new_failures
-from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightFinding, Problem, ProposedCommands
+from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightObstacle, Problem, ProposedCommands
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport
@@ -178,13 +178,13 @@ def test_files_that_read_another_clone_are_named_to_the_operator_and_not_on_gith
 @pytest.mark.parametrize("count", [1, 5])
 def test_repositories_of_documents_get_a_note_and_no_warning(language, count):
     names = tuple(f"acme/notes-{number}" for number in range(count))
-    findings = tuple(PreflightFinding(Problem.NO_TESTS, name, has_only_documents=True) for name in names)
+    findings = tuple(PreflightObstacle(Problem.NO_TESTS, name, has_only_documents=True) for name in names)
 
-    (finding,) = join_repeated_findings(findings)
+    (finding,) = join_repeated_obstacles(findings)
     comment = render_preflight(Preflight(names, findings=findings), language)
 
     assert finding.is_advice
-    assert "documents" in describe_finding(finding, language)
+    assert "documents" in describe_obstacle(finding, language)
     assert ("documents" in comment, "⚠️" in comment) == (True, False)
 
 
@@ -202,7 +202,7 @@ def test_several_commands_get_a_line_each(language):
     proposed = ProposedCommands({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
 
     (settings,) = describe_settings(Preflight(commands=(planned,)), language)
-    offered = describe_proposed_commands(PreflightFinding(Problem.NO_TESTS, "acme/api"), proposed, language)
+    offered = describe_proposed_commands(PreflightObstacle(Problem.NO_TESTS, "acme/api"), proposed, language)
 
     for text in (settings, offered):
         assert [line.split("`")[1] for line in text.splitlines()[1:]] == ["uv sync", "pytest", "npm test (in web)"]

@@ -9,9 +9,9 @@ from bot.features.pulls.merging.remote.branch_rules import BranchProtection
 from bot.github.objects import parse_shape
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.preflight.texts import describe_finding
+from bot.preflight.texts import describe_obstacle
 from bot.runner_api import runs
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, MergeHarness, build_store
@@ -126,6 +126,6 @@ def test_branch_protection_is_read_like_a_ruleset():
 @pytest.mark.parametrize("language", Language)
 def test_each_problem_has_a_plain_text_that_pages_will_escape(language):
     folder = r"C:\a_b\<c>"
-    texts = {problem: describe_finding(PreflightFinding(problem, folder), language) for problem in Problem}
+    texts = {problem: describe_obstacle(PreflightObstacle(problem, folder), language) for problem in Problem}
     assert all(text and type(text) is str for text in texts.values())
     assert folder in texts[Problem.LOW_DISK]

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.preflight.texts import TEXTS, describe_finding
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.preflight.texts import TEXTS, describe_obstacle
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from tests.english_words import list_english_lines
 
 DETAIL = "the program `make` is not there"
@@ -16,7 +16,7 @@ QUOTATION = f"Détail en anglais : « {DETAIL} »"
     [Problem.BROKEN_PROFILE, Problem.NO_SCRIPT, Problem.BROKEN_REVIEWER, Problem.NO_PUSH, Problem.NOT_CHECKED],
 )
 def test_finding_ends_with_the_quoted_detail(problem):
-    text = describe_finding(PreflightFinding(problem, "acme/api", DETAIL), Language.FRENCH)
+    text = describe_obstacle(PreflightObstacle(problem, "acme/api", DETAIL), Language.FRENCH)
 
     assert list_english_lines(text) == []
     assert text.endswith(QUOTATION)

@@ -13,7 +13,7 @@ from bot.features.plans.drafts.proposal_notes import WriteProposalNote, read_not
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightFinding, Problem
+from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport
 from bot.runner_api.runs import Next
 from tests.features.agents.claims.harness import AgentHarness
@@ -86,7 +86,7 @@ class Thread(AgentHarness, SplitHarness):
 
 @pytest.mark.parametrize("language", Language)
 def test_nothing_that_a_runner_has_written_is_quoted(language):
-    findings = tuple(PreflightFinding(problem, subject, PRIVATE) for problem in Problem for subject in (NAME, PRIVATE))
+    findings = tuple(PreflightObstacle(problem, subject, PRIVATE) for problem in Problem for subject in (NAME, PRIVATE))
     report = select_rows(MachineReport(findings=findings), MachineCheckInput((NAME,), test_bases=True), "ada")
     tests = tuple(
         BaseTest(PRIVATE, repository, PRIVATE, outcome, detail=PRIVATE, log=PRIVATE, uncovered_folders=(PRIVATE,))
@@ -99,7 +99,7 @@ def test_nothing_that_a_runner_has_written_is_quoted(language):
 
 @pytest.mark.parametrize("language", Language)
 def test_each_problem_has_its_own_sentence(language):
-    findings = tuple(PreflightFinding(problem, NAME) for problem in Problem)
+    findings = tuple(PreflightObstacle(problem, NAME) for problem in Problem)
 
     lines = render_preflight(Preflight((NAME,), findings=findings), language).splitlines()
 
@@ -199,7 +199,7 @@ def test_proposal_from_before_an_upgrade_is_left_alone():
 @pytest.mark.slow
 @pytest.mark.parametrize(("failure_count", "check_count"), [(1, 2), (9, 4)])
 def test_check_that_github_has_failed_is_repeated_a_few_times(monkeypatch, failure_count, check_count):
-    failed = Preflight((NAME,), findings=(PreflightFinding(Problem.NOT_CHECKED, NAME),))
+    failed = Preflight((NAME,), findings=(PreflightObstacle(Problem.NOT_CHECKED, NAME),))
     check_plan = AsyncMock(side_effect=[*[failed] * failure_count, Preflight((NAME,))])
     monkeypatch.setattr(ThreadChecks, "check_plan", check_plan)
 

@@ -14,7 +14,7 @@ from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
     PlannedCommands,
-    PreflightFinding,
+    PreflightObstacle,
     PreflightRequest,
     Problem,
     SearchRequest,
@@ -36,10 +36,10 @@ def check(harness):
 
 
 def test_only_rows_about_the_machine_and_the_ordered_repositories_are_kept():
-    kept = (PreflightFinding(Problem.NO_TESTS, NAME), PreflightFinding(Problem.LOW_DISK, "/"))
+    kept = (PreflightObstacle(Problem.NO_TESTS, NAME), PreflightObstacle(Problem.LOW_DISK, "/"))
     report = MachineReport(
         commands=(*REPORT.commands, PlannedCommands("kilo", "acme/other", (), ())),
-        findings=(*kept, PreflightFinding(Problem.NO_PUSH, "acme/other"), PreflightFinding(Problem.PAUSED, NAME)),
+        findings=(*kept, PreflightObstacle(Problem.NO_PUSH, "acme/other"), PreflightObstacle(Problem.PAUSED, NAME)),
         bases=(BASE, BaseState(BaseTest("kilo", "acme/other", "main"), "")),
     )
 
@@ -73,7 +73,7 @@ def test_connected_agent_is_asked_about_its_machine_and_its_base_only_with_the_g
 
     checking = harness.start_call("terminal", PreflightRequest(harness.plan))
     harness.wait(1_000)
-    do_job(harness, replace(REPORT, findings=(PreflightFinding(Problem.NO_PUSH, NAME, "no" * 50_000),)))
+    do_job(harness, replace(REPORT, findings=(PreflightObstacle(Problem.NO_PUSH, NAME, "no" * 50_000),)))
     preflight = harness.wait_for_result(checking)
 
     assert [(test.profile, test.is_running) for test in preflight.base_tests] == [("ada", True)]

@@ -5,7 +5,7 @@ import pytest
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
-from bot.preflight.texts import describe_finding, join_repeated_findings
+from bot.preflight.texts import describe_obstacle, join_repeated_obstacles
 from bot.runner.jobs.kinds import preflight
 from bot.runner_api.preflight import Preflight, Problem
 from bot.runner_api.preflight_jobs import MachineCheckInput
@@ -34,7 +34,7 @@ async def test_missing_test_command_is_a_warning_only_with_advice_that_works(tmp
     findings = [finding for finding in report.findings if finding.problem is Problem.NO_TESTS]
     assert [finding.is_advice for finding in findings] == [False, True, False, False]
     for language in Language:
-        proposed, scripts, unknown, without_program = (describe_finding(row, language) for row in findings)
+        proposed, scripts, unknown, without_program = (describe_obstacle(row, language) for row in findings)
         assert "`ecos run tests shop/api`" in proposed
         assert "ecos run tests" not in scripts
         assert "`ecos run tests shop/vault --ask-agent`" in unknown
@@ -42,8 +42,8 @@ async def test_missing_test_command_is_a_warning_only_with_advice_that_works(tmp
         comment = render_preflight(Preflight(order.repositories, findings=(findings[1],)), language)
         assert ("shop/web" in comment, "⚠️" in comment) == (True, False)
         for finding in findings:
-            (joined,) = join_repeated_findings([finding] * 5)
-            assert "," not in "".join(describe_finding(joined, language).split("`")[1::2])
+            (joined,) = join_repeated_obstacles([finding] * 5)
+            assert "," not in "".join(describe_obstacle(joined, language).split("`")[1::2])
 
 
 @pytest.mark.parametrize(
@@ -69,6 +69,6 @@ async def test_warning_stays_where_tests_may_exist(tmp_path, monkeypatch, path, 
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.NO_TESTS)
     assert finding.is_advice == is_note
     for language in Language:
-        assert (path in describe_finding(finding, language)) == (not is_note and not is_list_cut)
+        assert (path in describe_obstacle(finding, language)) == (not is_note and not is_list_cut)
     others = [replace(finding, subject=f"shop/{name}", detail=finding.detail and name) for name in "abcd"]
-    assert len(join_repeated_findings(others)) == 1
+    assert len(join_repeated_obstacles(others)) == 1

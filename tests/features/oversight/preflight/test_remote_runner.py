@@ -14,7 +14,7 @@ from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.features.oversight.preflight.reported import select_rows
 from bot.messaging.jsonrpc import Nothing
-from bot.preflight.texts import describe_finding
+from bot.preflight.texts import describe_obstacle
 from bot.record.plain import to_plain
 from bot.runner.connection import BotConnection
 from bot.runner.jobs.kinds import base_test
@@ -101,7 +101,7 @@ async def test_little_room_on_the_disk_is_one_finding_and_starts_no_test(planner
     report = await check_machine(planner.machine.parts, MachineCheckInput(("shop/api",), test_bases=True))
 
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.LOW_DISK)
-    assert "only 120 MB free" in describe_finding(finding)
+    assert "only 120 MB free" in describe_obstacle(finding)
     assert not report.bases
 
 
@@ -116,5 +116,5 @@ async def test_battery_is_one_finding_and_holds_up_no_test(planner, tmp_path, mo
     (finding,) = (finding for finding in report.findings if finding.problem is Problem.ON_BATTERY)
     assert report.bases
     for language in Language:
-        assert " batter" in describe_finding(finding, language)
+        assert " batter" in describe_obstacle(finding, language)
         assert " batter" in render_preflight(Preflight(order.repositories, findings=(finding,)), language)

@@ -12,7 +12,7 @@ from bot.features.oversight.review.plan_comment import watcher
 from bot.features.oversight.review.plan_comment.opening import render_stored_opening
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
-from bot.record.proof import ReviewFinding
+from bot.record.proof import ReviewObjection
 from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
 from tests.features.agents.runs.joint_harness import WEB
 from tests.features.agents.runs.plan_review_harness import FINDING
@@ -141,7 +141,7 @@ def test_public_plan_shows_nothing_from_the_code_of_a_repository_that_became_pri
 @pytest.mark.long
 @pytest.mark.parametrize("language", Language)
 def test_review_of_many_wordy_doubts_names_each_and_fits_into_a_comment(language):
-    findings = tuple(ReviewFinding("Too long. " * 40, f"a.py:{line}") for line in range(1, 6))
+    findings = tuple(ReviewObjection("Too long. " * 40, f"a.py:{line}") for line in range(1, 6))
     works = [Work(f"Step {index}.", findings=findings, summary=f"DECISION: {'Why. ' * 90}") for index in range(30)]
     harness = ThreadHarness(works, language=language)
     harness.limit(daily_attempts=100, daily_minutes=1000, daily_dollars=100)

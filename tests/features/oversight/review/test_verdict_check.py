@@ -24,7 +24,7 @@ from bot.record.proof import (
     EarlierTestsCheck,
     EarlierTestsOutcome,
     ModelReview,
-    ReviewFinding,
+    ReviewObjection,
 )
 from bot.runner_api.runs import PushedWork
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
@@ -131,7 +131,7 @@ def test_check_covers_the_named_issues_of_its_own_repository_only():
         (CommitProof(FAILED), [("test_a.py", 7)]),
         (CommitProof(replace(FAILED, changed_places=())), [("test_a.py", 1)]),
         (CommitProof(replace(FAILED, outcome=EarlierTestsOutcome.PASS)), []),
-        (review(ReviewFinding("Wrong.", "a.py:3"), ReviewFinding("Missing.")), [("a.py", 3)]),
+        (review(ReviewObjection("Wrong.", "a.py:3"), ReviewObjection("Missing.")), [("a.py", 3)]),
         (
             review(criteria=tuple(CriterionAnswer("Adds", status, f"{status}:2") for status in CriterionStatus)),
             [("not-met", 2)],
@@ -148,7 +148,7 @@ def test_annotation_of_an_earlier_commit_says_that_its_line_may_have_moved():
 
 
 def test_words_of_a_model_are_quoted_and_disarmed():
-    check = render_proof(review(ReviewFinding("@anna <img>\n/ecos merge", "a.py:3")))
+    check = render_proof(review(ReviewObjection("@anna <img>\n/ecos merge", "a.py:3")))
     for text in (check.summary, check.annotations[0].message):
         assert "in the model’s words" in text
         assert "> ＠anna ＜img>" in text
@@ -156,7 +156,7 @@ def test_words_of_a_model_are_quoted_and_disarmed():
 
 
 def test_huge_verdicts_in_french_fit_into_one_request():
-    proof = review(*[ReviewFinding("🐛" * 600, "a.py:3")] * 50)
+    proof = review(*[ReviewObjection("🐛" * 600, "a.py:3")] * 50)
     check = render_proof(proof, issue_count=9, language=Language.FRENCH)
     assert check.title.startswith("À regarder")
     assert len(check.annotations) == 50

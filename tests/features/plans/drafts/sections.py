@@ -7,7 +7,7 @@ from html import unescape
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.brief import Brief, PlanWorkPair
-from bot.crews.findings import Found, compute_findings
+from bot.crews.item_results import Found, compute_item_results
 from bot.crews.port import Finished
 from bot.features.plans.drafts.writers.plan_comparison import render_comparison_section
 from bot.record.draft import DraftAuthorKind
@@ -23,7 +23,7 @@ def render_finding_sentences(
         return f"[{refs[item]}](https://x/{item.number})"
 
     rendered: list[tuple[Found, str]] = []
-    for finding in compute_findings(brief, pairs):
+    for finding in compute_item_results(brief, pairs):
         if finding.is_known_to_readers:
             continue
         text = render_comparison_section(

@@ -95,7 +95,7 @@ def test_exception_while_drafting_fails_the_draft_and_other_commands_still_run(
     if what == "brief":
         monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
-        monkeypatch.setattr(theory_runner, "render_findings", breaks)
+        monkeypatch.setattr(theory_runner, "render_item_results", breaks)
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.comment("tom", "WAZAA#31", "/ecos help")
     harness.run_until_idle()

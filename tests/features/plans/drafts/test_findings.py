@@ -9,7 +9,7 @@ from bot.features.plans.drafts.facts import DraftEndReason
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
-from bot.features.plans.drafts.writers.findings_writer import MAX_SECTION_CHARS, update_session_part
+from bot.features.plans.drafts.writers.session_notes_writer import MAX_SECTION_CHARS, update_session_part
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions

@@ -9,14 +9,14 @@ import pytest
 
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, WorkSearch
-from bot.crews.findings import compute_findings
+from bot.crews.item_results import compute_item_results
 from bot.crews.port import Finished
-from bot.features.plans.drafts.writers.finding_rows import MAX_NAMES_PER_STATE
 from bot.features.plans.drafts.writers.plan_comparison import (
     MAX_SECTION_CHARS,
     MAX_UNFOLDED_WORDS,
     render_comparison_section,
 )
+from bot.features.plans.drafts.writers.result_rows import MAX_NAMES_PER_STATE
 from bot.lab.sandbox.markup import render
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from tests.crews.plan import BRIEF, make_work_fact
@@ -45,7 +45,7 @@ def brief(
 def shown(made: Brief, *pairs: PlanWorkPair, engine: DraftAuthorKind = DraftAuthorKind.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
-    found = compute_findings(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
+    found = compute_item_results(made, pairs, guessed=engine is DraftAuthorKind.TEMPLATE)
     return render_comparison_section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)", refs.get)
 
 
@@ -156,7 +156,7 @@ def test_section_that_is_too_large_loses_what_is_done_before_links_and_links_bef
     works = [replace(make_work_fact(nth, f"a/b#{nth}", "Part", ItemState.CLOSED), is_unlinked=True) for nth in (1, 2)]
     search = WorkSearch(9, 1, ("W1", "W2"), ("W1", "W2"))
     made = replace(brief("Done", "Gap", ticked=None), work=tuple(works), search=search)
-    findings = compute_findings(made, [PlanWorkPair("T1", "W1"), PlanWorkPair("T1", "W2")])
+    findings = compute_item_results(made, [PlanWorkPair("T1", "W1"), PlanWorkPair("T1", "W2")])
 
     text = render_comparison_section(
         made, findings, Finished((), DraftAuthorKind.CREW), lambda _: "x", str, max_chars=60
@@ -188,7 +188,7 @@ def test_contradictions_and_gaps_come_first_with_the_marked_sentences_of_the_mod
     refs = {fact.item: fact.ref for fact in document.work}
 
     text = render_comparison_section(
-        document, compute_findings(document, pairs, explanations), finished, refs.get, refs.get
+        document, compute_item_results(document, pairs, explanations), finished, refs.get, refs.get
     )
 
     assert [line for line in text.splitlines() if line][1:-1] == [
@@ -249,7 +249,9 @@ def test_issue_references_in_quoted_plan_lines_are_not_autolinked() -> None:
 def render_with_sentences(made: Brief, pairs, *explanations: Explanation) -> str:
     finished = Finished(tuple(pairs), DraftAuthorKind.CREW, explanations=explanations)
     refs = {fact.item: fact.ref for fact in made.work}
-    return render_comparison_section(made, compute_findings(made, pairs, explanations), finished, refs.get, refs.get)
+    return render_comparison_section(
+        made, compute_item_results(made, pairs, explanations), finished, refs.get, refs.get
+    )
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, HOUR
 from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
-from bot.state.feature_tables.landings import LANDINGS, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landing
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, show_branch
 from tests.features.pulls.merging.judge_harness import LIB, NOW, list_rows
 
@@ -46,7 +46,7 @@ def inspect(states, age, judged_base=BEFORE):
     }
     answers["lib/commits"] = [{"sha": BEFORE, "parents": [{"sha": OLDER}]}]
     desk = CannedDesk(answers={"lib/branches/main": show_branch(LATER if LATER in states else MERGED), **answers})
-    landing = Landing(NOW, 1, LandingFindings(branch="main", commit=MERGED, landed_on=BEFORE), judged_base)
+    landing = Landing(NOW, 1, BranchObservation(branch="main", commit=MERGED, landed_on=BEFORE), judged_base)
     desk.put(LANDINGS, LIB, landing)
     return asyncio.run(inspect_landing(LIB, landing, desk.state, desk.send, NOW + age)).health
 
@@ -75,5 +75,5 @@ def test_merge_on_an_unseen_push_is_untested_until_a_check_or_a_person_vouches_f
 )
 def test_commit_of_ecos_own_merge_gets_time_to_appear(judged_base, age, health):
     desk = CannedDesk()
-    landing = Landing(NOW, 1, LandingFindings(branch="main", commit=MERGED), judged_base)
+    landing = Landing(NOW, 1, BranchObservation(branch="main", commit=MERGED), judged_base)
     assert asyncio.run(inspect_landing(LIB, landing, desk.state, desk.send, NOW + age)).health == health

@@ -28,7 +28,7 @@ from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
@@ -421,7 +421,7 @@ def test_sibling_that_moves_up_to_the_last_look_makes_a_test_due(tips, is_due):
     assert next_move.note.cause is MergeCause.TEST_DUE if is_due else next_move == MERGE
 
 
-RED = LandingFindings(BranchHealth.RED, "main", HEAD, "before", ("ci",))
+RED = BranchObservation(BranchHealth.RED, "main", HEAD, "before", ("ci",))
 
 
 @pytest.mark.parametrize(

@@ -14,7 +14,7 @@ from bot.features.pulls.merging.request.candidate import (
     ReadyToMerge,
     UpdateBranch,
 )
-from bot.state.feature_tables.landings import BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.landings import BranchHealth, BranchObservation, Landing
 from bot.state.feature_tables.merges import MergeStage
 from tests.features.pulls.merging.judge_harness import (
     APP,
@@ -54,7 +54,7 @@ PENDING = wait("dependent-pending", APP)
 
 def land(health, *, landed_on="seen", entry=REQUEST_ENTRY + 1, pull=OTHER):
     return (
-        (pull, Landing(NOW, entry, LandingFindings(BranchHealth(health), "main", "c", landed_on, ("ci",)), "seen")),
+        (pull, Landing(NOW, entry, BranchObservation(BranchHealth(health), "main", "c", landed_on, ("ci",)), "seen")),
     )
 
 
@@ -400,10 +400,10 @@ def test_broken_dependent_that_was_left_out_also_holds_the_other_library_of_a_pu
         ({"checks": RUNNING}, MERGE),
         ({"checks": make_checks(expected=["tests"])}, MERGE),
         ({"state": "unstable"}, MERGE),
-        ({"landings": ((OTHER, Landing(NOW, 1, LandingFindings(BranchHealth.RED))),)}, MERGE),
-        ({"landings": ((OTHER, Landing(NOW, 1, LandingFindings(BranchHealth.PENDING))),)}, MERGE),
+        ({"landings": ((OTHER, Landing(NOW, 1, BranchObservation(BranchHealth.RED))),)}, MERGE),
+        ({"landings": ((OTHER, Landing(NOW, 1, BranchObservation(BranchHealth.PENDING))),)}, MERGE),
         (
-            {"landings": ((OTHER, Landing(NOW, 999, LandingFindings(BranchHealth.RED, landed_on="new"), "old")),)},
+            {"landings": ((OTHER, Landing(NOW, 999, BranchObservation(BranchHealth.RED, landed_on="new"), "old")),)},
             stop("dependency", "branch-untested", OTHER),
         ),
         ({"checks": FAILING, "test": TEST_DUE}, TEST_DUE),

@@ -12,7 +12,7 @@ from bot.lab.git_hosting.git_server import serve_git
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.state.feature_tables.landings import Landing, LandingFindings
+from bot.state.feature_tables.landings import BranchObservation, Landing
 from tests.lab.runs.git_harness import API
 from tests.lab.sandbox.client import START, app_jwt, world_from
 
@@ -39,5 +39,5 @@ async def test_merge_of_two_commits_lands_on_the_last_push_whether_or_not_ecos_s
     world.act(acts.MergePull(USER, API, 9), START)
 
     for judged_base in (earlier, pushed):
-        landing = Landing(START, 0, LandingFindings(), judged_base)
+        landing = Landing(START, 0, BranchObservation(), judged_base)
         assert (await locate_landing(IssueId(repo.id, 9), landing, remote)).landed_on == pushed

@@ -11,7 +11,7 @@ from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_findings
+from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
 from bot.features.pulls.merging.request.pin_choice import plan_pins
@@ -79,7 +79,7 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
     rehashed = PackageChange("zip", "1", "index", "other")
     changes = (*upgrades, NEW_SOURCE, rehashed, replace(rehashed, is_removed=True))
     pinned = plan(desk, make_rehearsal("moves", changes=changes, needs_review=True))
-    source, packages, review = list_pin_findings(pinned, PinReader(desk.audience, Language.ENGLISH))
+    source, packages, review = list_pin_side_effects(pinned, PinReader(desk.audience, Language.ENGLISH))
     assert source.is_warning
     assert "`leftpad` `3.0` (new), `zip` `1` (same version, other files), `a0` `1.0` → `2.0`" in packages.words
     assert "and 2 more" in packages.words

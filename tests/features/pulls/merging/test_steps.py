@@ -17,7 +17,7 @@ from bot.features.pulls.merging.workers.write import MergePull, _record_outcome,
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.github.shared_reads import run_in_turn
 from bot.github.writes.task import EarlierAttempts, TimedOutcome, WriteTask
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
 from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from tests.features.pulls.merging.canned_harness import NEW, TIP, CannedDesk, pin
@@ -107,7 +107,7 @@ def test_no_merge_is_due_while_one_is_sent_that_would_outdate_its_judgement(acti
 @pytest.mark.parametrize(("health", "stages"), [("unread", []), ("pending", ["report"])])
 def test_report_waits_for_the_first_look_at_the_default_branch(health, stages):
     desk = CannedDesk(MERGED)
-    desk.put(LANDINGS, LIB, Landing(NOW, 1, LandingFindings(BranchHealth(health))))
+    desk.put(LANDINGS, LIB, Landing(NOW, 1, BranchObservation(BranchHealth(health))))
     assert list_stages(desk) == stages
 
 
@@ -167,7 +167,7 @@ def test_merge_begins_the_watch_only_of_a_default_branch(is_for_side_branch):
 
     record(desk, MERGE, outcome=MergeOutcome(MergeStage.MERGED, merge_commit="m"))
 
-    landing = Landing(NOW, 1, LandingFindings(branch="main", commit="m"), TIP, plan=SITE, others=(APP,))
+    landing = Landing(NOW, 1, BranchObservation(branch="main", commit="m"), TIP, plan=SITE, others=(APP,))
     assert LANDINGS.of(desk.state).get(LIB) == (None if is_for_side_branch else landing)
 
 
@@ -197,7 +197,7 @@ def test_request_that_waits_counts_before_a_later_one_that_has_stopped():
 def test_old_merge_is_remembered_while_its_branch_is_red_or_its_plan_half_merged(health, age, other, is_obsolete):
     desk = CannedDesk()
     desk.observe(APP, ItemState(other), NOW)
-    landing = Landing(NOW - age, 1, LandingFindings(BranchHealth(health)), others=(APP,))
+    landing = Landing(NOW - age, 1, BranchObservation(BranchHealth(health)), others=(APP,))
     assert _is_obsolete(landing, desk.state, NOW) is is_obsolete
 
 
@@ -206,4 +206,4 @@ def test_old_merge_is_remembered_while_its_branch_is_red_or_its_plan_half_merged
     [("red", TIP, True), ("pending", TIP, False), ("untested", NEW, True), ("fine", NEW, False)],
 )
 def test_merge_is_harmful_if_its_branch_is_red_or_was_overtaken_and_has_not_passed(health, landed_on, is_harmful):
-    assert Landing(NOW, 1, LandingFindings(BranchHealth(health), landed_on=landed_on), TIP).is_harmful is is_harmful
+    assert Landing(NOW, 1, BranchObservation(BranchHealth(health), landed_on=landed_on), TIP).is_harmful is is_harmful

@@ -12,7 +12,7 @@ from bot.findings.kinds import FindingKind
 from bot.findings.stored import read_plan_objections
 from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
-from bot.record.proof import ReviewFinding
+from bot.record.proof import ReviewObjection
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
 from bot.state.views import get_issue_ref
@@ -38,7 +38,7 @@ class PlanReviewReport:
     is_outdated: bool
     words: str
     """Sentences of ecos in plain text: the status with its reason, and what the review does not cover."""
-    findings: tuple[ReviewFinding, ...]
+    findings: tuple[ReviewObjection, ...]
     """A model's words. A place begins with the name of its repository."""
     heads: tuple[ReviewedHead, ...]
     seconds: float
@@ -54,8 +54,8 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     # The findings may quote any repository that the reviewer got.
     if review is None or not all(map(audience.may_read_code, review.quotable_repos)):
         return None
-    findings = read_plan_objections(review, audience.words)
-    if findings is None:
+    objections = read_plan_objections(review, audience.words)
+    if objections is None:
         return None
     visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
     left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
@@ -64,7 +64,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,
-        objection=Markdown(objection if findings else ""),
+        objection=Markdown(objection if objections else ""),
         outdated=MERGE_TEXTS[language].outdated_review() if has_changed else "",
         only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
         left_out=", ".join(left_out),
@@ -75,7 +75,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
         status=_get_status(review),
         is_outdated=has_changed,
         words=strip_markdown(words),
-        findings=findings,
+        findings=objections,
         heads=tuple(
             ReviewedHead(str(get_issue_ref(state, pull)), head)
             for pull, head in visible.items()

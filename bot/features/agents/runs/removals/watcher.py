@@ -56,11 +56,11 @@ class BranchWatcher(FeatureWorker):
         while True:
             scanned_at = context.now
             is_idle = context.is_upgrading or is_standing_back(context.state)
-            retries = {} if is_idle else await self._propose_findings(retries)
+            retries = {} if is_idle else await self._propose_observations(retries)
             await changed.wait(min((retry.due_at for retry in retries.values()), default=None))
             await context.scheduler.sleep_until(Instant(scanned_at + MIN_SCAN_INTERVAL))
 
-    async def _propose_findings(self, earlier: dict[_DueRead, _Retry]) -> dict[_DueRead, _Retry]:
+    async def _propose_observations(self, earlier: dict[_DueRead, _Retry]) -> dict[_DueRead, _Retry]:
         """Propose all that is due, and return when each read is to be repeated, should it still be needed."""
         context = self._context
         due_reads = _list_due_reads(context.state, context.now)
@@ -82,12 +82,12 @@ class BranchWatcher(FeatureWorker):
         if work.inspection != get_branch_inspection(pull, state):
             await self._propose(BranchWorkSeen(pull, work))
 
-    async def _propose(self, finding: BranchWorkSeen | ReopeningDue) -> None:
+    async def _propose(self, observation: BranchWorkSeen | ReopeningDue) -> None:
         context = self._context
-        if finding in context.inbounds.values():  # It may be parked.
+        if observation in context.inbounds.values():  # It may be parked.
             return
-        cause = f"branch:{finding.item.repo}/{finding.item.number}@{context.state.applied_index}"
-        await context.propose(Received(finding), cause)
+        cause = f"branch:{observation.item.repo}/{observation.item.number}@{context.state.applied_index}"
+        await context.propose(Received(observation), cause)
         await context.wait_for_decision(cause)
 
 

@@ -1,1 +1,1 @@
-"""Shows the findings of a preflight in the comment that proposes a split."""
+"""Shows the obstacles of a preflight in the comment that proposes a split."""

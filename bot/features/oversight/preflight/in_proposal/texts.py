@@ -1,8 +1,8 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.basics.vocabulary import Language
-from bot.preflight.texts import classify_base_test, describe_finding, join_repeated_findings
-from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
+from bot.preflight.texts import classify_base_test, describe_obstacle, join_repeated_obstacles
+from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
@@ -25,8 +25,8 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
     """Return the Markdown for a proposal. The readers must be allowed to see all ``preflight.repositories``."""
     texts = TEXTS[language]
     names = preflight.repositories
-    findings = join_repeated_findings(preflight.findings)
-    warnings = [_render_finding(finding, names, language) for finding in findings if not finding.is_advice]
+    obstacles = join_repeated_obstacles(preflight.findings)
+    warnings = [_render_obstacle(obstacle, names, language) for obstacle in obstacles if not obstacle.is_advice]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
     results = list[Markdown]()
@@ -40,7 +40,7 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
             (warnings if test.has_problem else results).append(sentence)
             if test.tests_of_other_clone:
                 warnings.append(texts.other_clone(repository=test.repository))
-    results += (_render_finding(finding, names, language) for finding in findings if finding.is_advice)
+    results += (_render_obstacle(obstacle, names, language) for obstacle in obstacles if obstacle.is_advice)
     warnings = [*dict.fromkeys(warnings)]
     note = texts.preflight(
         repositories=names,
@@ -52,16 +52,16 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
     return str(note).strip()
 
 
-def _render_finding(finding: PreflightFinding, repositories: tuple[str, ...], language: Language) -> Markdown:
-    if finding.problem in _GITHUB_PROBLEMS:
-        quoted = PreflightFinding(finding.problem, f"`{finding.subject}`", finding.detail)
-        return Markdown(describe_finding(quoted, language))
-    named = [name for name in finding.subject.split(", ") if name in repositories]
-    if finding.has_only_documents:
+def _render_obstacle(obstacle: PreflightObstacle, repositories: tuple[str, ...], language: Language) -> Markdown:
+    if obstacle.problem in _GITHUB_PROBLEMS:
+        quoted = PreflightObstacle(obstacle.problem, f"`{obstacle.subject}`", obstacle.detail)
+        return Markdown(describe_obstacle(quoted, language))
+    named = [name for name in obstacle.subject.split(", ") if name in repositories]
+    if obstacle.has_only_documents:
         return TEXTS[language].only_documents(repositories=named)
-    if finding.has_nothing_to_run:
+    if obstacle.has_nothing_to_run:
         return TEXTS[language].nothing_to_run(repositories=named)
-    if finding.problem is Problem.NO_TESTS and "," in finding.subject:
+    if obstacle.problem is Problem.NO_TESTS and "," in obstacle.subject:
         return TEXTS[language].without_tests(repositories=named)
-    repository = finding.subject if finding.subject in repositories else ""
-    return TEXTS[language].finding(problem=finding.problem.value, repository=repository)
+    repository = obstacle.subject if obstacle.subject in repositories else ""
+    return TEXTS[language].finding(problem=obstacle.problem.value, repository=repository)

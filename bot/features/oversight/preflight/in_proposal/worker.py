@@ -1,4 +1,4 @@
-"""Makes a preflight for each open proposal of a split, and keeps its findings in the proposal's comment."""
+"""Makes a preflight for each open proposal of a split, and keeps its obstacles in the proposal's comment."""
 
 from contextlib import suppress
 from functools import partial
@@ -29,7 +29,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.link import Origin
 from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
-from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
+from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 from bot.state.feature_tables.standing_back import is_standing_back
 
 POLL_INTERVAL = Duration(3_000)
@@ -54,7 +54,7 @@ class CheckConditions:
     profiles: frozenset[str]
     """The profiles of the connected runners."""
     job_takers: frozenset[str]
-    steps_between: tuple[PreflightFinding, ...] = ()
+    steps_between: tuple[PreflightObstacle, ...] = ()
     """The proposal's steps for a person at which the agents would stop. An edit can remove one."""
 
 
@@ -88,7 +88,7 @@ class ProposalPreflights(FeatureWorker):
             await changed.wait()
 
     async def _follow_proposal(self, draft_id: DraftId, checker: ProposalChecker) -> None:
-        """Keep the findings in the proposal up to date, until its draft ends."""
+        """Keep the obstacles in the proposal up to date, until its draft ends."""
         context = self._context
         checked: list[CheckConditions] = []
         preflight = Preflight()
@@ -142,7 +142,7 @@ class ProposalPreflights(FeatureWorker):
 
 
 def _has_few_gaps(preflight: Preflight) -> bool:
-    unchecked = (finding.subject for finding in preflight.findings if finding.problem is Problem.NOT_CHECKED)
+    unchecked = (obstacle.subject for obstacle in preflight.findings if obstacle.problem is Problem.NOT_CHECKED)
     return 0 < len(set(preflight.repositories).intersection(unchecked)) <= MAX_REPEATED_CHECKS
 
 

@@ -16,7 +16,7 @@ from bot.orchestrator.jobs.posted import JobFailure
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.preflight.time_limit import compute_check_seconds
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import Preflight, PreflightFinding, Problem
+from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineCheckInput, MachineReport
 from bot.system.tasks import wait_for
 
@@ -53,7 +53,7 @@ class MachineChecks:
         shares = self._share_repositories(job_input, repos)
         checks = await asyncio.gather(*(self._run_check(owner, job_input, share) for owner, share in shares.items()))
         reports = [check.report for check in checks if check.report]
-        faults = (PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", check.fault) for check in checks if check.fault)
+        faults = (PreflightObstacle(Problem.NOT_CHECKED, "`ecos run`", check.fault) for check in checks if check.fault)
         started = {(base.test.profile, base.test.repository) for report in reports for base in report.bases}
         tests = self._base_tests.list_tests()
         return Preflight(

@@ -7,14 +7,14 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.proposals.comment import parse_dependencies, parse_proposal
 from bot.features.agents.proposals.inheritance import inherit_needs
 from bot.features.oversight.preflight.tools.repositories import list_proposals
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.work.graph import find_reachable
 
 
-def check_steps_between(caller: Caller, plan: IssueId) -> Iterator[PreflightFinding]:
+def check_steps_between(caller: Caller, plan: IssueId) -> Iterator[PreflightObstacle]:
     for _, proposal in list_proposals(caller, plan):
         for step, waiting in map_steps_between(proposal).items():
-            yield PreflightFinding(Problem.STEP_BETWEEN, step, ", ".join(waiting))
+            yield PreflightObstacle(Problem.STEP_BETWEEN, step, ", ".join(waiting))
 
 
 def map_steps_between(proposal: str) -> dict[str, list[str]]:

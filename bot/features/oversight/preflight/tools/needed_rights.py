@@ -1,4 +1,4 @@
-"""Leaves out the findings about rights that the checked work does not need."""
+"""Leaves out the obstacles about rights that the checked work does not need."""
 
 import asyncio
 from collections.abc import Sequence
@@ -12,28 +12,28 @@ from bot.github.files.contents import build_contents_call
 from bot.github.reader import require_answer
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.time_limit import QUICK_CHECK_SECONDS
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.system.tasks import wait_for
 
 WORKFLOW_FOLDER = ".github/workflows"
 
 
 async def drop_unneeded_rights(
-    findings: Sequence[PreflightFinding], caller: Caller, repos: Sequence[RepoId], plan: IssueId | None
-) -> list[PreflightFinding]:
-    """Return ``findings`` without the missing rights that no work in ``repos`` would use."""
-    kept = list(findings)
+    obstacles: Sequence[PreflightObstacle], caller: Caller, repos: Sequence[RepoId], plan: IssueId | None
+) -> list[PreflightObstacle]:
+    """Return ``obstacles`` without the missing rights that no work in ``repos`` would use."""
+    kept = list(obstacles)
     repositories = caller.state.repositories
     if all(repositories[repo].snapshot.visibility is Visibility.PUBLIC for repo in repos):
-        kept = [finding for finding in kept if finding.problem is not Problem.PUBLIC_SCOPE_ONLY]
+        kept = [obstacle for obstacle in kept if obstacle.problem is not Problem.PUBLIC_SCOPE_ONLY]
     if any(map(_is_about_workflows, kept)) and not await _may_touch_workflows(caller, repos, plan):
-        kept = [finding for finding in kept if not _is_about_workflows(finding)]
+        kept = [obstacle for obstacle in kept if not _is_about_workflows(obstacle)]
     return kept
 
 
-def _is_about_workflows(finding: PreflightFinding) -> bool:
-    is_app_permission = finding.problem is Problem.APP_PERMISSION and finding.detail == "workflows"
-    return is_app_permission or finding.problem is Problem.NO_WORKFLOW_SCOPE
+def _is_about_workflows(obstacle: PreflightObstacle) -> bool:
+    is_app_permission = obstacle.problem is Problem.APP_PERMISSION and obstacle.detail == "workflows"
+    return is_app_permission or obstacle.problem is Problem.NO_WORKFLOW_SCOPE
 
 
 async def _may_touch_workflows(caller: Caller, repos: Sequence[RepoId], plan: IssueId | None) -> bool:

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.runner_api.preflight import PreflightFinding, Problem
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.state.feature_tables.uses import list_uses
 from bot.work.outside_users import list_open_work, list_outside_users
 
@@ -16,8 +16,8 @@ def map_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) ->
     return {library: users for library in repos if (users := list_outside_users(library, inside, uses, caller.state))}
 
 
-def check_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> Iterator[PreflightFinding]:
+def check_outside_users(caller: Caller, repos: Sequence[RepoId], plan: IssueId) -> Iterator[PreflightObstacle]:
     repositories = caller.state.repositories
     for library, users in map_outside_users(caller, repos, plan).items():
         names = ", ".join(sorted(f"`{repositories[user].snapshot.name}`" for user in users))
-        yield PreflightFinding(Problem.OUTSIDE_USERS, str(repositories[library].snapshot.name), names)
+        yield PreflightObstacle(Problem.OUTSIDE_USERS, str(repositories[library].snapshot.name), names)

@@ -14,7 +14,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.preflight.rights import check_app_permissions
 from bot.preflight.time_limit import run_quick_check
-from bot.runner_api.preflight import PreflightFinding
+from bot.runner_api.preflight import PreflightObstacle
 from bot.state.imports import is_token_installation
 
 
@@ -55,7 +55,7 @@ class ServerChecks:
         )
 
 
-async def _find_missing_permissions(caller: Caller) -> tuple[PreflightFinding, ...]:
+async def _find_missing_permissions(caller: Caller) -> tuple[PreflightObstacle, ...]:
     """Ask GitHub what the App lacks for merging, for each owner in whose repositories the caller works."""
     state = caller.state
     if not state.policy.merge:

@@ -41,7 +41,7 @@ from bot.runner_api.preflight import (
     LaterResults,
     PlannedAgent,
     Preflight,
-    PreflightFinding,
+    PreflightObstacle,
     PreflightRequest,
     Problem,
     ProposedCommands,
@@ -138,7 +138,7 @@ class PreflightService:
             of_github = await _check_github(caller, repos)
             of_machine = Preflight()
         starts_by_itself = self.editor and not (needs_agent or connected)  # `ecos up` starts scripts.
-        findings = (
+        obstacles = (
             *(() if starts_by_itself else _check_agents(connected, repos, caller)),
             *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),
             *of_github,
@@ -153,7 +153,7 @@ class PreflightService:
             repositories=job_input.repositories,
             agents=agents,
             scripts=job_input.scripts,
-            findings=tuple(await drop_unneeded_rights([*dict.fromkeys(findings)], caller, repos, plan)),
+            findings=tuple(await drop_unneeded_rights([*dict.fromkeys(obstacles)], caller, repos, plan)),
         )
 
     async def fetch_later_results(self, caller: Caller) -> LaterResults:
@@ -166,7 +166,7 @@ class PreflightService:
         try:
             return await self._check_machine(caller, job_input)
         except Outage as outage:
-            return Preflight(findings=(PreflightFinding(Problem.NOT_CHECKED, "`ecos run`", str(outage)),))
+            return Preflight(findings=(PreflightObstacle(Problem.NOT_CHECKED, "`ecos run`", str(outage)),))
 
     async def _list_tests(self, _: Caller, __: Nothing) -> tuple[BaseTest, ...]:
         return self.base_tests.list_tests()
@@ -207,10 +207,10 @@ def _find_served_repositories(profile: str, state: State) -> set[RepoId]:
 
 def _check_agents(
     connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], caller: Caller
-) -> Iterator[PreflightFinding]:
+) -> Iterator[PreflightObstacle]:
     """Check that a runner is connected that may start agents now, in each of ``repos``."""
     if not connected:
-        yield PreflightFinding(Problem.NO_AGENT, detail=PRACTICE_COMMAND if caller.state.is_practice else "")
+        yield PreflightObstacle(Problem.NO_AGENT, detail=PRACTICE_COMMAND if caller.state.is_practice else "")
         return
     state = caller.state
     allowed = set[RepoId]()
@@ -220,30 +220,30 @@ def _check_agents(
         if not served <= caller.sees:
             continue  # Its pauses and its use tell of hidden work.
         if row.paused:
-            yield PreflightFinding(Problem.PAUSED, row.name)
+            yield PreflightObstacle(Problem.PAUSED, row.name)
         elif row.reached_daily_limit:
             option = row.reached_daily_limit.replace("_", "-")
-            yield PreflightFinding(Problem.DAILY_LIMIT, row.name, option)
+            yield PreflightObstacle(Problem.DAILY_LIMIT, row.name, option)
     for repo in sorted({*repos} - allowed):
         name = state.repositories[repo].snapshot.name
-        yield PreflightFinding(Problem.AGENT_NOT_ALLOWED, str(name))
+        yield PreflightObstacle(Problem.AGENT_NOT_ALLOWED, str(name))
 
 
-def _check_adoption(repos: Sequence[RepoId], state: State) -> list[PreflightFinding]:
+def _check_adoption(repos: Sequence[RepoId], state: State) -> list[PreflightObstacle]:
     """Name the owners that have yet to decide on the adoption. Whoever has ended one knows what that means."""
     undecided = (repo for repo in repos if not (is_adopted(repo, state) or find_adoption_stop(repo, state)))
     owners = {state.repositories[repo].snapshot.name.owner for repo in undecided}
-    return [PreflightFinding(Problem.NOT_ADOPTED, owner) for owner in sorted(owners)]
+    return [PreflightObstacle(Problem.NOT_ADOPTED, owner) for owner in sorted(owners)]
 
 
-async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[PreflightFinding]:
+async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[PreflightObstacle]:
     """Ask GitHub whether the bot's own token or App could merge in ``repos``."""
     state = caller.state
     send = caller.ports.github.send
     remotes = [remote for repo in repos if (remote := find_remote_repository(repo, state, send))]
     slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
 
-    async def check_in_turn(remote: RemoteRepository) -> list[PreflightFinding]:
+    async def check_in_turn(remote: RemoteRepository) -> list[PreflightObstacle]:
         async with slots:
             return await check_branch_rules(remote)
 

@@ -4,7 +4,7 @@ Both follow from the log, so the next leader finds what this one left undone.
 """
 
 from bot.basics.vocabulary import FOREVER, Instant
-from bot.features.plans.drafts.inbounds import DraftOutdated, FindingsDue
+from bot.features.plans.drafts.inbounds import DraftOutdated, SessionNotesDue
 from bot.features.plans.drafts.session_quotes import are_quotes_outdated, is_awaiting_draft
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -14,7 +14,7 @@ from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.keys import make_item_key
 
-InboundsByCause = dict[str, DraftOutdated | FindingsDue]
+InboundsByCause = dict[str, DraftOutdated | SessionNotesDue]
 """The inbounds that are due to be logged, by their causes."""
 
 
@@ -27,14 +27,14 @@ class SessionWatcher(FeatureWorker):
         context.watch_state(lambda _: context.words.eviction_count, changed)
         announced: InboundsByCause = {}
         while True:
-            due, next_mute_end = self._find_due_findings()
+            due, next_mute_end = self._find_due_notes()
             due |= self._find_outdated_drafts()
             for cause in sorted(due.keys() - announced.keys()):
                 context.scheduler.start(context.propose(Received(due[cause]), cause))
             announced = due
             await changed.wait(next_mute_end)
 
-    def _find_due_findings(self) -> tuple[InboundsByCause, Instant | None]:
+    def _find_due_notes(self) -> tuple[InboundsByCause, Instant | None]:
         """Return an inbound for each issue whose findings can be proposed now, and when the next muted issue is due."""
         state = self._context.state
         items_with_draft = {draft.item for draft in OPEN_DRAFTS.of(state).values()}
@@ -51,7 +51,7 @@ class SessionWatcher(FeatureWorker):
             if (until := get_silence_end(item, state)) > self._context.now:
                 mute_ends.append(until)
             else:
-                due[f"findings:{session_id}:{state.get_version(make_item_key(item))}"] = FindingsDue(item)
+                due[f"findings:{session_id}:{state.get_version(make_item_key(item))}"] = SessionNotesDue(item)
         return due, min((until for until in mute_ends if until < FOREVER), default=None)
 
     def _find_outdated_drafts(self) -> InboundsByCause:

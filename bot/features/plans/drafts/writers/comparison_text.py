@@ -5,7 +5,7 @@ from collections.abc import Collection, Sequence
 from bot.basics.vocabulary import FactId, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief
-from bot.crews.findings import Found, compute_findings
+from bot.crews.item_results import Found, compute_item_results
 from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
@@ -25,26 +25,30 @@ RESERVED_BODY_CHARS = 2_000
 """The code points of a description that are kept free for a section's headings, footer and markers."""
 
 
-def list_findings(brief: Brief, finished: Finished) -> tuple[Found, ...]:
-    """Return the findings that a section shows for the result of a crew, or of matching by words."""
+def list_item_results(brief: Brief, finished: Finished) -> tuple[Found, ...]:
+    """Return the results that a section shows for the result of a crew, or of matching by words."""
     is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
-    findings = compute_findings(
+    item_results = compute_item_results(
         brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
     )
-    return add_guesses(findings, brief) if is_guessed else findings
+    return add_guesses(item_results, brief) if is_guessed else item_results
 
 
-def render_findings(
-    brief: Brief, findings: Sequence[Found], finished: Finished, audience: Audience, unjudged: Collection[FactId] = ()
+def render_item_results(
+    brief: Brief,
+    item_results: Sequence[Found],
+    finished: Finished,
+    audience: Audience,
+    unjudged: Collection[FactId] = (),
 ) -> str:
-    """Render ``findings`` as a section that fits into the description of the plan."""
+    """Render ``item_results`` as a section that fits into the description of the plan."""
     body = audience.state.items[brief.target].body
     description = (audience.words(body) if body else None) or ""
     replaced_section = find_section(description, LINK_THEORY_ASPECT)
     body_chars = len(description) - len(replaced_section.content if replaced_section else "")
     return render_comparison_section(
         brief,
-        findings,
+        item_results,
         finished,
         audience.render_item_link,
         lambda item: render_link_command(choose_work_link(item, brief.target, audience.work), audience),
@@ -71,7 +75,7 @@ def render_without_deleted_links(draft: Draft, edited_text: str, audience: Audie
 
     def render_without(items: Collection[IssueId]) -> str:
         finished = drop_work(comparison, items).to_crew_result()
-        return render_findings(brief, list_findings(brief, finished), finished, audience)
+        return render_item_results(brief, list_item_results(brief, finished), finished, audience)
 
     proposed_text = render_without(())
     heading = TEXTS[brief.language].new_links()

@@ -3,11 +3,11 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
-from bot.crews.findings import PlanItemStatus
-from bot.features.plans.drafts.writers.finding_rows import FindingRow
+from bot.crews.item_results import PlanItemStatus
+from bot.features.plans.drafts.writers.result_rows import ResultRow
 from bot.text.templates import TemplateMacros
 
-RowsByStatus = Mapping[PlanItemStatus, Sequence[FindingRow]]
+RowsByStatus = Mapping[PlanItemStatus, Sequence[ResultRow]]
 
 _URGENT_STATUSES = (PlanItemStatus.CONTRADICTION, PlanItemStatus.DOUBT, PlanItemStatus.MISSING, PlanItemStatus.PARTLY)
 
@@ -52,7 +52,7 @@ def _count_rows_that_fit(rows_by_status: RowsByStatus, max_words: int) -> Counte
     return shown_counts
 
 
-def _render_fold(summary: str, rows: Sequence[FindingRow]) -> str:
+def _render_fold(summary: str, rows: Sequence[ResultRow]) -> str:
     return "\n".join((f"<details><summary>{summary}</summary>\n", *(row.whole for row in rows), "\n</details>"))
 
 

@@ -7,11 +7,11 @@ from collections.abc import Collection, Sequence
 
 from bot.basics.vocabulary import FactId, IssueId
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
-from bot.crews.findings import Found, PlanItemStatus
+from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
 from bot.features.plans.drafts.texts import TEXTS
-from bot.features.plans.drafts.writers.finding_rows import FindingRenderer, FindingRow, ItemRenderer, list_sentences
 from bot.features.plans.drafts.writers.folded_lists import RowsByStatus, count_words, render_lists
+from bot.features.plans.drafts.writers.result_rows import ItemRenderer, ResultRenderer, ResultRow, list_sentences
 from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.record.draft import DraftAuthorKind
 from bot.text.templates import Markdown, TemplateMacros
@@ -27,7 +27,7 @@ STATUS_SEQUENCE = (
     PlanItemStatus.UNPLANNED,
     PlanItemStatus.DONE,
 )
-"""The order in which the kinds of findings are shown. What needs a person's attention comes first."""
+"""The order in which the kinds of results are shown. What needs a person's attention comes first."""
 MAX_SECTION_CHARS = 50_000
 """The most code points of all rows, which leaves space for people's text within GitHub's 65,536."""
 MAX_UNFOLDED_WORDS = 245
@@ -36,7 +36,7 @@ MAX_UNFOLDED_WORDS = 245
 
 def render_comparison_section(
     brief: Brief,
-    findings: Sequence[Found],
+    item_results: Sequence[Found],
     finished: Finished,
     render_name: ItemRenderer,
     render_link_command: ItemRenderer,
@@ -44,17 +44,17 @@ def render_comparison_section(
     max_chars: int = MAX_SECTION_CHARS,
     unjudged: Collection[FactId] = (),
 ) -> str:
-    """Render ``findings`` as a section in the language of ``brief``. Those beyond ``max_chars`` are only counted.
+    """Render ``item_results`` as a section in the language of ``brief``. Those beyond ``max_chars`` are only counted.
 
     ``render_name`` returns an item's name as a link, and ``render_link_command`` the command that makes it work of
     the plan. ``unjudged`` has the facts that are newer than the pairs.
     """
     say = TEXTS[brief.language]
-    writer = FindingRenderer(say, finished.engine, render_name, render_link_command)
+    writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
     # The list of new links is rendered first, since the other rows then need no titles.
-    all_link_rows = [writer.render_new_link(work, line) for work, line in _find_new_links(brief, findings).items()]
-    news = [found for found in findings if not found.is_known_to_readers]
-    all_rows: dict[PlanItemStatus, list[FindingRow]] = {}
+    all_link_rows = [writer.render_new_link(work, line) for work, line in _find_new_links(brief, item_results).items()]
+    news = [found for found in item_results if not found.is_known_to_readers]
+    all_rows: dict[PlanItemStatus, list[ResultRow]] = {}
     for found in sorted(news, key=lambda found: STATUS_SEQUENCE.index(found.finding)):
         all_rows.setdefault(found.finding, []).append(writer.render_row(found))
     rows_by_status, link_rows = _keep_what_fits(all_rows, all_link_rows, max_chars)
@@ -64,10 +64,10 @@ def render_comparison_section(
     search_note = _describe_search(brief) if PlanItemStatus.MISSING in rows_by_status else ""
     link_list = [f"{say.new_links()}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
-    if known := [found.finding for found in findings if found.is_known_to_readers]:
+    if known := [found.finding for found in item_results if found.is_known_to_readers]:
         last_paragraphs.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)))
     last_paragraphs += _describe_what_was_not_compared(brief, finished.engine, unjudged)
-    last_paragraphs.append(_render_small_print(brief, findings, finished))
+    last_paragraphs.append(_render_small_print(brief, item_results, finished))
 
     other_words = count_words(title, search_note, *link_list[:1], *last_paragraphs)
     lists = render_lists(rows_by_status, MAX_UNFOLDED_WORDS - other_words, say)
@@ -85,7 +85,7 @@ def _keep_what_fits(
     rows_by_status: RowsByStatus, link_rows: Sequence[str], max_chars: int
 ) -> tuple[RowsByStatus, list[str]]:
     """Return the rows and the new links that fit into ``max_chars``. What is done is cut first, and then links are."""
-    kept_rows: dict[PlanItemStatus, list[FindingRow]] = {}
+    kept_rows: dict[PlanItemStatus, list[ResultRow]] = {}
     kept_links: list[str] = []
     room = max_chars
     for status in STATUS_SEQUENCE:
@@ -99,10 +99,12 @@ def _keep_what_fits(
     return kept_rows, kept_links
 
 
-def _find_new_links(brief: Brief, findings: Sequence[Found]) -> dict[WorkFact, TheoryFact]:
+def _find_new_links(brief: Brief, item_results: Sequence[Found]) -> dict[WorkFact, TheoryFact]:
     """Return the candidates that have a pair, each with its first passage. A heading counts only without another."""
     candidate_ids = set(brief.search.candidates if brief.search else ())
-    pairs = [(work, found.item) for found in findings if found.item for work in found.works if work.id in candidate_ids]
+    pairs = [
+        (work, found.item) for found in item_results if found.item for work in found.works if work.id in candidate_ids
+    ]
     lines: dict[WorkFact, TheoryFact] = {}
     for work, line in pairs:
         if work not in lines or lines[work].kind is PlanLineKind.HEADING:
@@ -119,9 +121,9 @@ def _describe_search(brief: Brief) -> Markdown:
     return say.searched(items=search.item_count, repositories=search.repository_count, refused=search.refused_count)
 
 
-def _render_small_print(brief: Brief, findings: Sequence[Found], finished: Finished) -> str:
+def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: Finished) -> str:
     say = TEXTS[brief.language]
-    has_sentences = any(map(list_sentences, findings))
+    has_sentences = any(map(list_sentences, item_results))
     sentences = [render_signature(say, finished)]
     if has_sentences:
         sentences.append(say.model_mark())
@@ -151,13 +153,13 @@ def render_signature(say: TemplateMacros, finished: Finished) -> Markdown:
     return say.written_by(engine=finished.engine.value, model=finished.model)
 
 
-def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, ...]:
-    """Return the items that the findings depend on: their work, and the issue itself if they quote its plan.
+def list_cited_items(brief: Brief, item_results: Sequence[Found]) -> tuple[IssueId, ...]:
+    """Return the items that the results depend on: their work, and the issue itself if they quote its plan.
 
     A model's sentence may tell of any work in the brief.
     """
-    has_sentences = any(map(list_sentences, findings))
-    items = {work.item for finding in findings for work in (brief.work if has_sentences else finding.works)}
-    items |= {finding.guess.item for finding in findings if finding.guess}
-    items |= {brief.target for finding in findings if finding.item is not None}
+    has_sentences = any(map(list_sentences, item_results))
+    items = {work.item for item_result in item_results for work in (brief.work if has_sentences else item_result.works)}
+    items |= {item_result.guess.item for item_result in item_results if item_result.guess}
+    items |= {brief.target for item_result in item_results if item_result.item is not None}
     return tuple(sorted(items))

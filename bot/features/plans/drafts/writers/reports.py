@@ -16,9 +16,9 @@ from bot.features.plans.drafts.facts import MasterStatus
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
 from bot.features.plans.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.plans.drafts.texts import TEXTS
-from bot.features.plans.drafts.writers.finding_rows import render_model_sentences
 from bot.features.plans.drafts.writers.master_progress import MasterProgress, compute_progress, find_linked_masters
 from bot.features.plans.drafts.writers.plan_comparison import render_signature
+from bot.features.plans.drafts.writers.result_rows import render_model_sentences
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit

@@ -21,7 +21,7 @@ from bot.features.plans.drafts.writers.comparison import (
     carry_over_approved,
     load_comparison,
 )
-from bot.features.plans.drafts.writers.comparison_text import list_findings, render_findings
+from bot.features.plans.drafts.writers.comparison_text import list_item_results, render_item_results
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.features.plans.drafts.writers.plan_comparison import (
@@ -85,13 +85,15 @@ class TheoryRunner(DraftRunner):
         is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
         if is_guessed and all(line.kind is PlanLineKind.PASSAGE for line in crew_brief.theory):
             raise NoDraft(finished.fault or CrewFault.NO_PLAN, finished.trouble)
-        findings = list_findings(crew_brief, finished)
-        if not findings:
+        item_results = list_item_results(crew_brief, finished)
+        if not item_results:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)
         comparison = load_comparison(draft.steps, audience.words)
-        text = render_findings(crew_brief, findings, finished, audience, comparison.unjudged if comparison else ())
-        return text, list_cited_items(crew_brief, findings)
+        text = render_item_results(
+            crew_brief, item_results, finished, audience, comparison.unjudged if comparison else ()
+        )
+        return text, list_cited_items(crew_brief, item_results)
 
 
 def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen) -> UnlinkedWork:
@@ -101,7 +103,7 @@ def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen)
 
 def _keep_stamps_of_shown_items(draft: Draft, brief: Brief, comparison: Comparison) -> tuple[Cited, ...]:
     """Return the draft's stamps without those of what the search has found in vain, whose changes do not matter."""
-    findings = list_findings(brief, comparison.to_crew_result())
-    guessed_work = (found.guess for found in findings if found.guess)
+    item_results = list_item_results(brief, comparison.to_crew_result())
+    guessed_work = (found.guess for found in item_results if found.guess)
     kept_items = {work.item for work in (*drop_unpaired_finds(brief, comparison.pairs).work, *guessed_work)}
     return tuple(cited for cited in draft.stands if cited.item in kept_items or cited.item == draft.item)

@@ -9,9 +9,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from hashlib import sha256
 
 from bot.basics.vocabulary import CommentId, Instant, IssueId
-from bot.features.pulls.merging.outside.announcing import list_finding_keys
+from bot.features.pulls.merging.outside.announcing import list_problem_keys
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
-from bot.features.pulls.merging.request.pin_choice import digest_findings
+from bot.features.pulls.merging.request.pin_choice import digest_side_effects
 from bot.features.pulls.merging.testing.tested_texts import list_test_doubts
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
@@ -57,7 +57,7 @@ def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], 
         if finding.item and finding.kind not in _KINDS_WITHOUT_OWN_KEY
     ]
     for pinned in pulls:
-        if digest := digest_findings(pinned, audience.state):
+        if digest := digest_side_effects(pinned, audience.state):
             warnings.append((pinned.pull, digest))
         if pinned.test_plan.gap and not (pinned.despite_checks or pinned.is_ruled_out):
             warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
@@ -118,7 +118,7 @@ def _identify(finding: Finding) -> str:
 
 
 def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:
-    return set(map(_make_key, list_finding_keys(users, audience.can_name_repo)))
+    return set(map(_make_key, list_problem_keys(users, audience.can_name_repo)))
 
 
 def _make_item_key(item: IssueId, head: str | None, warning: str) -> str:

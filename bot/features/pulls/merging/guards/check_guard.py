@@ -112,7 +112,7 @@ def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedCheck
     pending = (*report.running, *report.skipped, *report.missing)
     required = _select_required(pending, checks)
     unsettled = (BranchHealth.RED, BranchHealth.PENDING)
-    branches = [landing.findings for _, landing in facts.landings if landing.findings.health in unsettled]
+    branches = [landing.observation for _, landing in facts.landings if landing.observation.health in unsettled]
     return UnawaitedChecks(
         without_ci=True,
         failed=list_check_names(check for check in report.failed if check.why_unstarted is None),

@@ -1,7 +1,7 @@
 """Decides what halts each pull request of a merge. No other code decides that. Pure.
 
-``_iter_findings`` applies the guards to one pull request, in order. The worker acts on the first finding.
-``judge_merge`` looks past the findings that go away by themselves, and so says where the worker will end.
+``_iter_rulings`` applies the guards to one pull request, in order. The worker acts on the first ruling.
+``judge_merge`` looks past the rulings that go away by themselves, and so says where the worker will end.
 """
 
 from collections.abc import Iterator, Mapping
@@ -35,19 +35,19 @@ from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 
 @dataclass(frozen=True, slots=True)
 class Unread:
-    """The finding that the next guard needs a ``reading`` of ``pull``."""
+    """The ruling that the next guard needs a ``reading`` of ``pull``."""
 
     pull: IssueId
     group: FactGroup
 
 
-_Findings = Iterator[NextMove | Unread | None]
+_Rulings = Iterator[NextMove | Unread | None]
 """``None`` comes from a guard that has no objection."""
 
 
 def find_next_move(pull: IssueId, merge: MergeFacts) -> NextMove | Unread:
     """Return what is next for ``pull``. A judgement rests only on facts that were read."""
-    return _take_first(_iter_findings(merge.pulls[pull], merge, minds_related=True))
+    return _take_first(_iter_rulings(merge.pulls[pull], merge, minds_related=True))
 
 
 def judge_merge(merge: MergeFacts) -> dict[IssueId, Halt | None]:
@@ -83,11 +83,11 @@ def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
 def _list_lasting_halts(pull: IssueId, merge: MergeFacts) -> list[Halt]:
     """List the halts of ``pull`` itself that last longer than a moment."""
     facts = merge.pulls[pull]
-    findings = takewhile(lambda found: not isinstance(found, Merged), _iter_findings(facts, merge, minds_related=False))
+    rulings = takewhile(lambda found: not isinstance(found, Merged), _iter_rulings(facts, merge, minds_related=False))
     # The wait for pins has no note, although it takes a test, and may take a release.
     is_at_pins = facts.pin_stage not in (None, PinStage.UNMERGED) and not facts.awaited
     passing = (WAIT_FOR_GITHUB,) if is_at_pins else (WAIT_FOR_GITHUB, WAIT)
-    return [halt for halt in findings if isinstance(halt, Halt) and halt not in passing]
+    return [halt for halt in rulings if isinstance(halt, Halt) and halt not in passing]
 
 
 def _find_stops(own_halts: Mapping[IssueId, list[Halt]], merge: MergeFacts) -> dict[IssueId, Halt]:
@@ -101,8 +101,8 @@ def _find_stops(own_halts: Mapping[IssueId, list[Halt]], merge: MergeFacts) -> d
     return stops
 
 
-def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -> _Findings:
-    """Apply all guards to a pull request. The last finding is that it can merge, or waits only for its turn.
+def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -> _Rulings:
+    """Apply all guards to a pull request. The last ruling is that it can merge, or waits only for its turn.
 
     Every stop comes before that wait, since its dependencies merge once they see it.
     """
@@ -127,19 +127,19 @@ def _iter_findings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) 
         yield facts.queue or facts.test
     if merge.now < facts.pinned.ready_at + CHECKS_GRACE_PERIOD:
         yield WAIT
-    yield from _iter_content_findings(facts)
-    yield from _iter_check_findings(facts, merge)
+    yield from _iter_content_rulings(facts)
+    yield from _iter_check_rulings(facts, merge)
     yield from _iter_left_out_dependents(facts, merge)
     turn = _build_halt(MergeStage.WAITING, MergeCause.TURN, *facts.awaited) if facts.awaited else facts.queue
     if minds_related and not turn:
-        yield from _iter_related_findings(facts, merge)
+        yield from _iter_related_rulings(facts, merge)
     yield from _iter_dropped_work(facts)
     yield _require(facts, FactGroup.LATER_WORDS)
     yield facts.later_word
-    yield from _iter_findings_in_advance(facts, merge, turn) if turn else _iter_last_findings(facts, merge)
+    yield from _iter_rulings_in_advance(facts, merge, turn) if turn else _iter_last_rulings(facts, merge)
 
 
-def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Find what has ended the merge of a pull request since the request."""
     pinned = facts.pinned
     shown = facts.shown
@@ -178,7 +178,7 @@ def _judge_stopped_others(facts: PullFacts, stopped: Mapping[IssueId, MergeStage
     return _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENCY_STOPPED, *needed) if needed else None
 
 
-def _iter_dropped_work(facts: PullFacts) -> _Findings:
+def _iter_dropped_work(facts: PullFacts) -> _Rulings:
     yield _require(facts, FactGroup.DROPPED_WORK)
     if facts.dropped:  # No option overrides this.
         yield _build_halt(MergeStage.CANCELLED, MergeCause.DROPPED_WORK, *facts.dropped)
@@ -186,42 +186,42 @@ def _iter_dropped_work(facts: PullFacts) -> _Findings:
 
 def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Halt a pull request until the default branch into which its dependency was ``merged`` is fine."""
-    findings = landing.findings
+    rulings = landing.observation
 
     def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:
-        return Halt(stage, MergeNote(cause, findings.checks, (merged,), findings.commit, unstarted=findings.unstarted))
+        return Halt(stage, MergeNote(cause, rulings.checks, (merged,), rulings.commit, unstarted=rulings.unstarted))
 
-    if findings.health is BranchHealth.UNREAD:
+    if rulings.health is BranchHealth.UNREAD:
         return WAIT
     if merge.request.skips_tests(facts.pinned):
         return None
     minds_ci = not merge.request.waives_ci(facts.pinned)
-    if minds_ci and findings.health is BranchHealth.RED:
+    if minds_ci and rulings.health is BranchHealth.RED:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
     if landing.was_overtaken and merge.request.entry < landing.entry:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_UNTESTED)
-    if minds_ci and findings.health is BranchHealth.PENDING:
+    if minds_ci and rulings.health is BranchHealth.PENDING:
         return build_halt(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
     return None
 
 
-def _iter_mutual_conflicts(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_mutual_conflicts(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Stop a pull request that conflicts with an earlier one, once it is clear that this one can merge."""
     yield _require(facts, FactGroup.MUTUAL_CONFLICTS)
     for conflict in facts.mutual_conflicts:
-        findings = [found for found in _iter_findings(merge.pulls[conflict.pull], merge, minds_related=False) if found]
-        if isinstance(findings[0], Unread):
-            yield findings[0]
-        if any(isinstance(found, Halt) and not found.is_wait for found in findings):
+        rulings = [found for found in _iter_rulings(merge.pulls[conflict.pull], merge, minds_related=False) if found]
+        if isinstance(rulings[0], Unread):
+            yield rulings[0]
+        if any(isinstance(found, Halt) and not found.is_wait for found in rulings):
             yield WAIT  # The other one is about to stop.
             continue
-        if not (isinstance(findings[0], ReadyToMerge) or _is_turn(findings[0])):
+        if not (isinstance(rulings[0], ReadyToMerge) or _is_turn(rulings[0])):
             yield _build_halt(MergeStage.WAITING, MergeCause.QUEUED, conflict.pull)
         yield Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT, conflict.paths, (conflict.pull,)))
         return
 
 
-def _iter_content_findings(facts: PullFacts) -> _Findings:
+def _iter_content_rulings(facts: PullFacts) -> _Rulings:
     """Find what halts a pull request in its description, its commits and its pins."""
     if not facts.awaited:
         yield _require(facts, FactGroup.DEPENDENCIES)
@@ -239,7 +239,7 @@ def _iter_content_findings(facts: PullFacts) -> _Findings:
         yield WAIT
 
 
-def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_check_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Find which checks halt a pull request, and whether its branch is to be updated."""
     if facts.awaited and facts.is_built_on_unseen_code:
         return
@@ -256,7 +256,7 @@ def _iter_check_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     yield check_halt
 
 
-def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Stop a pull request if a dependent that was left out has dropped work or a conflict, or fails."""
     for pull in facts.pinned.dependents:
         if pull in merge.stages:
@@ -283,7 +283,7 @@ def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Findings:
                 yield Halt(MergeStage.DEPENDENCY, build_check_note(MergeCause.DEPENDENT_BROKEN, failed, pull))
 
 
-def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_related_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Halt a pull request until its dependents are clear, and so is all else of the request that they need.
 
     One that has failed only causes a wait here. Its own judgement stops it, which then stops this one.
@@ -291,19 +291,19 @@ def _iter_related_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
     for pull in list_related_pulls(facts.pinned.pull, merge):
         other = merge.pulls[pull]
         if merge.was_just_judged:
-            finding = next((found for found in _iter_endings(other, merge) if found), None)
-            is_clear = finding is None and not other.shown.is_draft
+            ruling = next((found for found in _iter_endings(other, merge) if found), None)
+            is_clear = ruling is None and not other.shown.is_draft
         else:
-            finding = _take_first(_iter_findings(other, merge, minds_related=False))
-            is_clear = isinstance(finding, ReadyToMerge) or _is_turn(finding)
-        if isinstance(finding, Unread):
-            yield finding
+            ruling = _take_first(_iter_rulings(other, merge, minds_related=False))
+            is_clear = isinstance(ruling, ReadyToMerge) or _is_turn(ruling)
+        if isinstance(ruling, Unread):
+            yield ruling
         elif not is_clear:
             yield _build_halt(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pull)
 
 
-def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -> _Findings:
-    """End the findings of a pull request that must wait for the merge of another."""
+def _iter_rulings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -> _Rulings:
+    """End the rulings of a pull request that must wait for the merge of another."""
     if facts.shown.mergeable is None:
         yield WAIT_FOR_GITHUB
     if facts.shown.mergeable_state == "blocked":
@@ -316,22 +316,22 @@ def _iter_findings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) -
         yield find_check_halt(facts, merge)
 
 
-def _iter_last_findings(facts: PullFacts, merge: MergeFacts) -> _Findings:
+def _iter_last_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     yield _require(facts, FactGroup.LAST_READ)
     yield judge_merge_state(facts, merge)
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 
 
-def _take_first(findings: _Findings) -> NextMove | Unread:
-    return next(finding for finding in findings if finding)
+def _take_first(rulings: _Rulings) -> NextMove | Unread:
+    return next(ruling for ruling in rulings if ruling)
 
 
 def _require(facts: PullFacts, group: FactGroup) -> Unread | None:
     return None if group in facts.read else Unread(facts.pinned.pull, group)
 
 
-def _is_turn(finding: NextMove | Unread | None) -> bool:
-    return isinstance(finding, Halt) and finding.note is not None and finding.note.cause is MergeCause.TURN
+def _is_turn(ruling: NextMove | Unread | None) -> bool:
+    return isinstance(ruling, Halt) and ruling.note is not None and ruling.note.cause is MergeCause.TURN
 
 
 def _build_halt(stage: MergeStage, cause: MergeCause, *items: IssueId) -> Halt:

@@ -73,7 +73,7 @@ async def read_without_failing_repos(
 def is_landing_overdue(merged: IssueId, audience: Audience) -> bool:
     """Return whether GitHub has not shown a default branch for long since the pull request was ``merged`` into it."""
     landing = LANDINGS.of(audience.state).get(merged)
-    if landing is None or landing.findings.health is not BranchHealth.UNREAD:
+    if landing is None or landing.observation.health is not BranchHealth.UNREAD:
         return False
     return (audience.now or audience.state.recorded_at) - landing.at >= MAX_FAILING_TIME
 

@@ -17,7 +17,7 @@ from bot.features.pulls.merging.request.dependencies import (
     select_prerequisites,
 )
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import list_dependencies
+from bot.orchestrator.say.dependency_report import list_dependencies
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
@@ -76,7 +76,7 @@ def _add_prerequisites(facts: PullFacts, candidate: MergeCandidate) -> PullFacts
     unsettled = sorted(
         merged
         for merged, landing in landings.items()
-        if landing.was_overtaken or landing.findings.health is not BranchHealth.FINE
+        if landing.was_overtaken or landing.observation.health is not BranchHealth.FINE
         if audience.can_see_item(merged)
     )
     return replace(

@@ -7,9 +7,9 @@ from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.features.pulls.merging.request.dependencies import select_prerequisites
 from bot.features.pulls.merging.request.facts import RESULT_RETENTION
 from bot.github.pulls import Send
-from bot.orchestrator.say.dependency_findings import list_dependencies
+from bot.orchestrator.say.dependency_report import list_dependencies
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.landings import LANDINGS, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landing
 
 
 async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tuple[tuple[RepoId, str], ...]:
@@ -22,7 +22,7 @@ async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tu
     commits: dict[RepoId, str] = {}
     for merged in oldest_first:
         landing = landings[merged]
-        commit = landing.findings.landed_on or landing.judged_base
+        commit = landing.observation.landed_on or landing.judged_base
         if commit and (merged in needed or pull in landing.others):
             commits.setdefault(merged.repo, commit)
     return tuple(commits.items())
@@ -40,8 +40,8 @@ async def _fetch_unwatched_landings(candidate: MergeCandidate, send: Send) -> di
     }
     landings = {}
     for pull in sorted(merged_pulls):
-        landing = Landing(state.in_state_since.get(pull, candidate.now), Index(0), LandingFindings())
+        landing = Landing(state.in_state_since.get(pull, candidate.now), Index(0), BranchObservation())
         if candidate.now < landing.at + RESULT_RETENTION:
-            findings = await inspect_landing(pull, landing, state, send, candidate.now)
-            landings[pull] = replace(landing, findings=findings)
+            observation = await inspect_landing(pull, landing, state, send, candidate.now)
+            landings[pull] = replace(landing, observation=observation)
     return landings

@@ -11,7 +11,7 @@ from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME, RESULT_RE
 from bot.github.pulls import Send
 from bot.state.check_judge import CheckKey, CheckOutcome, CheckResult, find_unstarted_checks, list_check_names
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs, make_repository_item_id
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
 from bot.state.model import State
 
 MAX_WAIT_FOR_START = Duration(120_000)
@@ -22,32 +22,32 @@ MAX_EARLIER_COMMITS = 5
 ChecksByKey = dict[CheckKey, CheckResult]
 
 
-async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: Send, now: Instant) -> LandingFindings:
+async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: Send, now: Instant) -> BranchObservation:
     """Return how the default branch is now that ``pull`` is merged into it."""
     remote = find_remote_repository(pull.repo, state, send)
-    findings: LandingFindings | None = landing.findings
-    if remote and not landing.findings.landed_on:
-        findings = await locate_landing(pull, landing, remote)
-    if remote is None or findings is None:
+    observation: BranchObservation | None = landing.observation
+    if remote and not landing.observation.landed_on:
+        observation = await locate_landing(pull, landing, remote)
+    if remote is None or observation is None:
         # GitHub may need a moment to show a new commit.
         may_appear = remote and landing.judged_base and now < landing.at + MAX_WAIT_FOR_START
-        return landing.findings if may_appear else replace(landing.findings, health=BranchHealth.FINE, checks=())
-    health, checks = await _judge_branch(pull, replace(landing, findings=findings), state, remote, now)
+        return landing.observation if may_appear else replace(landing.observation, health=BranchHealth.FINE, checks=())
+    health, checks = await _judge_branch(pull, replace(landing, observation=observation), state, remote, now)
     unstarted = find_unstarted_checks(checks) if health is BranchHealth.RED else None
-    return replace(findings, health=health, checks=list_check_names(checks), unstarted=unstarted)
+    return replace(observation, health=health, checks=list_check_names(checks), unstarted=unstarted)
 
 
 async def _judge_branch(
     pull: IssueId, landing: Landing, state: State, remote: RemoteRepository, now: Instant
 ) -> tuple[BranchHealth, Collection[CheckResult]]:
     """Return the health of the branch, and the checks that cause it."""
-    findings = landing.findings
+    observation = landing.observation
     age = now - landing.at
     repository = make_repository_item_id(pull.repo)
-    checks = await _fetch_checks(findings.commit, remote)
-    tip = await remote.fetch_branch_tip(findings.branch) or findings.commit
-    newest = checks if tip == findings.commit else await _fetch_checks(tip, remote)
-    if tip != findings.commit:
+    checks = await _fetch_checks(observation.commit, remote)
+    tip = await remote.fetch_branch_tip(observation.branch) or observation.commit
+    newest = checks if tip == observation.commit else await _fetch_checks(tip, remote)
+    if tip != observation.commit:
         checks = {key: _update_result(check, newest.get(key)) for key, check in checks.items()}
     if landing.without_ci:
         checks = {key: check for key, check in checks.items() if check.why_unstarted is None}
@@ -56,17 +56,17 @@ async def _judge_branch(
         failed &= newest.keys()  # The others were removed, or have passed on a commit in between.
     has_ci = bool(checks) or any(run.on_default for run in CI_RUNS.of(state).get(repository, ()))
     depth = MAX_EARLIER_COMMITS if has_ci else 1
-    before = await _fetch_earlier_checks(findings.landed_on, failed, depth, remote)
+    before = await _fetch_earlier_checks(observation.landed_on, failed, depth, remote)
     if turned_red := failed - _select_keys(before, CheckOutcome.FAILED):
         return BranchHealth.RED, [checks[key] for key in turned_red]
     pending = [checks[key] for key in _select_keys(checks, CheckOutcome.RUNNING)]
     if age < MAX_WAIT_FOR_START and not landing.without_ci and (absent := before.keys() - checks.keys()):
-        report = await fetch_branch_commit_report(findings.commit, remote, [findings.landed_on])
+        report = await fetch_branch_commit_report(observation.commit, remote, [observation.landed_on])
         pending += (before[key] for key in absent - {check.key for check in report.skipped})
     if pending and age < REQUEST_LIFETIME:
         return BranchHealth.PENDING, pending
     has_passed = bool(checks) and checks.keys() == _select_keys(checks, CheckOutcome.PASSED)
-    own_merges = {other.findings.commit for other in LANDINGS.of(state).values()}
+    own_merges = {other.observation.commit for other in LANDINGS.of(state).values()}
     if landing.was_overtaken and not has_passed and tip in own_merges and age < RESULT_RETENTION:
         return BranchHealth.UNTESTED, ()
     return BranchHealth.FINE, [check for check in checks.values() if check.outcome is not CheckOutcome.RUNNING]

@@ -6,22 +6,22 @@ from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github import reader
 from bot.github.files import comparison, git_objects, tree
-from bot.state.feature_tables.landings import Landing, LandingFindings
+from bot.state.feature_tables.landings import BranchObservation, Landing
 
 
-async def locate_landing(pull: IssueId, landing: Landing, remote: RemoteRepository) -> LandingFindings | None:
+async def locate_landing(pull: IssueId, landing: Landing, remote: RemoteRepository) -> BranchObservation | None:
     """Find the commits of the base branch before and after the merge of ``pull``, if GitHub shows them."""
     remote_pull = await remote.fetch_pull(pull.number)
     if remote_pull is None or remote_pull.is_for_side_branch:
         return None
-    commit = landing.findings.commit or remote_pull.merge_commit_sha
+    commit = landing.observation.commit or remote_pull.merge_commit_sha
     if not commit or not (parents := await remote.fetch_parents(commit)):
         return None
     landed_on = parents[0]
     if len(parents) == 1 and landed_on != landing.judged_base:
         messages = await _fetch_own_messages(remote_pull.head_commit, landed_on, remote)
         landed_on = await _skip_rebased(commit, messages, landing.judged_base, remote) or landed_on
-    return LandingFindings(branch=remote_pull.base_name, commit=commit, landed_on=landed_on)
+    return BranchObservation(branch=remote_pull.base_name, commit=commit, landed_on=landed_on)
 
 
 async def _fetch_own_messages(head: str, base: str, remote: RemoteRepository) -> Counter[str]:

@@ -90,7 +90,7 @@ def describe_user_job(pull: IssueId, user: RepoId, tester: str, pulls: Iterable[
     )
 
 
-def list_finding_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId], bool]) -> set[str]:
+def list_problem_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId], bool]) -> set[str]:
     """Return a key for each failure and gap of the named ``users``. A request covers only those that were shown."""
     named = [user for user in users if is_named(user.repo)]
     keys = {f"{user.repo}:failed:{user.failed_at}" for user in named if user.failed_at}

@@ -57,7 +57,7 @@ def explain_user_stop(
     if not named:
         return None
     return TEXTS[language].stopped(
-        findings=Markdown(" ").join(_describe_findings(named, audience, language)),
+        findings=Markdown(" ").join(_describe_problems(named, audience, language)),
         pull=str(get_issue_ref(audience.state, pull)),
         how_to_add=_say_how_to_add([user for user in named if user.failed_at], pull, audience, language),
     )
@@ -108,7 +108,7 @@ def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) 
     unproven = [user for user in followers if not user.failed_at]
     tested = [user for user in unproven if user.tester and not pinned.despite_checks]
     return TEXTS[language].outside_users(
-        findings=Markdown(" ").join(_describe_findings(followers, audience, language)),
+        findings=Markdown(" ").join(_describe_problems(followers, audience, language)),
         tested=_list_names(tested, audience),
         unchecked=_list_names((user for user in unproven if user not in tested), audience),
         pinning=_list_names(pinning, audience),
@@ -117,7 +117,7 @@ def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) 
     )
 
 
-def _describe_findings(users: Iterable[OutsideUser], audience: Audience, language: Language) -> Iterator[Markdown]:
+def _describe_problems(users: Iterable[OutsideUser], audience: Audience, language: Language) -> Iterator[Markdown]:
     say = TEXTS[language]
     for user in users:
         name = audience.render_repo_name(user.repo)

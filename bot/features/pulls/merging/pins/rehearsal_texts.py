@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, RepoId
-from bot.features.pulls.merging.request.arguments import PinFinding
+from bot.features.pulls.merging.request.arguments import PinSideEffect
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import PackageChange, PinRehearsal
 from bot.state.feature_tables.merges import MergeCause, PinnedPull
@@ -55,21 +55,21 @@ class PinReader:
         return self.audience.may_read_code(repo) and (self.readable is None or repo in self.readable)
 
 
-def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = False) -> tuple[PinFinding, ...]:
+def list_pin_side_effects(pinned: PinnedPull, reader: PinReader, *, in_full: bool = False) -> tuple[PinSideEffect, ...]:
     """List what the move does besides moving the pins. Only a list ``in_full`` has every plain upgrade."""
     rehearsal = pinned.rehearsal or PinRehearsal()
     say = reader.say
     name = str(get_issue_ref(reader.audience.state, pinned.pull))
-    findings: list[PinFinding] = []
+    side_effects: list[PinSideEffect] = []
     if reader.may_see_names(pinned.pull):
-        findings += _list_new_sources(rehearsal.changes, reader)
+        side_effects += _list_new_sources(rehearsal.changes, reader)
         if changes := _describe_changes(rehearsal.changes, name, reader, in_full=in_full):
-            findings.append(PinFinding(str(changes)))
+            side_effects.append(PinSideEffect(str(changes)))
         if rehearsal.stale_files:
-            findings.append(_warn(say.stale_files_announced(files=reader.quote_names(rehearsal.stale_files))))
+            side_effects.append(_warn(say.stale_files_announced(files=reader.quote_names(rehearsal.stale_files))))
     elif rehearsal.changes or rehearsal.stale_files:
         has_new_source = any(change.has_new_source for change in rehearsal.changes)
-        findings.append(
+        side_effects.append(
             _warn(
                 say.findings_hidden(
                     name=name, is_comment=reader.audience.where is not None, has_new_source=has_new_source
@@ -77,11 +77,11 @@ def list_pin_findings(pinned: PinnedPull, reader: PinReader, *, in_full: bool = 
             )
         )
     if rehearsal.needs_review:
-        findings.append(_warn(say.pin_review_announced()))
-    return tuple(findings)
+        side_effects.append(_warn(say.pin_review_announced()))
+    return tuple(side_effects)
 
 
-def name_unshown_findings(pinned: PinnedPull, reader: PinReader) -> Markdown:
+def name_unshown_side_effects(pinned: PinnedPull, reader: PinReader) -> Markdown:
     """Return the sentence that names what a new rehearsal has found, if that has stopped the merge."""
     note = pinned.note
     if note and note.cause is MergeCause.PINS_CHANGED and note.names and reader.may_see_names(pinned.pull):
@@ -122,7 +122,7 @@ def describe_old_pins(pull: IssueId, reader: PinReader) -> Markdown:
     return Markdown(" ").join(sentences)
 
 
-def _list_new_sources(changes: Sequence[PackageChange], reader: PinReader) -> Iterator[PinFinding]:
+def _list_new_sources(changes: Sequence[PackageChange], reader: PinReader) -> Iterator[PinSideEffect]:
     moved = [change for change in changes if change.has_new_source]
     for source in sorted({change.source for change in moved}):
         packages = sorted({change.package for change in moved if change.source == source})
@@ -153,8 +153,8 @@ def _describe_changes(changes: Sequence[PackageChange], name: str, reader: PinRe
     return reader.say.packages_change(entries=reader.join_entries(entries, omitted_count), name=name, is_long=is_long)
 
 
-def _warn(words: Markdown) -> PinFinding:
-    return PinFinding(str(words), is_warning=True)
+def _warn(words: Markdown) -> PinSideEffect:
+    return PinSideEffect(str(words), is_warning=True)
 
 
 def _quote(name: str) -> Markdown:

@@ -207,9 +207,9 @@ async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send:
     """Look again at the red default branches, which may have been mended just before the request."""
     landings = dict(facts.landings)
     for merged, landing in facts.landings:
-        if landing.findings.health is BranchHealth.RED and not candidate.request.waives_ci(facts.pinned):
-            findings = await inspect_landing(merged, landing, candidate.audience.state, send, candidate.now)
-            landings[merged] = replace(landing, findings=findings)
+        if landing.observation.health is BranchHealth.RED and not candidate.request.waives_ci(facts.pinned):
+            observation = await inspect_landing(merged, landing, candidate.audience.state, send, candidate.now)
+            landings[merged] = replace(landing, observation=observation)
     return replace(facts, landings=tuple(landings.items()))
 
 

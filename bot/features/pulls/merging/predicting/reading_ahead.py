@@ -83,15 +83,15 @@ async def read_ahead_for_judging(
 
 async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, reads: SharedReads) -> None:
     """Fetch what is needed for the first look at a default branch after ecos has merged ``pull`` into it."""
-    findings = landing.findings
+    observation = landing.observation
     remote = find_remote_repository(pull.repo, state, reads)
-    if remote and landing.judged_base and not findings.landed_on:
+    if remote and landing.judged_base and not observation.landed_on:
         await reads.read_ahead(
             [
                 partial(remote.fetch_pull, pull.number),
-                partial(remote.fetch_parents, findings.commit),
-                partial(remote.fetch_branch_tip, findings.branch),
-                *_list_ci_readers(findings.commit, remote),
+                partial(remote.fetch_parents, observation.commit),
+                partial(remote.fetch_branch_tip, observation.branch),
+                *_list_ci_readers(observation.commit, remote),
                 *_list_ci_readers(landing.judged_base, remote),
             ]
         )

@@ -144,8 +144,8 @@ class _StepFinder:
 
     def find_branch_state(self) -> MergeStepState | None:
         if landing := LANDINGS.of(self._state).get(self._pinned.pull):
-            if landing.findings.health is BranchHealth.FINE and not landing.findings.checks:
+            if landing.observation.health is BranchHealth.FINE and not landing.observation.checks:
                 return MergeStepState.SKIPPED
-            return _STATE_BY_HEALTH[landing.findings.health]
+            return _STATE_BY_HEALTH[landing.observation.health]
         is_unwatched = self._is_merged or self._pinned.is_for_side_branch
         return None if is_unwatched else MergeStepState.PENDING

@@ -71,8 +71,8 @@ def _describe_merged_pull(pull: IssueId, audience: Audience, reader: PinReader |
         item=str(get_issue_ref(audience.state, pull)),
         title=audience.get_title_text(pull) or "",
         url=audience.format_item_url(pull),
-        branch=landing.findings.branch if landing else "",
-        commit=landing.findings.commit if landing else "",
+        branch=landing.observation.branch if landing else "",
+        commit=landing.observation.commit if landing else "",
         old_pins=str(describe_old_pins(pull, reader)) if reader else "",
     )
 

@@ -70,7 +70,7 @@ class MergeStepRow:
 
 
 @dataclass(frozen=True, slots=True)
-class PinFinding:
+class PinSideEffect:
     """Something that a move of pins does besides moving them, in whole sentences."""
 
     words: str
@@ -152,7 +152,7 @@ class MergeListRow:
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
     trial: str = ""
     """The digest of what the rehearsal of its pins has found, if that is more than that they move."""
-    pin_findings: tuple[PinFinding, ...] = ()
+    pin_findings: tuple[PinSideEffect, ...] = ()
     may_keep_pins: bool = False
     """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
     quote: str = ""

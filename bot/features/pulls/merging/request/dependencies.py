@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.dependency_findings import DependencyFindings, collect_dependency_findings, list_dependencies
+from bot.orchestrator.say.dependency_report import DependencyReport, build_dependency_report, list_dependencies
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.landings import list_built_on
@@ -40,10 +40,10 @@ def _list_finished_for(pull: IssueId, merged: Collection[IssueId], audience: Aud
     return list_items_finished_by(merged, audience) if list_dependencies(pull, audience) else set()
 
 
-def evaluate_gate_after(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
-    """Return the findings of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
+def evaluate_gate_after(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyReport:
+    """Return the report of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
     repo_audience = audience.move_to_repo(pull.repo)
-    return collect_dependency_findings(pull, repo_audience, _list_finished_for(pull, merged, audience))
+    return build_dependency_report(pull, repo_audience, _list_finished_for(pull, merged, audience))
 
 
 def list_visible_dependencies(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:

@@ -7,7 +7,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.landings import LANDINGS, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landing
 from bot.state.feature_tables.merges import MERGE_REQUESTS, PinnedPull
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -18,7 +18,7 @@ class LandingInspected(FeatureInbound):
     """Reports what ecos has found on the default branch into which the pull request ``item`` was merged."""
 
     item: IssueId
-    findings: LandingFindings | None
+    findings: BranchObservation | None
     """``None`` if the merge no longer matters."""
 
 
@@ -27,7 +27,7 @@ class LandingObserved(Fact):
     """Records the content of a :class:`LandingInspected`."""
 
     item: IssueId
-    findings: LandingFindings | None
+    findings: BranchObservation | None
 
 
 def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
@@ -41,8 +41,10 @@ def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Inde
     known = LANDINGS.of(branch).get(pinned.pull)
     if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
         return
-    findings = LandingFindings(branch=pinned.base, commit=pinned.merge_commit)
-    landing = Landing(now, index, findings, pinned.judged_base, without_ci=MERGE_REQUESTS.of(branch)[asked].without_ci)
+    observation = BranchObservation(branch=pinned.base, commit=pinned.merge_commit)
+    landing = Landing(
+        now, index, observation, pinned.judged_base, without_ci=MERGE_REQUESTS.of(branch)[asked].without_ci
+    )
     # A library that is named alone after its plan's request has stopped leaves that plan half merged too.
     for item, request in sorted(MERGE_REQUESTS.of(branch).items(), key=lambda row: row[1].entry):
         others = tuple(other.pull for other in request.pulls if other.pull != pinned.pull)
@@ -51,24 +53,24 @@ def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Inde
     LANDINGS.put(branch, pinned.pull, landing, index)
 
 
-def _store_findings(branch: State, fact: LandingObserved, index: Index, now: Instant) -> None:
+def _store_observation(branch: State, fact: LandingObserved, index: Index, now: Instant) -> None:
     if fact.findings is None:
         LANDINGS.drop(branch, fact.item, index)
         return
     landing = LANDINGS.of(branch).get(fact.item) or Landing(now, index, fact.findings)
-    LANDINGS.put(branch, fact.item, replace(landing, findings=fact.findings), index)
+    LANDINGS.put(branch, fact.item, replace(landing, observation=fact.findings), index)
 
 
-def _describe_findings(fact: LandingObserved, log: LogFormatter) -> str:
+def _describe_observation(fact: LandingObserved, log: LogFormatter) -> str:
     health = fact.findings.health if fact.findings else "no longer watched"
     return f"the default branch after the merge of {log.format_item(fact.item)} is {health}"
 
 
-FOLDS = (FactFold(LandingObserved, _store_findings),)
+FOLDS = (FactFold(LandingObserved, _store_observation),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         LandingInspected,
         lambda read, log: f"ecos looked at the default branch after the merge of {log.format_item(read.item)}",
     ),
-    LogDescription(LandingObserved, _describe_findings),
+    LogDescription(LandingObserved, _describe_observation),
 )

@@ -83,16 +83,16 @@ def find_obstacle_for_person(pinned: PinnedPull, state: State) -> PinObstacle | 
     return obstacle if is_unmovable or obstacle.stage is PinStage.RELEASE else None
 
 
-def digest_findings(pinned: PinnedPull, state: State) -> str:
+def digest_side_effects(pinned: PinnedPull, state: State) -> str:
     """Return a digest of what a person must have seen of the rehearsal. It is empty if the pins simply move."""
     rehearsal = pinned.rehearsal
     if rehearsal is None:
         return ""
-    findings = (
+    side_effects = (
         [pin for pin in rehearsal.pins if pin.needs_person],
         rehearsal.changes,
         rehearsal.stale_files,
         rehearsal.needs_review,
         do_old_pins_pass(pinned, state) is False,
     )
-    return sha256(repr(findings).encode()).hexdigest() if any(findings) else ""
+    return sha256(repr(side_effects).encode()).hexdigest() if any(side_effects) else ""

@@ -24,12 +24,12 @@ from bot.features.pulls.merging.findings.warnings import WordedWarning, word_war
 from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
 from bot.features.pulls.merging.observed.outdated_copies import fetch_copy_findings
-from bot.features.pulls.merging.outside.announcing import add_outside_users, list_finding_keys
+from bot.features.pulls.merging.outside.announcing import add_outside_users, list_problem_keys
 from bot.features.pulls.merging.pins.pin_texts import announce_pins
 from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
-    list_pin_findings,
-    name_unshown_findings,
+    list_pin_side_effects,
+    name_unshown_side_effects,
 )
 from bot.features.pulls.merging.predicting.listing import (
     MergeListing,
@@ -57,7 +57,7 @@ from bot.features.pulls.merging.request.arguments import (
 from bot.features.pulls.merging.request.check_waivers import Waivers, list_stray_waivers, waive_checks
 from bot.features.pulls.merging.request.facts import MergeCalled
 from bot.features.pulls.merging.request.list_size import fits_into_one_entry
-from bot.features.pulls.merging.request.pin_choice import digest_findings, may_keep_pins
+from bot.features.pulls.merging.request.pin_choice import digest_side_effects, may_keep_pins
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.request.repair_advice import needs_fix
 from bot.features.pulls.merging.request.selection import find_open_pulls
@@ -235,10 +235,10 @@ def describe_merge(
             will_stop=prediction is not None and prediction.will_stop(pinned.pull),
             is_tested_again=prediction is not None and prediction.will_test_again(pinned.pull),
             pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
-            pin_findings=list_pin_findings(pinned, reader),
+            pin_findings=list_pin_side_effects(pinned, reader),
             may_keep_pins=may_keep_pins(pinned, state),
             unawaited_checks=str(announce_unawaited_checks(pinned, language)),
-            trial=digest_findings(pinned, state),
+            trial=digest_side_effects(pinned, state),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
         )
@@ -284,7 +284,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
         note = _explain_stage(current, audience, language, command)
         row = replace(
             _make_row(pinned, audience, pinned.stage.value),
-            note=f"{note} {name_unshown_findings(current, reader)}".rstrip(),
+            note=f"{note} {name_unshown_side_effects(current, reader)}".rstrip(),
             short_note=_shorten_note(current, state, language),
             steps=list_merge_steps(current, request, state, language),
             awaits_repair=pinned.has_stopped and _awaits_repair(pinned.pull, audience),
@@ -360,7 +360,7 @@ def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience
     """Return whether the pull request is still listed, and no test has found anything that its row did not name."""
     if pinned is None:
         return False
-    if shown.trial is not None and digest_findings(pinned, audience.state) not in ("", shown.trial):
+    if shown.trial is not None and digest_side_effects(pinned, audience.state) not in ("", shown.trial):
         return False
     return shown.gap is None or _list_gap_keys(pinned, audience) <= {*shown.gap.split()}
 
@@ -370,7 +370,7 @@ def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
     own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
     # A list from before ecos had read the changed files has announced the tests of these users.
     spared_keys = ("followers-spared",) if pinned.spares_followers else ()
-    return list_finding_keys(pinned.outside_users, audience.can_name_repo).union(
+    return list_problem_keys(pinned.outside_users, audience.can_name_repo).union(
         own_keys, spared_keys, pinned.test_plan.doubts
     )
 

@@ -15,7 +15,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings, list_built_on
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing, list_built_on
 from bot.state.feature_tables.merges import MERGE_REQUESTS, list_pulls_awaiting_merge
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
@@ -53,13 +53,13 @@ class LandingWatcher(FeatureWorker):
         state = context.state
         built_on = _find_merged_libraries(state)
         merged_by_hand = {
-            pull: Landing(state.in_state_since.get(pull, context.now), Index(0), LandingFindings())
+            pull: Landing(state.in_state_since.get(pull, context.now), Index(0), BranchObservation())
             for pull in built_on - list_pulls_awaiting_merge(state)
         }
         next_polls = {}
         for pull, landing in sorted({**merged_by_hand, **LANDINGS.of(state)}.items()):
             if pull not in built_on and _is_obsolete(landing, state, context.now):
-                await self._log_findings(pull, None)
+                await self._log_observation(pull, None)
             else:
                 next_polls[pull] = await self._inspect_if_due(pull, landing)
         self._next_polls = next_polls
@@ -68,12 +68,12 @@ class LandingWatcher(FeatureWorker):
     async def _inspect_if_due(self, pull: IssueId, landing: Landing) -> _NextPoll:
         context = self._context
         state = context.state
-        findings = landing.findings
+        observation = landing.observation
         stored_runs = CI_RUNS.of(state).get(make_repository_item_id(pull.repo), ())
         runs = [run for run in stored_runs if run.on_default]
         # A check that nobody expected may fail later.
-        has_failure = any(run.failed and run.commit == findings.commit for run in runs)
-        if findings.health is BranchHealth.FINE and not has_failure:
+        has_failure = any(run.failed and run.commit == observation.commit for run in runs)
+        if observation.health is BranchHealth.FINE and not has_failure:
             return _NextPoll(FOREVER, None)
         requests = {request.entry for request in MERGE_REQUESTS.of(state).values()}
         news = runs, requests, landing.entry
@@ -83,22 +83,22 @@ class LandingWatcher(FeatureWorker):
         reads = SharedReads(context.send, context.scheduler.run_concurrently)
         await read_ahead_for_landing(pull, landing, state, reads)
         try:
-            findings = await inspect_landing(pull, landing, state, reads, context.now)
+            observation = await inspect_landing(pull, landing, state, reads, context.now)
         except Outage as outage:
             context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
         else:
-            if findings != landing.findings:
-                await self._log_findings(pull, findings)
-            elif findings.health is BranchHealth.FINE:
+            if observation != landing.observation:
+                await self._log_observation(pull, observation)
+            elif observation.health is BranchHealth.FINE:
                 return _NextPoll(FOREVER, news)
         age = context.now - landing.at
         pause = min(max(age // 4, MIN_POLL_INTERVAL_MS), MAX_POLL_INTERVAL_MS)
         return _NextPoll(Instant(context.now + pause), news)
 
-    async def _log_findings(self, pull: IssueId, findings: LandingFindings | None) -> None:
+    async def _log_observation(self, pull: IssueId, observation: BranchObservation | None) -> None:
         context = self._context
         cause = f"landing:{pull.repo}/{pull.number}@{context.state.applied_index}"
-        await context.propose(Received(LandingInspected(pull, findings)), cause)
+        await context.propose(Received(LandingInspected(pull, observation)), cause)
         await context.wait_for_decision(cause)
 
 
@@ -116,6 +116,6 @@ def _find_merged_libraries(state: State) -> set[IssueId]:
 
 def _is_obsolete(landing: Landing, state: State, now: Instant) -> bool:
     """Return whether ``landing`` is old, and has left neither a red branch nor a half-merged plan."""
-    if landing.findings.health is not BranchHealth.FINE or now < landing.at + RESULT_RETENTION:
+    if landing.observation.health is not BranchHealth.FINE or now < landing.at + RESULT_RETENTION:
         return False
     return not any(has_state(other, ItemState.OPEN, state) for other in landing.others)

@@ -19,7 +19,7 @@ from bot.record.pins import KeptPin, PinRehearsal
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
 from bot.runner_api.pins import LockPatches, PassedTests, PinTarget, ReportPins
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.landings import LANDINGS, BranchHealth, Landing, LandingFindings
+from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
@@ -109,7 +109,7 @@ async def test_report_with_the_files_of_another_repository_is_refused():
 
 
 def land_library(health):
-    return LANDINGS, LIBRARY_PULL, Landing(NOW, 1, LandingFindings(BranchHealth(health)))
+    return LANDINGS, LIBRARY_PULL, Landing(NOW, 1, BranchObservation(BranchHealth(health)))
 
 
 def fail_pins(head="head", entry=REQUEST_ENTRY + 1):

@@ -12,7 +12,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
-from bot.record.proof import ModelReview, ReviewFinding
+from bot.record.proof import ModelReview, ReviewObjection
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Ask
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
@@ -24,7 +24,7 @@ from tests.replica.harness import parse_issue_name
 
 TICK_MS = 12_000
 """A runner that is silent for 20 seconds counts as gone, and reading the views takes some."""
-OBJECTION = ReviewFinding("The export only raises NotImplementedError.", "export.py:2")
+OBJECTION = ReviewObjection("The export only raises NotImplementedError.", "export.py:2")
 
 
 class Flaw(Enum):

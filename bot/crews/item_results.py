@@ -33,7 +33,7 @@ class PlanItemStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """The finding for one item of the plan, or for one piece of work that matches no item."""
+    """The result for one item of the plan, or for one piece of work that matches no item."""
 
     finding: PlanItemStatus
     item: TheoryFact | None
@@ -70,7 +70,7 @@ def _is_linked_as_work(work: WorkFact) -> bool:
     return work.relation in (Relation.PART_OF, Relation.IMPLEMENTS, Relation.CLOSES)
 
 
-def compute_findings(
+def compute_item_results(
     brief: Brief,
     pairs: Iterable[PlanWorkPair],
     explanations: Iterable[Explanation] = (),
@@ -78,7 +78,7 @@ def compute_findings(
     guessed: bool = False,
     names_gaps: bool = False,
 ) -> tuple[Found, ...]:
-    """Return a finding for each item that plans something, in the plan's order, then for the work that matches no item.
+    """Return a result for each item that plans something, in the plan's order, then for the work that matches no item.
 
     The work of an item is what it names, or else what ``pairs`` give it. Set ``guessed`` if the pairs come
     from comparing words, and ``names_gaps`` if a model has said which lines without work are gaps.
@@ -94,13 +94,13 @@ def compute_findings(
     )
     explanation_by_item = {explanation.theory: explanation for explanation in explanations}
     work_to_do = _find_work_to_do(brief, guessed=guessed, names_gaps=names_gaps)
-    item_findings = _evaluate_plan_items(brief, all_pairs, explanation_by_item, work_to_do)
+    item_results = _evaluate_plan_items(brief, all_pairs, explanation_by_item, work_to_do)
     if guessed:
-        item_findings = map(_downgrade_unproven_contradiction, item_findings)
+        item_results = map(_downgrade_unproven_contradiction, item_results)
     if names_gaps:
-        item_findings = map(_mark_skipped_task, item_findings)
+        item_results = map(_mark_skipped_task, item_results)
     return (
-        *item_findings,
+        *item_results,
         *(Found(PlanItemStatus.UNPLANNED, None, (work,)) for work in unplanned_work),
     )
 
@@ -111,9 +111,9 @@ def _evaluate_plan_items(
     explanations: Mapping[FactId, Explanation],
     work_to_do: Collection[FactId],
 ) -> Iterator[Found]:
-    """Yield a finding for each item of the plan that has work or sentences, or is work to do.
+    """Yield a result for each item of the plan that has work or sentences, or is work to do.
 
-    A plain line that only names other items gets a finding only if some of its work belongs to no other item.
+    A plain line that only names other items gets a result only if some of its work belongs to no other item.
     """
     reference_ids = {item.id for item in brief.theory if item.kind is PlanLineKind.REFERENCE}
     planned_work_ids = {pair.work for pair in pairs if pair.theory not in reference_ids}
@@ -138,22 +138,20 @@ def _find_work_to_do(brief: Brief, *, guessed: bool, names_gaps: bool) -> set[Fa
     return {item.id for item in brief.theory if item.kind is PlanLineKind.HEADING} - parent_ids
 
 
-def _downgrade_unproven_contradiction(item_finding: Found) -> Found:
+def _downgrade_unproven_contradiction(item_result: Found) -> Found:
     """Turn a contradiction into a doubt, unless the plan itself names the work."""
-    is_named = item_finding.item is not None and item_finding.item.names_its_work
-    if item_finding.finding is PlanItemStatus.CONTRADICTION and not is_named:
-        return replace(item_finding, finding=PlanItemStatus.DOUBT)
-    return item_finding
+    is_named = item_result.item is not None and item_result.item.names_its_work
+    if item_result.finding is PlanItemStatus.CONTRADICTION and not is_named:
+        return replace(item_result, finding=PlanItemStatus.DOUBT)
+    return item_result
 
 
-def _mark_skipped_task(item_finding: Found) -> Found:
+def _mark_skipped_task(item_result: Found) -> Found:
     """Turn a gap into a skipped task if it has no box, and the model has given it neither work nor a sentence."""
-    has_box = item_finding.item is not None and item_finding.item.ticked is not None
-    if item_finding.finding is PlanItemStatus.MISSING and not (
-        has_box or item_finding.works or item_finding.explanation
-    ):
-        return replace(item_finding, finding=PlanItemStatus.SKIPPED)
-    return item_finding
+    has_box = item_result.item is not None and item_result.item.ticked is not None
+    if item_result.finding is PlanItemStatus.MISSING and not (has_box or item_result.works or item_result.explanation):
+        return replace(item_result, finding=PlanItemStatus.SKIPPED)
+    return item_result
 
 
 def _classify_item(item: TheoryFact, works: Collection[WorkFact], explanation: Explanation | None) -> PlanItemStatus:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import FactId, ItemState, Relation
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.findings import PlanItemStatus, compute_findings
+from bot.crews.item_results import PlanItemStatus, compute_item_results
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact
 
 T1, W1, W2 = FactId("T1"), FactId("W1"), FactId("W2")
@@ -16,14 +16,14 @@ def summarize_findings(brief: Brief, *pairs: PlanWorkPair) -> list[tuple[str, Pl
     """Return each finding as a tuple of its item's id (or ``-``), its kind, and the ids of its work."""
     return [
         (result.item.id if result.item else "-", result.finding, tuple(work.id for work in result.works))
-        for result in compute_findings(brief, pairs)
+        for result in compute_item_results(brief, pairs)
     ]
 
 
 def classify_single_item(item: TheoryFact, *works: WorkFact) -> PlanItemStatus:
     """Return the finding for a plan with only ``item``, which is paired with all of ``works``."""
     pairs = [PlanWorkPair(item.id, work.id) for work in works]
-    (result,) = compute_findings(replace(BRIEF, theory=(item,), work=works), pairs)
+    (result,) = compute_item_results(replace(BRIEF, theory=(item,), work=works), pairs)
     return result.finding
 
 
@@ -80,7 +80,7 @@ def test_pair_guessed_from_similar_words_gives_a_doubt_instead_of_a_contradictio
     def guessed(*named: int) -> PlanItemStatus:
         line = make_task_fact(1, "Ledger", True, *named, under=0)
         brief = replace(BRIEF, theory=(line,), work=(OPEN, CLOSED))
-        return compute_findings(brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True)[0].finding
+        return compute_item_results(brief, [PlanWorkPair(T1, OPEN.id), PlanWorkPair(T1, W2)], guessed=True)[0].finding
 
     assert [guessed(), guessed(2), guessed(1)] == [
         PlanItemStatus.DOUBT,
@@ -107,7 +107,7 @@ def test_task_that_the_model_skips_is_listed_and_is_a_gap_if_it_has_a_box() -> N
     lines = tuple(make_task_fact(nth, "Step", ticked, under=0) for nth, ticked in enumerate((None, None, False), 1))
     brief = replace(BRIEF, theory=lines, work=())
 
-    findings = compute_findings(brief, (), [Explanation(T1, missing="Nothing does it.")], names_gaps=True)
+    findings = compute_item_results(brief, (), [Explanation(T1, missing="Nothing does it.")], names_gaps=True)
 
     assert [found.finding for found in findings] == ["missing", "skipped", "missing"]
 
@@ -132,7 +132,7 @@ def test_task_with_prose_below_it_is_a_gap_although_the_model_skips_it() -> None
 def test_only_the_plans_own_work_is_listed_as_unplanned(relation, inverse, is_listed) -> None:
     brief = replace(BRIEF, theory=(), work=(replace(OPEN, relation=relation, inverse=inverse),))
 
-    assert bool(compute_findings(brief, ())) is is_listed
+    assert bool(compute_item_results(brief, ())) is is_listed
 
 
 def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> None:
@@ -142,8 +142,8 @@ def test_heading_with_prose_is_a_gap_only_if_no_model_has_read_that_prose() -> N
     )
     brief = replace(BRIEF, theory=theory, work=())
 
-    assert [found.item.id for found in compute_findings(brief, (), guessed=True)] == ["T1"]
-    assert compute_findings(brief, ()) == ()
+    assert [found.item.id for found in compute_item_results(brief, (), guessed=True)] == ["T1"]
+    assert compute_item_results(brief, ()) == ()
 
 
 def test_part_of_a_linked_master_issue_is_never_unplanned_and_speaks_for_it() -> None:
@@ -192,6 +192,8 @@ def test_box_disagrees_neither_with_what_it_cites_nor_with_work_that_lacks_somet
     line = replace(make_task_fact(1, "Log", ticked, under=0), cites=(work.id,) * is_cited)
     explanations = [Explanation(T1, missing=missing)]
 
-    (found,) = compute_findings(replace(BRIEF, theory=(line,), work=(work,)), [PlanWorkPair(T1, work.id)], explanations)
+    (found,) = compute_item_results(
+        replace(BRIEF, theory=(line,), work=(work,)), [PlanWorkPair(T1, work.id)], explanations
+    )
 
     assert (found.finding, found.contradicts_box) == (status, status is PlanItemStatus.CONTRADICTION)

@@ -1,4 +1,4 @@
-"""Renders the findings of a comparison of plan and work as the entries of lists. Pure.
+"""Renders the results of a comparison of plan and work as the entries of lists. Pure.
 
 States and links come from facts. People's words are quoted as plain text, and a model's are marked too.
 """
@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import FactId, IssueId, ItemState
 from bot.crews.brief import UNSAID, TheoryFact, WorkFact
-from bot.crews.findings import Found, counts_as_work
+from bot.crews.item_results import Found, counts_as_work
 from bot.features.plans.drafts.new_links import NEW_LINK_MARK
 from bot.record.draft import DraftAuthorKind
 from bot.text.escape import escape_for_github, quote_as_code
@@ -57,16 +57,17 @@ def render_model_sentences(sentences: str) -> Markdown:
     return Markdown(f"{MODEL_MARK} *{escape_for_github(sentences)}*")
 
 
-def list_sentences(finding: Found) -> list[tuple[str, str]]:
-    """List the model's sentences about ``finding`` that tell something new, in their order, each with its kind."""
-    explanation = finding.explanation
-    if explanation is None or finding.item is None:
+def list_sentences(item_result: Found) -> list[tuple[str, str]]:
+    """List the model's sentences about ``item_result`` that tell something new, in their order, each with its kind."""
+    explanation = item_result.explanation
+    if explanation is None or item_result.item is None:
         return []
     sentences = {"conflict": explanation.conflict, "how": explanation.how, "missing": explanation.missing}
     return [
         (kind, words)
         for kind, words in sentences.items()
-        if words not in ("", UNSAID) and (kind == "conflict" or not _repeats_line(words, finding.item, finding.works))
+        if words not in ("", UNSAID)
+        and (kind == "conflict" or not _repeats_line(words, item_result.item, item_result.works))
     ]
 
 
@@ -84,14 +85,14 @@ def _repeats_line(sentence: str, line: TheoryFact, works: Sequence[WorkFact]) ->
 
 
 @dataclass(frozen=True, slots=True)
-class FindingRow:
-    """One finding as an entry of a list, in Markdown."""
+class ResultRow:
+    """One result as an entry of a list, in Markdown."""
 
     sentence: str
     reasons: tuple[str, ...]
     """The model's sentences that say why a line with work needs attention. They are never folded by themselves."""
     notes: tuple[str, ...]
-    """The model's other sentences about the finding, or the item that is perhaps its work."""
+    """The model's other sentences about the result, or the item that is perhaps its work."""
     label: str
     """The word that stands for the notes while they are folded."""
 
@@ -113,7 +114,7 @@ class FindingRow:
 
 
 @dataclass(frozen=True, slots=True)
-class FindingRenderer:
+class ResultRenderer:
     """Renders the rows of one section. It shows the title of each item only once."""
 
     say: TemplateMacros
@@ -125,19 +126,19 @@ class FindingRenderer:
     titled_ids: set[FactId] = field(default_factory=set)
     """The work whose title an earlier row has shown."""
 
-    def render_row(self, finding: Found) -> FindingRow:
-        """Render one finding as an entry of a list."""
+    def render_row(self, item_result: Found) -> ResultRow:
+        """Render one result as an entry of a list."""
         reasons: list[str] = []
         notes: list[str] = []
-        for kind, words in list_sentences(finding):
-            is_reason = kind != "how" and any(map(counts_as_work, finding.works))
+        for kind, words in list_sentences(item_result):
+            is_reason = kind != "how" and any(map(counts_as_work, item_result.works))
             note = self.say.explanation(kind=kind, sentences=render_model_sentences(words))
             (reasons if is_reason else notes).append(note)
-        if guess := finding.guess:
+        if guess := item_result.guess:
             command = self.link_command(guess.item) if guess.is_unlinked else ""
             notes.append(self.say.perhaps(work=self._render_titled_work(guess), command=command))
-        return FindingRow(
-            self._render_sentence(finding), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
+        return ResultRow(
+            self._render_sentence(item_result), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
         )
 
     def render_new_link(self, work: WorkFact, line: TheoryFact) -> str:
@@ -150,29 +151,31 @@ class FindingRenderer:
         title = _trust_as_markdown(_quote_without_names(work.title, (), ()))
         return self.say.titled_work(name=_trust_as_markdown(self.name(work.item)), title=title, state=work.state.value)
 
-    def _render_sentence(self, finding: Found) -> str:
-        """Render one finding as a sentence.
+    def _render_sentence(self, item_result: Found) -> str:
+        """Render one result as a sentence.
 
         Each item is named only once, so names in the plan's own words are left out of the quotation.
         """
         entry_quote = (
-            _quote_without_names(finding.item.words, finding.works, finding.item.refers) if finding.item else ""
+            _quote_without_names(item_result.item.words, item_result.works, item_result.item.refers)
+            if item_result.item
+            else ""
         )
-        ticked = bool(finding.item and finding.item.ticked)
-        if finding.item and not finding.works:
-            entry_quote = quote_as_code(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
+        ticked = bool(item_result.item and item_result.item.ticked)
+        if item_result.item and not item_result.works:
+            entry_quote = quote_as_code(item_result.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
             return self.say.ticked_alone(item=_trust_as_markdown(entry_quote)) if ticked else entry_quote
         return self.say.planned(
             item=_trust_as_markdown(entry_quote),
-            states=[*self._render_work_by_state(finding, with_titles=not entry_quote)],
-            disagrees=finding.contradicts_box,
+            states=[*self._render_work_by_state(item_result, with_titles=not entry_quote)],
+            disagrees=item_result.contradicts_box,
             ticked=ticked,
         )
 
-    def _render_work_by_state(self, finding: Found, *, with_titles: bool) -> Iterator[Markdown]:
-        """Yield one phrase for each state that the finding's work items are in, the open ones first."""
-        dropped = [work for work in finding.works if not counts_as_work(work)]
-        counted = [work for work in finding.works if counts_as_work(work)]
+    def _render_work_by_state(self, item_result: Found, *, with_titles: bool) -> Iterator[Markdown]:
+        """Yield one phrase for each state that the result's work items are in, the open ones first."""
+        dropped = [work for work in item_result.works if not counts_as_work(work)]
+        counted = [work for work in item_result.works if counts_as_work(work)]
         for group, state in (
             ([work for work in counted if work.state is ItemState.OPEN], "open"),
             ([work for work in counted if work.state is ItemState.MERGED], "merged"),
@@ -182,7 +185,7 @@ class FindingRenderer:
         ):
             if group:
                 named_work = group if len(group) <= MAX_NAMES_PER_STATE + 1 else group[:MAX_NAMES_PER_STATE]
-                names = [self._render_work_name(work, finding, with_title=with_titles) for work in named_work]
+                names = [self._render_work_name(work, item_result, with_title=with_titles) for work in named_work]
                 if len(named_work) < len(group):
                     names.append(self.say.other_work(count=len(group) - len(named_work)))
                 *first, last = names
@@ -190,17 +193,17 @@ class FindingRenderer:
                     last = self.say.last_of_names(first=Markdown(", ").join(first), last=last)
                 yield self.say.work_state(names=last, state=state, several=len(group) > 1)
 
-    def _render_work_name(self, work: WorkFact, finding: Found, *, with_title: bool) -> Markdown:
+    def _render_work_name(self, work: WorkFact, item_result: Found, *, with_title: bool) -> Markdown:
         """Render the name of a work item, with its title if nothing else describes it.
 
         The item is marked as inferred if the plan does not name it, and no sentence of a model shows that.
         """
-        is_inferred = finding.item is not None and work.id not in finding.item.refers
+        is_inferred = item_result.item is not None and work.id not in item_result.item.refers
         remarks: list[str] = []
         if with_title or (is_inferred and work.id not in self.titled_ids):
             self.titled_ids.add(work.id)
-            remarks += filter(None, [_quote_without_names(work.title, finding.works, (work.id,))])
-        if is_inferred and not work.is_unlinked and not list_sentences(finding):
+            remarks += filter(None, [_quote_without_names(work.title, item_result.works, (work.id,))])
+        if is_inferred and not work.is_unlinked and not list_sentences(item_result):
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
         return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)

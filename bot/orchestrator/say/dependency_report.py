@@ -29,7 +29,7 @@ from bot.work.status import WorkModel
 
 
 @dataclass(frozen=True, slots=True)
-class DependencyFinding:
+class DependencyEntry:
     """An item that a pull request or an issue depends on, with the status of that dependency."""
 
     item: IssueId
@@ -48,7 +48,7 @@ class DependencyFinding:
 
 
 @dataclass(frozen=True, slots=True)
-class DependencyFindings:
+class DependencyReport:
     """Everything that decides whether the pull request ``item`` may merge, and the notes that go with it.
 
     Only ``open`` and ``misread`` block the merge. ``guessed``, ``based_on``, ``left_open`` and ``closed`` are
@@ -56,11 +56,11 @@ class DependencyFindings:
     """
 
     item: IssueId
-    open: tuple[DependencyFinding, ...] = ()
+    open: tuple[DependencyEntry, ...] = ()
     """The dependencies of ``item`` that are neither met nor waived."""
-    waived: tuple[DependencyFinding, ...] = ()
+    waived: tuple[DependencyEntry, ...] = ()
     """The dependencies of ``item`` that are not met, but waived."""
-    done: tuple[DependencyFinding, ...] = ()
+    done: tuple[DependencyEntry, ...] = ()
     """The dependencies of ``item`` that are met."""
     needed_by: tuple[IssueId, ...] = ()
     """The items that depend on ``item``."""
@@ -100,9 +100,9 @@ class DependencyFindings:
         return not (self.open or self.waived or self.done or self.unread or notes)
 
 
-def collect_dependency_findings(
+def build_dependency_report(
     item: IssueId, audience: Audience, merging_together: Collection[IssueId] = ()
-) -> DependencyFindings:
+) -> DependencyReport:
     """Collect what the pull request ``item`` waits for, as far as ``audience`` may know it.
 
     ``merging_together`` holds the pull requests that merge together with ``item``, so that it need not wait
@@ -119,7 +119,7 @@ def collect_dependency_findings(
         unread += (UnresolvedDependency(Origin(item), 1, "", UnresolvedCause.LOST),)
     closers = determine_how_pull_closes_issues(item, audience.work).items()
     stated_items = {dependency.item for dependency in dependencies}
-    return DependencyFindings(
+    return DependencyReport(
         item,
         open=tuple(dependency for dependency in unmet if dependency not in waived),
         waived=waived,
@@ -145,7 +145,7 @@ def collect_dependency_findings(
 
 def list_dependencies(
     item: IssueId, audience: Audience, merging_together: Collection[IssueId] = ()
-) -> tuple[DependencyFinding, ...]:
+) -> tuple[DependencyEntry, ...]:
     """Return the dependencies of ``item``, met or not, with one for each item that it depends on."""
     return tuple(
         {
@@ -157,13 +157,13 @@ def list_dependencies(
 
 def _list_inherited_and_own_dependencies(
     item: IssueId, audience: Audience, merging_together: Collection[IssueId]
-) -> Iterator[DependencyFinding]:
+) -> Iterator[DependencyEntry]:
     """Yield the dependencies of the issues that ``item`` closes, and then its own, which override them."""
     state = audience.state
     for dependency, closes in find_merge_dependencies(item, audience.work):
         record = state.links[dependency.link]
         done = audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
-        yield DependencyFinding(
+        yield DependencyEntry(
             item=dependency.item,
             state=audience.get_item_state(dependency.item),
             proof=next((proof for proof in record.active_proofs if audience.can_see_item(proof.origin.item)), None),
@@ -175,7 +175,7 @@ def _list_inherited_and_own_dependencies(
         )
 
 
-def _find_dependency_cycle(item: IssueId, unmet: list[DependencyFinding], audience: Audience) -> ItemPath | None:
+def _find_dependency_cycle(item: IssueId, unmet: list[DependencyEntry], audience: Audience) -> ItemPath | None:
     """Return a cycle of open items that leads through ``item`` and one of its ``unmet`` dependencies, or None."""
 
     def list_open_dependencies(step: IssueId) -> Iterator[IssueId]:

@@ -100,7 +100,7 @@ def _render_note_row(note: Note, room: int, say: TemplateMacros) -> str | None:
     return row if len(row) < room else None
 
 
-class FindingsWriter(DraftWriter):
+class SessionNotesWriter(DraftWriter):
     """The worker that drafts an issue's section of findings and decisions from the notes of its sessions."""
 
     purpose = DraftPurpose.FINDINGS
