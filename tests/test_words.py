@@ -1,0 +1,111 @@
+"""Five words of ``docs/concepts.md`` name classes, functions and modules only in the places that own them."""
+
+import re
+from collections.abc import Iterator
+from functools import cache
+
+import pytest
+
+from tests.tidy_harness import ROOT
+
+PLACES: dict[str, tuple[str, ...]] = {
+    "order": (
+        "cli/plans/orders.py",
+        "cli/plans/proposal_summary.py",
+        "features/agents/batches/",
+        "features/agents/orders/",
+        "features/agents/proposals/kept_repositories.py",
+        "features/agents/split/approval.py",
+        "features/agents/split/batch_proposal.py",
+        "features/oversight/awareness/needs.py",
+        "state/feature_tables/orders.py",
+    ),
+    "round": (
+        "features/agents/orders/",
+        "features/agents/plan_files/service/typed.py",
+        "state/feature_tables/orders.py",
+    ),
+    "look": (
+        "cli/plans/split_sentence.py",
+        "features/agents/looks/",
+        "features/agents/orders/",
+        "features/agents/plan_files/arguments.py",
+        "record/looks.py",
+        "runner/folder.py",
+        "runner/jobs/kinds/look.py",
+        "runner/looks/",
+        "runner_api/looks.py",
+    ),
+    "hold": (
+        "config/file_keys.py",
+        "features/agents/claims/",
+        "features/agents/repairs/hold_lifting.py",
+        "features/agents/tools/holds.py",
+        "features/oversight/awareness/concerns.py",
+        "runner_api/runs.py",
+        "state/feature_tables/holds.py",
+        "state/repo_settings.py",
+        "work/",
+    ),
+    "finding": (
+        "features/agents/tools/findings.py",
+        "features/oversight/review/",
+        "features/pulls/merging/findings/",
+        "features/pulls/merging/observed/",
+        "features/pulls/merging/predicting/listing.py",
+        "findings/",
+        "runner/prompts/task.py",
+        "runner_api/pull_rows.py",
+    ),
+}
+"""The files and folders of ``bot/`` in which each word has the meaning of the glossary.
+
+Released names, such as the field ``order`` of a job or the kind ``head-test-ordered``, need no exception: only
+fields and strings have them.
+"""
+
+OTHER_WORDS = {
+    "order": "sequence, input, request or command",
+    "round": "tick, pass, try or iteration",
+    "look": "poll, read, visit or inspect",
+    "hold": "halt, stop, pause, keep or has",
+    "finding": "ruling, diagnosis, obstacle, problem, observation or result",
+}
+
+DEFINITION = re.compile(r"\b(?:class|def) (\w+)[(:]")
+WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
+
+
+def list_words(name: str) -> list[str]:
+    """List the words of ``name``, in the singular. The verb "look up" is one word."""
+    return [word.lower().removesuffix("s") for word in WORD.findall(name.replace("look_up", "lookup"))]
+
+
+@cache
+def list_names() -> list[tuple[str, str]]:
+    """List the path and the name of each module, class and function that contains the letters of one of the words."""
+    names = []
+    for file in sorted((ROOT / "bot").rglob("*.py")):
+        path = file.relative_to(ROOT / "bot").as_posix()
+        module = file.parent.name if file.stem == "__init__" else file.stem
+        defined = (module, *DEFINITION.findall(file.read_text("utf-8")))
+        names += [(path, name) for name in defined if any(word in name.lower() for word in PLACES)]
+    return names
+
+
+def iter_uses(word: str) -> Iterator[tuple[str, str]]:
+    return ((path, name) for path, name in list_names() if word in list_words(name))
+
+
+@pytest.mark.parametrize("word", PLACES)
+def test_word_of_the_glossary_names_nothing_outside_its_places(word: str) -> None:
+    strays = [f"{path}: {name}" for path, name in iter_uses(word) if not path.startswith(PLACES[word])]
+
+    assert strays == [], f"Say {OTHER_WORDS[word]}. If the glossary's {word} is meant, add the file to PLACES."
+
+
+@pytest.mark.parametrize("word", PLACES)
+def test_each_place_of_a_word_still_uses_it(word: str) -> None:
+    paths = {path for path, _ in iter_uses(word)}
+
+    assert [place for place in PLACES[word] if not any(path.startswith(place) for path in paths)] == []
