@@ -28,7 +28,7 @@ todos:
 """
 
 
-def read_order(text):
+def read_input(text):
     """Map the title of each open unit to the positions of the units that it waits for."""
     plan = find_units(text)
     return {
@@ -60,7 +60,7 @@ def read_order(text):
     ],
 )
 def test_unit_is_the_one_that_the_author_meant(text, titles):
-    assert [*read_order(text)] == titles
+    assert [*read_input(text)] == titles
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_unit_is_the_one_that_the_author_meant(text, titles):
 def test_features_of_like_shape_are_units(heading, opening):
     features = "".join(f"{heading.format(number)}\n\n{opening}\n{PROSE}\n" for number in (1, 2, 3))
 
-    assert len(read_order(f"# Desk\n## Overview\nFor books.\n\n{features}## 4. Risks\nFew.")) == 3
+    assert len(read_input(f"# Desk\n## Overview\nFor books.\n\n{features}## 4. Risks\nFew.")) == 3
 
 
 @pytest.mark.parametrize(
@@ -95,20 +95,20 @@ def test_features_of_like_shape_are_units(heading, opening):
     ids=lambda value: str(value)[:30],
 )
 def test_what_follows_the_tasks_is_a_unit_only_if_it_changes_something(ending, count):
-    assert len(read_order(TWO_TASKS + ending)) == count
+    assert len(read_input(TWO_TASKS + ending)) == count
 
 
 @pytest.mark.parametrize(
     "line", ["Commit the loan after each scan", "Run pytest in CI", "Make sure the export works offline"]
 )
 def test_task_that_only_sounds_like_a_check_is_a_unit(line):
-    assert [*read_order(f"- [ ] Lend\n- [ ] {line}")] == ["Lend", line]
+    assert [*read_input(f"- [ ] Lend\n- [ ] {line}")] == ["Lend", line]
 
 
 def test_phases_of_two_tracks_stay_apart():
     text = "## Server\n### Phase 1: Tables\n### Phase 2: Routes\n## App\n### Phase 1: Screens"
 
-    assert len(read_order(text)) == 3
+    assert len(read_input(text)) == 3
 
 
 def test_small_change_beside_the_tasks_goes_with_the_nearest():
@@ -117,12 +117,12 @@ def test_small_change_beside_the_tasks_goes_with_the_nearest():
 
 @pytest.mark.slow
 def test_steps_are_found_beyond_the_limits_of_the_parser():
-    assert len(read_order(f"## Steps\n1. Lend\n{PROSE * 100}2. Fine")) == 2
+    assert len(read_input(f"## Steps\n1. Lend\n{PROSE * 100}2. Fine")) == 2
 
 
 @pytest.mark.slow
 def test_task_is_found_beyond_the_limits_of_the_parser():
-    assert read_order(f"## Task 1\n{PROSE * 100}## Task 2") == {"Task 1": [], "Task 2": [1]}
+    assert read_input(f"## Task 1\n{PROSE * 100}## Task 2") == {"Task 1": [], "Task 2": [1]}
 
 
 @pytest.mark.parametrize(
@@ -136,11 +136,11 @@ def test_task_is_found_beyond_the_limits_of_the_parser():
     ],
 )
 def test_units_run_in_the_order_of_the_text_unless_the_plan_says_otherwise(ending, needs):
-    assert [*read_order(f"## Task 1\n## Task 2\n## Task 3{ending}").values()] == [[], [1], needs]
+    assert [*read_input(f"## Task 1\n## Task 2\n## Task 3{ending}").values()] == [[], [1], needs]
 
 
 def test_open_tasks_of_the_front_matter_are_the_units_and_share_the_body():
-    assert read_order(TODOS) == {"Lend: one book": [1], "Charge fines": [1]}
+    assert read_input(TODOS) == {"Lend: one book": [1], "Charge fines": [1]}
     assert {17, 18} <= find_units(TODOS).context
 
 
@@ -160,7 +160,7 @@ def test_line_creates_a_file_only_if_the_file_is_its_object():
     ],
 )
 def test_edits_of_one_described_change_are_one_unit(work, count):
-    assert len(read_order(f"## Goal\nLoans.\n## Steps\n{work}\n## Impact\nSmall.")) == count
+    assert len(read_input(f"## Goal\nLoans.\n## Steps\n{work}\n## Impact\nSmall.")) == count
 
 
 @pytest.mark.parametrize(
@@ -174,7 +174,7 @@ def test_edits_of_one_described_change_are_one_unit(work, count):
     ],
 )
 def test_thoughts_trials_and_handing_in_go_with_the_work(text):
-    assert len(read_order(text)) == 2
+    assert len(read_input(text)) == 2
 
 
 @pytest.mark.parametrize(
@@ -186,7 +186,7 @@ def test_thoughts_trials_and_handing_in_go_with_the_work(text):
     ids=["listed epics", "backlog"],
 )
 def test_collection_of_features_is_not_one_unit(text):
-    assert len(read_order(text)) == 3
+    assert len(read_input(text)) == 3
 
 
 @pytest.mark.parametrize("ending", ["## Fines\nNone.\n```\n", ""], ids=["closed", "left open"])
@@ -199,11 +199,11 @@ def test_quoted_page_with_code_of_its_own_stays_in_its_task(ending):
 
 def test_task_that_builds_a_checker_is_work():
     checker = "- [ ] 2. Módulo de verificación\n  - Implementar el lector\n  - Test: carné vencido"
-    assert len(read_order(f"- [ ] 1. Préstamos\n{checker}")) == 2
+    assert len(read_input(f"- [ ] 1. Préstamos\n{checker}")) == 2
 
 
 @pytest.mark.parametrize(("title", "count"), [("Architecture", 2), ("Server", 4)])
 def test_phases_that_describe_the_design_before_the_work_are_no_units(title, count):
     layers = f"## {title}\n### Phase 1: Pages\nThin.\n### Phase 2: Storage\nPlain.\n"
     work = "## Implementation plan\n### Phase 1: Lend\nBooks.\n### Phase 2: Fine\nDays."
-    assert len(read_order(layers + work)) == count
+    assert len(read_input(layers + work)) == count

@@ -60,7 +60,7 @@ class ScriptedSession:
         return self.repository.parts
 
     async def run(self, kind, order):
-        self.read_order = lambda _: order
+        self.read_input = lambda _: order
         await kind.run_job(self)
 
     def recall(self, kind):

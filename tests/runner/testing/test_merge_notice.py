@@ -20,7 +20,7 @@ async def test_only_a_lasting_runner_tells_of_an_unchecked_command(is_for_one_co
     events = []
     session = SimpleNamespace(
         parts=SimpleNamespace(report=events.append, is_for_one_command=is_for_one_command),
-        read_order=lambda _: SimpleNamespace(pull_request="acme/api#3", base="main"),
+        read_input=lambda _: SimpleNamespace(pull_request="acme/api#3", base="main"),
         report=AsyncMock(return_value=True),
     )
     monkeypatch.setattr(merge_test, "use_pull_files", lambda *_: nullcontext())

@@ -125,7 +125,7 @@ def test_job_that_a_runner_without_leases_has_got_lacks_no_runner_for_a_while():
 
 
 def word_wait(language, kind, obstacle, *, has_token=False, closest=""):
-    names = {"profile": "kilo", "has_token": has_token, "closest": closest}
+    names = {"profile": "kilo", "has_token": has_token, "closest": closest, "is_practice": False}
     return TEXTS[language].job_wait(kind=kind, obstacle=obstacle.value, **names)
 
 

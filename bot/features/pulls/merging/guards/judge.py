@@ -186,21 +186,23 @@ def _iter_dropped_work(facts: PullFacts) -> _Rulings:
 
 def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Halt a pull request until the default branch into which its dependency was ``merged`` is fine."""
-    rulings = landing.observation
+    observation = landing.observation
 
     def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:
-        return Halt(stage, MergeNote(cause, rulings.checks, (merged,), rulings.commit, unstarted=rulings.unstarted))
+        return Halt(
+            stage, MergeNote(cause, observation.checks, (merged,), observation.commit, unstarted=observation.unstarted)
+        )
 
-    if rulings.health is BranchHealth.UNREAD:
+    if observation.health is BranchHealth.UNREAD:
         return WAIT
     if merge.request.skips_tests(facts.pinned):
         return None
     minds_ci = not merge.request.waives_ci(facts.pinned)
-    if minds_ci and rulings.health is BranchHealth.RED:
+    if minds_ci and observation.health is BranchHealth.RED:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
     if landing.was_overtaken and merge.request.entry < landing.entry:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_UNTESTED)
-    if minds_ci and rulings.health is BranchHealth.PENDING:
+    if minds_ci and observation.health is BranchHealth.PENDING:
         return build_halt(MergeStage.WAITING, MergeCause.BRANCH_PENDING)
     return None
 
