@@ -164,6 +164,8 @@ class RepairState:
     resets: int = 0
     """How often ``attempts`` was reset since a person last asked for a repair."""
     withheld_question: WithheldQuestion | None = None
+    refused_head: str = ""
+    """The commit at which a repair of a person's pull request was last refused. No view offers one for it again."""
 
 
 EMPTY_REPAIR_STATE = RepairState()

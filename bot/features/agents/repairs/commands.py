@@ -21,6 +21,7 @@ from bot.features.agents.claims.of_repairs.counting import build_count_facts, re
 from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.persons_pulls import (
+    PushObstacle,
     PushRefused,
     add_merge_reminder,
     find_request_obstacle,
@@ -206,7 +207,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     if is_persons:
         is_edit = any(text.incoming.edited for text in situation.heard if text.incoming.origin == origin)
         if obstacle := find_request_obstacle(pull, right, situation, by_agent=by_agent, is_edit=is_edit):
-            return CommandAnswer(PushRefused(pull, obstacle))
+            return _refuse_push(pull, obstacle, state)
         if speaker.was_answered:  # It may have had its one repair before a restore.
             return CommandAnswer(None)
     is_read_in_thread = origin is not None and origin.item == item == pull
@@ -239,13 +240,22 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         or earlier in with_comments
         or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
     )
-    repair = replace(repair, requests=(*kept_requests, request))
+    repair = replace(repair, requests=(*kept_requests, request), refused_head="")
     if by_agent:
         return CommandAnswer(None, (RepairNoted(pull, repair),))
     readers = speaker.repository.id if speaker.repository else None
     answer = admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
     issue = named_issue or find_issue_for_repair(pull, state)
     return replace(answer, message=answer.message or _announce_script(issue, speaker, state))
+
+
+def _refuse_push(pull: IssueId, obstacle: PushObstacle, state: State) -> CommandAnswer:
+    """Refuse the repair of a person's ``pull``. An obstacle that only GitHub knows of is noted, to end the advice."""
+    refusal = PushRefused(pull, obstacle)
+    if obstacle not in (PushObstacle.OUTSIDER, PushObstacle.DEFAULT_BRANCH, PushObstacle.PROTECTED_BRANCH):
+        return CommandAnswer(refusal)
+    repair = replace(get_repair_state(pull, state), refused_head=state.head_commits.get(pull, ""))
+    return CommandAnswer(refusal, (RepairNoted(pull, repair),))
 
 
 def _announce_script(issue: IssueId | None, speaker: Speaker, state: State) -> ScriptRunsAgain | None:

@@ -9,6 +9,7 @@ from bot.features.agents.repairs.persons_pulls import PushObstacle, fetch_push_o
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.oversight.review.issue_review import describe_issue
+from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.features.pulls.merging.testing.testers import describe_test_job
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -41,6 +42,7 @@ def test_code_of_a_fork_or_an_outsider_is_refused_with_the_reason(opening, role,
     desk.request_repair()
     assert words in desk.list_reply_texts(PULL)[-1]
     assert desk.next().job is None
+    assert not may_offer_repair(desk.pull, desk.state)
 
 
 @pytest.mark.guard

@@ -13,6 +13,7 @@ from bot.record.looks import COPY_PROFILE
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.plan import compute_progress
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
@@ -53,6 +54,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         has_token=is_run_with_token(turn.profile, audience.state),
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),
+        is_all_dropped=turn.cause is TurnCause.NOT_CLOSED and _is_all_work_dropped(turn.item, audience),
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,
@@ -60,6 +62,11 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         is_practice=audience.state.is_practice,
     )
     return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
+
+
+def _is_all_work_dropped(plan: IssueId, audience: Audience) -> bool:
+    progress = compute_progress(plan, audience.work)
+    return bool(progress.pieces) and not progress.has_work
 
 
 def leave_to_operator(text: Markdown, audience: Audience, language: Language) -> Markdown:

@@ -13,6 +13,7 @@ from bot.state.feature_tables.merges import (
 )
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
+    get_repair_state,
     is_open_same_repo_pull,
     is_persons_pull,
     is_push_allowed,
@@ -65,6 +66,8 @@ def may_ask_agent(pull: IssueId, state: State) -> bool:
 
 
 def _may_push_for_person(pull: IssueId, state: State) -> bool:
+    if get_repair_state(pull, state).refused_head == state.head_commits.get(pull):
+        return False
     merge = find_merge_request(pull, state)
     was_found_untrusted = merge is not None and merge[1].test_plan.untested is UntestedReason.UNTRUSTED
     if was_found_untrusted or is_by_outsider(pull, state) or is_known_untrusted(pull, state, None, trust_agents=False):

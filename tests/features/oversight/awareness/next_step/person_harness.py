@@ -53,7 +53,6 @@ class Person:
         if "has no write rights" in output.text:
             # The log does not have the roles of people, so only the command can find that one is lost.
             assert "Change it by hand." in output.text
-            self._world.push(item)
         else:
             assert output.exit_code == 0, f"The advised command fails: {output}"
 

@@ -86,6 +86,7 @@ def test_plan_whose_work_is_all_dropped_is_among_the_needs(monkeypatch, tmp_path
     world.drop_issue(*world.issues)
 
     assert story.look().cause is TurnCause.NOT_CLOSED
+    assert "all its work was dropped" in story.look().words
 
 
 def test_pull_request_of_a_closed_issue_is_among_the_needs_if_its_ci_does_not_start(monkeypatch, tmp_path):
