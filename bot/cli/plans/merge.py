@@ -161,10 +161,9 @@ def merge_command(
         offer_to_close_plan(environment, merge_list, may_ask=may_ask_to_close)
         return exit_code
     if not merge_list.pulls:
-        raise UserMistake(
-            f"nothing of {merge_list.item} can be merged now. "
-            f"`ecos plan '{merge_list.item}'` shows how far the work is, and whose turn it is"
-        )
+        step = read_next_step(environment, merge_list.item)
+        hint = (step and step.words) or f"`ecos plan '{merge_list.item}'` shows how far the work is"
+        raise UserMistake(f"nothing of {merge_list.item} can be merged now. {hint}")
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
     if not yes and _choose_to_wait(merge_list):

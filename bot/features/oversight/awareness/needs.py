@@ -11,7 +11,7 @@ from bot.basics.vocabulary import DraftId, Instant, IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.agents.orders.texts import describe_trouble, list_visible_orders, needs_attention
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.turn import Turn, TurnCause
+from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
@@ -375,7 +375,7 @@ def _describe_review_entry(entry: Entry, audience: Audience, language: Language)
     assert entry.item is not None
     item = entry.item
     step = StepFinder(audience, entry.live).find_step(item)
-    is_obstructed = step.kind in (StepKind.REPAIR, StepKind.MEND) and not step.omission
+    is_obstructed = step.mover is Mover.PERSON and (step.kind is not StepKind.MERGE or step.is_elsewhere)
     if entry.pulls:
         text = _describe_plan_review(item, entry, audience, language)
     else:

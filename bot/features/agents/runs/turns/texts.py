@@ -55,6 +55,9 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),
         is_all_dropped=turn.cause is TurnCause.NOT_CLOSED and _is_all_work_dropped(turn.item, audience),
+        is_draft=turn.pull is not None
+        and is_persons_pull(turn.pull, audience.state)
+        and audience.state.items[turn.pull].draft,
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,

@@ -34,7 +34,7 @@ from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.work.plan import find_remaining_items
-from bot.work.reasons import WorkStatus
+from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.wishes import takes_wishes
 
 ListTurns = Callable[[IssueId, Collection[IssueId]], Sequence[Turn]]
@@ -122,8 +122,12 @@ def _gather_facts(
     predicted = [*prediction.listed, *(row.pull for row in prediction.left_out)]
     pulls = [pull for pull in predicted if _is_unmerged_pull(pull, audience)]
     just_merged = [pull for pull in predicted if _is_just_merged(pull, state)]
-    turns = tuple(_name_pulls_in_repair(list_turns(item, pulls), pulls, state))
-    turns = tuple(turn for turn in turns if not _is_ended_by_merge(turn, state))
+    found_turns = (
+        *_name_pulls_in_repair(list_turns(item, pulls), pulls, state),
+        # The turn at its issue says only that such a pull request is in review.
+        *(Turn(pull, TurnCause.DROPPED) for pull in pulls if _waits_for_dropped_work(pull, audience)),
+    )
+    turns = tuple(turn for turn in dict.fromkeys(found_turns) if not _is_ended_by_merge(turn, state))
     objections = [found for found in list_plan_objections(pulls, audience) if _is_current_objection(found, item)]
     standings = tuple(_judge_pull(pull, prediction, objections, audience) for pull in pulls)
     waiting = next((row.pull for row in standings if row.wait), None)
@@ -152,6 +156,10 @@ def _name_pulls_in_repair(turns: Iterable[Turn], pulls: Iterable[IssueId], state
     in_repair = (pull for pull in pulls if is_in_repair(pull, state) or list_repair_causes(pull, state))
     pull_by_issue = {find_issue_for_repair(pull, state): pull for pull in in_repair}
     return (replace(turn, pull=turn.pull or pull_by_issue.get(turn.item)) for turn in turns)
+
+
+def _waits_for_dropped_work(pull: IssueId, audience: Audience) -> bool:
+    return any(reason.why is ReasonKind.WAITS_FOR_DROPPED for reason in audience.work.explain_status(pull).reasons)
 
 
 def _is_unmerged_pull(item: IssueId, audience: Audience) -> bool:

@@ -100,7 +100,7 @@ def find_step_page(step: NextStep, audience: Audience) -> str:
     match step.kind:
         case StepKind.APPROVE:
             return f"/drafts/{step.proposal}"
-        case StepKind.UNBLOCK if step.cause is TurnCause.WORKFLOWS:
+        case StepKind.UNBLOCK if step.cause in (TurnCause.WORKFLOWS, TurnCause.UNFINISHED_PULL):
             return build_path("review", step.scope)
         case StepKind.UNBLOCK:
             return f"{build_path('masters', step.scope)}#needs" if step.scope in audience.work.masters else "/"

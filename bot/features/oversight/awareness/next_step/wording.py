@@ -11,9 +11,18 @@ from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.features.oversight.awareness.next_step.step import NextStep, StepKind, find_step_page
 from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
-from bot.features.pulls.merging.texts import PLAN_COMMAND, describe_harm, describe_stage, explain_halt, explain_omission
+from bot.features.pulls.merging.request.selection import list_pulls_in_cycle
+from bot.features.pulls.merging.texts import (
+    PLAN_COMMAND,
+    describe_harm,
+    describe_stage,
+    explain_cycle,
+    explain_halt,
+    explain_omission,
+)
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_sequence import is_pull
+from bot.orchestrator.say.merge_sequence import compute_merge_sequence, is_pull
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_merge_request
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
@@ -83,6 +92,7 @@ def render_step(
     # A wish for a plan needs words, and so does a doubt that names no fault.
     needs_words = step.kind is StepKind.MERGE or (doubt is not None and doubt.issue is None)
     repaired = doubt.act_on[0] if doubt else step.item
+    branches = BRANCHES.of(audience.state)
     return TEXTS[language].step(
         kind=step.kind.value,
         item=audience.render_item_link(step.item),
@@ -91,7 +101,8 @@ def render_step(
         doubt=doubt.kind.value if doubt else "",
         has_conflict=step.halt is not None and step.halt.stage is MergeStage.CONFLICT,
         is_harm=step.is_harm,
-        is_left_out=step.omission is not None,
+        obstacle=_explain_wait(step, audience, language) or "",
+        is_for_side_branch=step.scope in branches and bool(branches[step.scope].base),
         can_merge=step.can_merge and doubt is not None,
         merge=render_command("merge", step.scope) if _can_reader_merge(audience) else "",
         cancel=render_command("merge", requested, "--cancel") if requested else "",
@@ -135,20 +146,35 @@ def render_step_reason(step: NextStep, audience: Audience, language: Language) -
 
 
 def explain_obstacle(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
-    """Say what stops or delays the merge at ``step.item``, as the rest of a sentence that begins with its name."""
+    """Say what stops the merge at ``step.item``, as the rest of a sentence that begins with its name."""
     if step.is_harm:
         return describe_harm(step.item, audience, language)
-    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, step.item)}"'
-    if step.omission:
-        return explain_omission(step.omission, audience, language, command)
-    if step.halt is None:
+    if step.halt is None or (step.kind is StepKind.MEND and step.merge.requested):
         return None
     if step.kind is StepKind.REPAIR:
         return _name_flaw(step.halt, audience, language)
-    _, pinned = find_merge_request(step.item, audience.state) or (None, None)
-    if pinned and step.halt.is_stage_of(pinned):
-        return describe_stage(pinned, audience, language, command)
-    return explain_halt(step.halt, step.scope, audience, language)
+    return _explain_halt(step.halt, step.scope, audience, language)
+
+
+def _explain_wait(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
+    """Say what ``step.item`` waits for, if only a person can end that. These words are the step: they say how."""
+    if step.omission is None:
+        is_waiting = step.kind is StepKind.MEND and step.merge.requested
+        return _explain_halt(step.halt, step.scope, audience, language) if step.halt and is_waiting else None
+    if cycle := list_pulls_in_cycle(step.item, compute_merge_sequence([step.item], audience), audience):
+        return explain_cycle(cycle, audience, language)
+    return explain_omission(step.omission, audience, language, _format_plan_command(step.item, audience))
+
+
+def _explain_halt(halt: HaltedPull, scope: IssueId, audience: Audience, language: Language) -> Markdown:
+    _, pinned = find_merge_request(halt.pull, audience.state) or (None, None)
+    if pinned and halt.is_stage_of(pinned):
+        return describe_stage(pinned, audience, language, _format_plan_command(halt.pull, audience))
+    return explain_halt(halt, scope, audience, language)
+
+
+def _format_plan_command(pull: IssueId, audience: Audience) -> str:
+    return PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, pull)}"'
 
 
 def _name_flaw(stop: HaltedPull, audience: Audience, language: Language) -> Markdown:

@@ -68,8 +68,8 @@ class Person:
             world.set_contents_right("write")
         elif re.search("has a conflict|fails its tests|has a failed check", step.reason):
             world.push(item)
-        elif "reopen the issue" in step.reason:
-            self._reopen_issues(step.reason)
+        elif "reopen the issue" in (words := f"{step.reason} {step.words}"):
+            self._reopen_issues(words)
         else:
             pytest.fail(f"The words name no remedy: {step.reason} {step.words}")
         if "`ecos merge" in step.words:

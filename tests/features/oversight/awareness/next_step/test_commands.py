@@ -7,6 +7,7 @@ import pytest
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from tests.features.agents.runs.head_tests.harness import PULL, WAZAA, OwnPullHarness, report, take_job
+from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
 from tests.features.oversight.awareness.needs_harness import read_step
 from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
 
@@ -50,3 +51,45 @@ def test_step_at_the_end_of_a_long_chain_of_pull_requests_is_to_merge_the_first(
     step = read_step(desk, f"WAZAA#{numbers[-1]}")
 
     assert (step.kind, step.item) == ("merge", f"gerivdb/WAZAA#{numbers[0]}")
+
+
+def open_pull(desk, number, body="", **more):
+    desk.act(acts.OpenPull("anna", WAZAA, "Work", body, number, {f"{number}.py": "pass"}, **more))
+    desk.settle()
+    return f"WAZAA#{number}"
+
+
+def test_step_of_a_plan_names_the_link_from_a_pull_request_to_dropped_work():
+    harness = JointHarness()
+    library = harness.issue
+    user = harness.add(WEB, library)
+    for _ in (library, user):
+        harness.join(harness.job())
+        harness.settle()
+
+    harness.act_and_settle(acts.CloseIssue, "anna", library, False)
+    harness.act_and_settle(acts.CloseIssue, "anna", harness.pulls[API])
+    harness.comment_and_settle("anna", user, f"/ecos unlink {library} as depends-on")
+
+    assert f"unlink '{harness.pulls[WEB]}' depends-on '{library}'" in read_step(harness, harness.plan).words
+
+
+def test_step_in_a_cycle_says_how_to_break_it():
+    desk = MergeHarness()
+    first = open_pull(desk, 950)
+    open_pull(desk, 951, "Depends on #950")
+
+    desk.edit_body("anna", first, "Depends on #951")
+    desk.settle()
+
+    assert "`/ecos waive REASON`" in read_step(desk, first).words
+
+
+@pytest.mark.parametrize(
+    ("opening", "words"), [({"draft": True}, "is a draft. Mark it as ready"), ({"base": "lower"}, "into a side branch")]
+)
+def test_step_says_what_sets_a_pull_request_apart(opening, words):
+    desk = MergeHarness()
+    open_pull(desk, 950, head="lower")
+
+    assert words in read_step(desk, open_pull(desk, 951, **opening)).words
