@@ -26,6 +26,7 @@ from bot.record.proof import CommitProof, clean_proof
 from bot.record.text import Text
 from bot.runner_api import merge_tests as types
 from bot.state.feature_tables.batches import find_pull_of_script
+from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
@@ -86,9 +87,11 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         return True
 
     def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
-        """Return ``test`` with what only its order says."""
-        _, pinned, _ = map_due_tests(caller.state)[pull]
-        return replace(test, base=pinned.base_digest)
+        """Return ``test`` with its base: that of the merge which waits for it, or else the one that ecos has read."""
+        if due := map_due_tests(caller.state).get(pull):
+            _, pinned, _ = due
+            return replace(test, base=pinned.base_digest)
+        return replace(test, base=find_base(pull, caller.state))
 
 
 def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
