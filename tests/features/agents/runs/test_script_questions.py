@@ -66,7 +66,7 @@ def test_failed_repair_asks_once_and_an_answer_runs_the_script_again(cause):
 def test_review_points_to_the_question_and_an_agent_can_take_the_repair():
     harness = fail_repair("remark")
 
-    assert "Answer its question" in Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
+    assert "has a question." in Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
     harness.ask(runs.Enroll("other"))
     harness.act(acts.AddLabel("anna", REPOSITORY, 1, "agent-ready"))
     harness.tell("Do it by hand.", ISSUE)

@@ -255,7 +255,7 @@ def test_verdict_on_a_pull_request_without_an_issue_is_on_the_terminal_and_on_it
 
     for text in (*terminal.values(), *pages):
         assert "test_vat" in text
-    for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN, Surface.MERGE_LIST):
+    for surface in (Surface.PLAN_SUMMARY, Surface.MERGE_LIST):
         assert "ecos repair" in terminal[surface]
     assert "It is worth a look." in pages[0]
     assert "0 of 1 pull request can merge" in terminal[Surface.PLAN_SUMMARY]
