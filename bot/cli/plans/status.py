@@ -32,11 +32,11 @@ from bot.cli.output.summary import print_wrapped, quote_command
 from bot.cli.output.times import localize_times
 from bot.cli.plans.next_step import build_step_finder, describe_next_step, describe_step_of
 from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
-from bot.cli.plans.turns import list_turn_rows
+from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.agents.runs.turn import TurnCause
+from bot.features.agents.runs.turn import Mover, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
@@ -121,6 +121,9 @@ def _report_item(ledger: LedgerView, report: BotReport | None, item: IssueId, ev
         # The roll-up above names the harm.
         for line in describe_next_step(step, finder.audience, with_reason=not step.is_harm):
             print_safe_text(line)
+        # The step and its other turns say all that needs a person. These lines say what else moves meanwhile.
+        rows = list_turn_rows(ledger, report, item)
+        print_turns([row for row in rows if row["who"] is not Mover.PERSON and row["cause"] is not step.cause])
     warn_if_stale(staleness)
 
 

@@ -1,4 +1,4 @@
-"""Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos why`` and the JSON of ``ecos status``."""
+"""Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos status`` and ``ecos why``."""
 
 from collections.abc import Iterator
 from dataclasses import replace

@@ -8,9 +8,11 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans import status
 from bot.cli.scan import screen
+from bot.lab.sandbox import acts
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, OFFLINE_REASON, PendingWork
 from bot.state.backlog import BacklogKind
 from bot.system.clock import wall_clock
+from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.night_harness import NightHarness, Work
 from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
@@ -90,6 +92,16 @@ def test_issue_with_parts_that_is_no_master_issue_says_how_to_get_it_listed(show
     harness.comment("anna", "WAZAA#31", "/ecos track")
     harness.settle()
     assert "not listed" not in show_on_terminal(harness) + show_on_terminal(harness, "WAZAA#31")
+
+
+def test_item_shows_what_moves_beside_the_step_of_a_person(show_on_terminal):
+    night = NightHarness([Work("Store it"), Work("Show it", "FLUENCE")])
+    night.job()
+    night.act_and_settle(acts.AddLabel, "anna", night.issues[1], MANUAL_STEP_LABEL)
+
+    shown = show_on_terminal(night, night.plan)
+
+    assert shown.index("Your turn: ") < shown.index(f"works on {night.issues[0]}")
 
 
 def test_overview_says_which_plan_is_ready_for_review(show_on_terminal):
