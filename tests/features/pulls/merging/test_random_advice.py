@@ -120,7 +120,8 @@ class Story:
     def play(self):
         for _ in range(MAX_TURNS):
             self.let_runner_work()
-            self.ask_for_merge()
+            if len(self.desk.list_merged()) < len(PULLS):  # The last request may have gone on meanwhile.
+                self.ask_for_merge()
             self.let_runner_work()
             self.let_runner_work()
             merged = self.desk.list_merged()
