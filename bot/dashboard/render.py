@@ -13,7 +13,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
 from bot.basics.vocabulary import Language
-from bot.dashboard.code_spans import split_code_spans
+from bot.dashboard.code_spans import render_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.remarks.lines import index_lines, place_remarks
@@ -105,8 +105,9 @@ def get_template_environment(language: Language) -> Environment:
     environment.policies["ext.i18n.trimmed"] = True
     environment.globals.update(asset=_build_asset_url, key=_build_element_id, unknown_case=refuse_unknown_case)
     environment.globals.update(index_lines=index_lines, place_remarks=place_remarks)
-    environment.globals.update(split_code_spans=split_code_spans, count_filled_cells=count_filled_cells)
+    environment.globals.update(count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)
+    environment.filters["with_code"] = render_code_spans
     environment.filters["revealed"] = reveal_hidden_characters
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))
