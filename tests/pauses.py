@@ -15,7 +15,7 @@ from bot.app import lifecycle
 from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.cli.client import awake
-from bot.features.pulls.merging.guards import check_guard, judge
+from bot.features.pulls.merging.guards import check_guard
 from bot.features.pulls.merging.workers import worker
 from bot.lab.demo.polling import PACE
 from bot.lab.demo.timeouts import TIMEOUTS
@@ -40,7 +40,7 @@ def shorten_bot_intervals() -> None:
     A merge waits only that long for checks to appear.
     """
     often = Duration(200)
-    for module in (check_guard, judge, worker):
+    for module in (check_guard, worker):
         module.CHECKS_GRACE_PERIOD = often
     awake.POLL_INTERVAL_SECONDS = 0.5
     polling = replace(PACE, active=often, quiet=often)

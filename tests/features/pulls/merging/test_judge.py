@@ -37,6 +37,8 @@ from tests.features.pulls.merging.judge_harness import (
 MERGE = ReadyToMerge("tip")
 CONFLICT = {"mergeable": False}
 UNKNOWN = {"mergeable": None}
+JUST_READY = {"pinned": {"ready_at": NOW}, "pushed_at": NOW - 15_000}
+JUST_CHANGED = {"shown": {"updated_at": NOW}, "checks": make_checks(), "pushed_at": NOW - 15_000}
 DRAFT = {"shown": {"is_draft": True}, "state": "draft", "pinned": {"ready_at": 0}}
 BEHIND = {"state": "behind", "pinned": {"may_update": True}}
 WAIVED = {"despite_checks": True}
@@ -90,6 +92,11 @@ ONE_PULL = {
     "draft again": ({"shown": {"is_draft": True}}, stop("draft")),
     "just ready": ({"pinned": {"ready_at": NOW - 14_999}}, WAIT),
     "ready for 15 seconds": ({"pinned": {"ready_at": NOW - 15_000}}, MERGE),
+    "just ready after an old push": (JUST_READY, WAIT),
+    "just ready without CI": ({**JUST_READY, "lacks_ci": True}, MERGE),
+    "just pushed without CI": ({**JUST_READY, "lacks_ci": True, "pushed_at": NOW - 14_999}, WAIT),
+    "unknown push without CI": ({**JUST_READY, "lacks_ci": True, "pushed_at": FOREVER}, WAIT),
+    "just changed without CI": ({**JUST_CHANGED, "lacks_ci": True}, MERGE),
     "library's branch unread": ({"landings": land("unread")}, WAIT),
     "library's branch pending": ({"landings": land("pending")}, hold_for_branch("waiting", "branch-pending")),
     "library's branch red": ({"landings": land("red")}, RED),
@@ -182,6 +189,9 @@ READINGS = {
     "test": ({"test": TEST_DUE}, [*BEFORE_CHECKS, "QUEUE"]),
     "failed test": ({"test": TEST_FAILED}, BEFORE_CHECKS),
     "update": (BEHIND, [*BEFORE_CHECKS, "DEPENDENCIES", "CHECKS", "QUEUE"]),
+    "just ready": (JUST_READY, [*BEFORE_CHECKS, "CI_SIGNS"]),
+    "just pushed": ({**JUST_READY, "pushed_at": NOW}, BEFORE_CHECKS),
+    "just changed": (JUST_CHANGED, [*BEFORE_CHECKS, "DEPENDENCIES", "CHECKS", "CI_SIGNS"]),
     "turn": ({"awaited": (OTHER,)}, [*BEFORE_CHECKS, "CHECKS", *AFTER_CHECKS]),
     "turn in a joint run": ({"awaited": (OTHER,), "dependency_merged_at": FOREVER}, [*BEFORE_CHECKS, *AFTER_CHECKS]),
     "blocked in a joint run": (

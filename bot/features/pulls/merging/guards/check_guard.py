@@ -56,8 +56,21 @@ def find_check_halt(facts: PullFacts, merge: MergeFacts) -> Halt | None:
         return _wait_for(MergeCause.CHECKS_MISSING, report.missing, report.running)
     if awaited := report.running or _list_checks_that_may_start(facts, merge.now):
         return _wait_for(MergeCause.CHECKS_RUNNING, awaited)
-    may_be_too_early = merge.now < facts.shown.updated_at + CHECKS_GRACE_PERIOD
-    return WAIT if may_be_too_early and not report.passed else None
+    return WAIT if not report.passed and may_checks_appear(facts, facts.shown.updated_at, merge.now) else None
+
+
+def may_checks_appear(facts: PullFacts, changed_at: Instant, now: Instant) -> bool:
+    """Return whether checks may still appear on a pull request that has changed at ``changed_at``.
+
+    Without a sign of CI, only the push counts, since that would show a service that was just set up.
+    """
+    since = min(changed_at, facts.pushed_at) if facts.lacks_ci else changed_at
+    return now < since + CHECKS_GRACE_PERIOD
+
+
+def is_push_settled(facts: PullFacts, now: Instant) -> bool:
+    """Return whether the checks that the push of a pull request's head could start have had their time to appear."""
+    return not may_checks_appear(facts, facts.pushed_at, now)
 
 
 def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Halt | None:

@@ -10,12 +10,13 @@ from itertools import takewhile
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinStage
 from bot.features.pulls.merging.guards.check_guard import (
-    CHECKS_GRACE_PERIOD,
     build_check_note,
     find_check_halt,
+    is_push_settled,
     judge_merge_state,
     judge_merge_state_in_advance,
     list_final_failures,
+    may_checks_appear,
 )
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts
 from bot.features.pulls.merging.request.candidate import (
@@ -125,7 +126,8 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
         yield _require(facts, FactGroup.QUEUE)
     if facts.test and not _is_turn(facts.queue):
         yield facts.queue or facts.test
-    if merge.now < facts.pinned.ready_at + CHECKS_GRACE_PERIOD:
+    if may_checks_appear(facts, facts.pinned.ready_at, merge.now):
+        yield _require_ci_signs(facts, merge)
         yield WAIT
     yield from _iter_content_rulings(facts)
     yield from _iter_check_rulings(facts, merge)
@@ -247,6 +249,8 @@ def _iter_check_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
         return
     yield _require(facts, FactGroup.CHECKS)
     check_halt = find_check_halt(facts, merge)
+    if check_halt == WAIT:
+        yield _require_ci_signs(facts, merge)
     is_update_due = facts.pinned.may_update and facts.shown.mergeable_state == "behind" and not facts.awaited
     # An update would hide a failed check, if CI does not start on the new commit.
     if is_update_due and (check_halt is None or check_halt.is_wait):
@@ -330,6 +334,11 @@ def _take_first(rulings: _Rulings) -> NextMove | Unread:
 
 def _require(facts: PullFacts, group: FactGroup) -> Unread | None:
     return None if group in facts.read else Unread(facts.pinned.pull, group)
+
+
+def _require_ci_signs(facts: PullFacts, merge: MergeFacts) -> Unread | None:
+    """Ask whether there is any CI, if the answer could end the wait for checks to appear. It takes many reads."""
+    return _require(facts, FactGroup.CI_SIGNS) if is_push_settled(facts, merge.now) else None
 
 
 def _is_turn(ruling: NextMove | Unread | None) -> bool:

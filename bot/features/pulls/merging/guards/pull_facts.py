@@ -25,6 +25,7 @@ class FactGroup(Enum):
     TEST = auto()
     QUEUE = auto()
     DEPENDENCIES = auto()
+    CI_SIGNS = auto()
     CHECKS = auto()
     LATER_WORDS = auto()
     LAST_READ = auto()
@@ -74,6 +75,8 @@ class PullFacts:
     is_overruled: bool = False
     """Whether somebody has asked for changes after the request."""
     is_head_unread: bool = False
+    pushed_at: Instant = FOREVER
+    """When GitHub first showed its head, which is no earlier than the push. It is ``FOREVER`` if that is unknown."""
     emptied_issues: tuple[IssueId, ...] = ()
     """The open issues that its merge would close, although their work was taken out."""
     pin_stage: PinStage | None = None
@@ -101,6 +104,8 @@ class PullFacts:
     """The wait for another merge, which would outdate its test or the update of its branch."""
     has_open_dependency: bool = False
     """Whether a dependency is open, or its description may state one that ecos has yet to read."""
+    lacks_ci: bool = False
+    """Whether no workflow, no rule and no recent commit suggests that it can get a check."""
     later_word: Halt | None = None
     """The halt for a review or a command that polling has not brought yet."""
     has_base_moved: bool = False

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import Instant, IssueId, PinStage
+from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
 from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.guards.pull_facts import MergeFacts, PullFacts, PullState
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
@@ -27,6 +27,7 @@ from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.state.model import State
 from bot.work.closing import is_closed_by_github
 
 
@@ -59,6 +60,7 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
         dependents=frozenset((*pinned.dependents, *dependents)),
         is_overruled=is_overruled(pull, candidate.request, state),
         is_head_unread=is_head_unread(pull, pinned.head, state),
+        pushed_at=find_push_time(pinned, state),
         emptied_issues=tuple(
             issue
             for issue in list_removed_issues(pull, state)
@@ -66,6 +68,12 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
         ),
         pin_stage=_find_pin_stage_for_request(candidate),
     )
+
+
+def find_push_time(pinned: PinnedPull, state: State) -> Instant:
+    """Return when GitHub first showed the head of ``pinned``, or ``FOREVER`` if the state does not know."""
+    is_known = state.head_commits.get(pinned.pull) == pinned.head
+    return (is_known and state.head_reported_at.get(pinned.pull)) or FOREVER
 
 
 def _add_prerequisites(facts: PullFacts, candidate: MergeCandidate) -> PullFacts:

@@ -3,6 +3,7 @@
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.checks.check_reports import fetch_pull_checks
+from bot.features.pulls.merging.checks.ci_signs import may_get_checks
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
 from bot.features.pulls.merging.guards.base_queue import judge_queue
 from bot.features.pulls.merging.guards.judge import Unread, find_next_move, list_related_pulls
@@ -112,6 +113,8 @@ class FactReader:
                 is_unsure = _has_unread_description(candidate, remote_pull)
                 is_open = is_unsure or await _has_open_dependency(candidate, self._reads)
                 return replace(facts, has_open_dependency=is_open)
+            case FactGroup.CI_SIGNS:
+                return replace(facts, lacks_ci=not await may_get_checks(remote_pull, remote, self._reads))
             case FactGroup.CHECKS:
                 checks = await fetch_pull_checks(remote_pull, remote, with_history=with_history)
                 return replace(facts, checks=checks)

@@ -47,6 +47,11 @@ class BranchRule(GitHubShape):
     type: str = ""
     parameters: PullRequirements | None = None
 
+    @property
+    def awaits_check(self) -> bool:
+        """Whether the rule can be met only by something that runs for the pull request."""
+        return self.type in ("required_status_checks", "required_deployments", "workflows", "code_scanning")
+
 
 class _PushRestrictions(GitHubShape):
     users: tuple[GitHubAccount, ...] = ()

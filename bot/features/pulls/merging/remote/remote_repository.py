@@ -119,6 +119,13 @@ class RemoteRepository:
         shown_branch = await self._fetch_branch(branch)
         return shown_branch.commit.sha if shown_branch and shown_branch.commit else ""
 
+    async def fetch_newest_commits(self, branch: str, count: int) -> list[str]:
+        """Fetch the ids of the ``count`` newest commits of ``branch``."""
+        query = (("per_page", str(count)), ("sha", branch))
+        call = Call(self.installation, "GET", f"{reader.build_repository_path(self.name)}/commits", query)
+        commits = reader.parse_if_present(await self.send(call), list[_BranchCommit], "commits")
+        return [commit.sha for commit in commits or ()]
+
     async def is_protected(self, branch: str) -> bool:
         """Return whether ``branch`` has any rule. Only administrators can read all of them."""
         shown_branch = await self._fetch_branch(branch)

@@ -11,7 +11,7 @@ from bot.features.pulls.merging.guards.outages import (
     is_landing_overdue,
     select_called_repos,
 )
-from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts, find_push_time
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_judging
 from bot.features.pulls.merging.remote.late_updates import LateUpdateFinder
@@ -87,13 +87,17 @@ class MergeWatcher(FeatureWorker):
 
 def _list_ends_of_grace(state: State, after: Instant) -> list[Instant]:
     """List when the checks of each request will have had their time to appear, if that is later than ``after``."""
-    ends = (
-        Instant(max(pinned.ready_at for pinned in request.pulls) + period)
-        for request in MERGE_REQUESTS.of(state).values()
-        if request.waiting_pulls
-        for period in (CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK)
-    )
-    return [end for end in ends if end > after]
+    ends: list[int] = []
+    for request in MERGE_REQUESTS.of(state).values():
+        if request.waiting_pulls:
+            ready_at = max(pinned.ready_at for pinned in request.pulls)
+            pushed_at = max(find_push_time(pinned, state) for pinned in request.waiting_pulls)
+            ends += (
+                ready_at + CHECKS_GRACE_PERIOD,
+                ready_at + MAX_WAIT_FOR_SKIPPED_CHECK,
+                pushed_at + CHECKS_GRACE_PERIOD,
+            )
+    return [Instant(end) for end in ends if end > after]
 
 
 def _warn_of_outage(outage: Outage, context: WorkerContext) -> None:
