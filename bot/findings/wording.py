@@ -8,7 +8,7 @@ from bot.findings.finding import Finding, decide_verdict
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import has_objections, list_answers, list_unsettled_answers
-from bot.findings.remark import Remark
+from bot.findings.remark import ModelStatement, Remark
 from bot.record.proof import (
     BrokenFile,
     CriterionAnswer,
@@ -100,7 +100,7 @@ def word_review(review: ModelReview | None, language: Language) -> Iterator[Rema
 def word_objections(objections: Iterable[ReviewObjection], language: Language) -> Iterator[Remark]:
     for objection in objections:
         places = (objection.place,) if objection.place else ()
-        yield Remark(str(TEXTS[language].model_objects()), places, objection.text)
+        yield Remark(str(TEXTS[language].model_objects()), places, objection.text, statement=ModelStatement.OBJECTION)
 
 
 def word_unpublished(changes: Sequence[UnpublishedChange], language: Language) -> Iterator[Remark]:
@@ -149,7 +149,7 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
     for words in finding.person_words:
         yield Remark(str(say.person_says(is_comment=finding.comment is not None)), quote=words)
     if finding.agent_words:
-        yield Remark(str(say.agent_says()), quote=finding.agent_words)
+        yield Remark(str(say.agent_says()), quote=finding.agent_words, statement=ModelStatement.AGENT_REPLY)
 
 
 def word_file_faults(broken: Sequence[BrokenFile], language: Language) -> Iterator[Remark]:
@@ -162,7 +162,9 @@ def word_file_faults(broken: Sequence[BrokenFile], language: Language) -> Iterat
 def _word_broken_files(files: FileCheck, language: Language) -> Iterator[Remark]:
     yield from word_file_faults(files.broken, language)
     if files.agent_reason:
-        yield Remark(str(TEXTS[language].agent_reason()), quote=files.agent_reason)
+        yield Remark(
+            str(TEXTS[language].agent_reason()), quote=files.agent_reason, statement=ModelStatement.AGENT_REASON
+        )
 
 
 def _format_place(file: BrokenFile) -> str:
@@ -197,7 +199,7 @@ def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterato
     if check.before and (after := _count_all_tests(check)) and check.before != after:
         yield _word_counts(check.before, after, language)
     if check.agent_reason:
-        yield Remark(str(say.agent_reason()), quote=check.agent_reason)
+        yield Remark(str(say.agent_reason()), quote=check.agent_reason, statement=ModelStatement.AGENT_REASON)
 
 
 def _count_all_tests(check: EarlierTestsCheck) -> SuiteCounts | None:
@@ -217,7 +219,7 @@ def _word_dissent(review: ModelReview, language: Language) -> Iterator[Remark]:
     yield from word_objections(review.findings, language)
     yield from word_answers(list_answers(review, CriterionStatus.NOT_MET), language)
     if review.objection:
-        yield Remark(str(say.objection()), quote=review.objection)
+        yield Remark(str(say.objection()), quote=review.objection, statement=ModelStatement.AGENT_REPLY)
     elif review.had_round and has_objections(review):
         yield Remark(str(say.had_round()))
 
@@ -225,4 +227,5 @@ def _word_dissent(review: ModelReview, language: Language) -> Iterator[Remark]:
 def word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[Remark]:
     for answer in answers:
         words = str(TEXTS[language].answer(status=answer.status.value))
-        yield Remark(words, tuple(filter(None, (answer.criterion, answer.place))), answer.reason)
+        names = tuple(filter(None, (answer.criterion, answer.place)))
+        yield Remark(words, names, answer.reason, statement=ModelStatement(answer.status.value))
