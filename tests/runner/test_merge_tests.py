@@ -186,7 +186,7 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
         head = PullHead(fork.at.repo, number, fork.branch.head)
         order = JobInput(1, to_plain(replace(job, heads=(head,))))
         session = JobSession(
-            parts.bot, LeasedJob(lease="none", kind="", subject=pull, profile=PROFILE, order=order), {}
+            parts.bot, LeasedJob(lease="none", kind="", subject=pull, profile=PROFILE, order=order), {}, print
         )
         session.parts = parts
         await run_job(session)

@@ -152,7 +152,7 @@ async def test_job_reports_its_agents_use_until_the_bot_stops_it_or_stays_away(a
     monkeypatch.setattr(session, "REPORT_INTERVAL_SECONDS", 0)
     monkeypatch.setattr(session, "MAX_FAILED_REPORTS", 3)
     reports = []
-    job = session.JobSession(script_bot(reports, *answers), LEASED_JOB, {})
+    job = session.JobSession(script_bot(reports, *answers), LEASED_JOB, {}, print)
     job.count_agent(count_runs(ReadingAgent(None, 600, 8), (60, 4)))
 
     await job.keep_lease(work_without_end())
@@ -163,4 +163,4 @@ async def test_job_reports_its_agents_use_until_the_bot_stops_it_or_stays_away(a
 
 @pytest.mark.parametrize("answer", [None, ReportResult(may_go_on=True)])
 async def test_result_does_not_count_unless_the_bot_has_recorded_it(answer):
-    assert not await session.JobSession(script_bot([], answer), LEASED_JOB, {}).report({})
+    assert not await session.JobSession(script_bot([], answer), LEASED_JOB, {}, print).report({})

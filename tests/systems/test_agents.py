@@ -15,7 +15,8 @@ import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
-from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import run_agent
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
 from bot.toolchains.project_command import place_in_root

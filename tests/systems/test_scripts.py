@@ -10,8 +10,9 @@ import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure
-from bot.runner.agents.supervise import ProgramProgress, run_agent, run_commands
+from bot.runner.agents.supervise import run_agent, run_commands
 from bot.system.terminal import WINDOWS
 from bot.toolchains.project_command import ProjectCommand
 

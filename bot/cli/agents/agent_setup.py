@@ -25,6 +25,7 @@ from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.system.files import replace_file
 from bot.system.small_files import read_small_file
+from bot.text.jsonc import JSON_STRING_PATTERN, blank_jsonc_extras, parse_jsonc_object
 
 SECTION_START = "<!-- ecos:start -->"
 SECTION_END = "<!-- ecos:end -->"
@@ -82,7 +83,6 @@ _VS_CODE_TOKEN_PROMPT = {
     "description": "Token from `ecos agent add`",
     "password": True,
 }
-_JSON_STRING_PATTERN = r'"(?:[^"\\]|\\.)*"'
 _BOM = "\ufeff"
 
 
@@ -152,9 +152,9 @@ def _build_mcp_config_edit(client: str, url: str) -> FileEdit:
     path, key, server = build_server_entry(client, url)
 
     def add_server(text: str) -> str:
-        if not _blank_jsonc_extras(text).strip():
+        if not blank_jsonc_extras(text).strip():
             text = _append_paragraph(text, "{}")
-        config = _parse_jsonc_object(text)
+        config = parse_jsonc_object(text)
         servers = config.get(key)
         if client == "opencode" and isinstance(servers, dict) and "servers" in servers:
             # The form of OpenCode 2, which also reads that of version 1, but has other timeouts.
@@ -268,27 +268,6 @@ def _add_toml_server_table(server: Mapping[str, str], text: str) -> str:
     return text
 
 
-def _blank_jsonc_extras(text: str) -> str:
-    """Return JSON ``text`` with spaces in place of comments and trailing commas, which editors allow.
-
-    All other characters keep their positions.
-    """
-    for pattern in (r"//[^\r\n]*|/\*[\s\S]*?\*/", r",(?=\s*[}\]])"):
-        text = re.sub(f"({_JSON_STRING_PATTERN})|{pattern}", lambda match: match[1] or re.sub(".", " ", match[0]), text)
-    return text
-
-
-def _parse_jsonc_object(text: str) -> dict[str, Any]:
-    """Parse a JSON object that may have comments and trailing commas. Raises ValueError."""
-    try:
-        document = json.loads(_blank_jsonc_extras(text))
-    except json.JSONDecodeError as error:
-        raise ValueError(f"line {error.lineno} is not JSON ({error.msg})") from None
-    if isinstance(document, dict):
-        return document
-    raise ValueError("it is no JSON object")
-
-
 def _insert_json_members(text: str, keys: tuple[str, ...], members: Any) -> str:
     """Return JSON ``text`` with ``members`` inserted at the start of the object or list that the path
     ``keys`` leads to.
@@ -296,7 +275,7 @@ def _insert_json_members(text: str, keys: tuple[str, ...], members: Any) -> str:
     Only the last key may be missing; it is then created. The rest of the text keeps its comments and
     formatting.
     """
-    strict_json = _blank_jsonc_extras(text)
+    strict_json = blank_jsonc_extras(text)
     first_indent = re.search(r'^([ \t]+)"', text, re.MULTILINE)
     indent_step = first_indent[1] if first_indent else "  "
     offset = strict_json.index("{")
@@ -328,7 +307,7 @@ def _find_value_offsets(strict_json: str, offset: int) -> dict[str, int]:
     """Map each key of the JSON object that begins at ``offset`` to the offset where its value begins."""
     value_offsets = {}
     end = json.JSONDecoder().raw_decode(strict_json, offset)[1]
-    while member := re.compile(rf"({_JSON_STRING_PATTERN})\s*:\s*").search(strict_json, offset, end):
+    while member := re.compile(rf"({JSON_STRING_PATTERN})\s*:\s*").search(strict_json, offset, end):
         value_offsets[json.loads(member[1])] = member.end()
         _, offset = json.JSONDecoder().raw_decode(strict_json, member.end())
     return value_offsets

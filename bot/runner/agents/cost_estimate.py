@@ -2,7 +2,7 @@
 
 import math
 
-from bot.runner.agents.supervise import ProgramProgress
+from bot.runner.agents.progress import ProgramProgress
 
 
 def estimate_cost(run: ProgramProgress, earlier_seconds: float, earlier_dollars: float) -> float:

@@ -10,11 +10,12 @@ import time
 from asyncio.subprocess import PIPE
 from collections import deque
 from collections.abc import Awaitable, Callable, Coroutine
-from contextlib import closing, suppress
+from contextlib import AbstractContextManager, closing, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from bot.runner.agents.activity import show_agent, show_command
 from bot.runner.agents.gh_config import write_gh_config
 from bot.runner.agents.launch import FAILED_OUTPUT_NAME, CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
 from bot.runner.agents.log import ProgramLog, record_log_sources, strip_control_characters
@@ -29,6 +30,7 @@ from bot.runner.agents.output import (
     classify_error,
     extract_final_error,
 )
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.suite_output import SuiteOutput
 from bot.runner.agents.summary import SummaryStore
 from bot.system.code_pages import decode_program_output
@@ -49,6 +51,8 @@ _LINGER_SECONDS = 30
 """How long an agent may keep running without output after it has reported its end."""
 _DRAIN_SECONDS = 5
 """How long to wait for the remaining output of a program that has ended."""
+_CLOCK_TOLERANCE_SECONDS = 0.001
+"""The correction for a sleep of the machine may round the time of the last output. That is no new output."""
 _CLEANUP_TIMEOUT_SECONDS = 30
 _MAX_CALL_CHARS = 120
 _NO_COMMAND = ProjectCommand(())
@@ -80,36 +84,19 @@ class ProgramEnding:
     """The ``output`` without the runner's own lines."""
 
 
-@dataclass
-class ProgramProgress:
-    """The time, cost and last output of a running agent or command, kept up to date, together with its limits."""
-
-    on_start: Callable[[], object] = lambda: None
-    """Called once the program has started."""
-    seconds: float = 0
-    """The seconds since the program started."""
-    alive: float = 0
-    """The seconds from the start to the program's last sign of life, or to the moment when the caller stopped it."""
-    dollars: float | None = None
-    """The cost so far, or ``None`` until the agent reports a cost."""
-    line: str = ""
-    """The last line of output."""
-    most_seconds: float | None = None
-    """The running time at which the program is stopped. The caller may change it meanwhile."""
-    most_dollars: float | None = None
-    """The cost at which the program is stopped. The caller may change it meanwhile."""
-
-
 def find_reason_to_stop(
     progress: ProgramProgress, max_silence_seconds: float | None, reported_end: ExitKind | None
 ) -> tuple[ExitKind, str] | None:
     """Return the kind and the description of the ending of a program that must be stopped now, or ``None``."""
-    silent_seconds = progress.seconds - progress.alive
+    silent_seconds = progress.silent_seconds
     if max_silence_seconds and reported_end and silent_seconds >= min(max_silence_seconds, _LINGER_SECONDS):
         return reported_end, _EXIT_DESCRIPTIONS[reported_end]
     if max_silence_seconds and silent_seconds >= max_silence_seconds:
         return "silent", f"was silent for {_format_duration(max_silence_seconds)}"
-    if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
+    stop_at_seconds = progress.outage and progress.outage.stop_at_seconds
+    if stop_at_seconds and progress.seconds >= stop_at_seconds and not reported_end:
+        return "silent", "stayed silent after an outage of its gateway"
+    if progress.most_seconds is not None and progress.counted_seconds >= progress.most_seconds:
         return "limit", f"was stopped after {_format_duration(progress.most_seconds)}"
     spent_dollars = None if reported_end else progress.dollars
     if progress.most_dollars is not None and spent_dollars and spent_dollars >= progress.most_dollars:
@@ -143,8 +130,9 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
         job, "the script" if profile.script else "the agent", job.build_agent_command(), reader, progress
     )
     run.max_silence_seconds = profile.silence
-    progress.most_dollars = job.dollars
-    progress.most_seconds = None if job.minutes is None else 60 * job.minutes
+    progress.most_dollars = None if job.dollars is None else progress.earlier_dollars + job.dollars
+    progress.most_seconds = None if job.minutes is None else progress.earlier_seconds + 60 * job.minutes
+    progress.shows_tools = isinstance(reader, JsonEventReader)
     if profile.acp:
         run.session = await asyncio.to_thread(_create_acp_session, run.process.write)
         ending = await run.run(lambda: run.run_acp_turn(prompt_bytes.decode()))
@@ -183,6 +171,7 @@ async def run_commands(
         except ProgramNotInWorkspace as error:
             return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command, printed=str(error))
         run.suite_output = output
+        run.label = command_job.format_for_people(replace(command, words=command_job.expand_command(command.words)))
         ending = await run.run(run.wait_for_exit)
         ending = replace(ending, command=command, exit_code=run.process.returncode)
         if ending.kind != "exited":
@@ -242,6 +231,8 @@ class _SupervisedProgram:
     max_silence_seconds: float | None = None
     session: "AcpSession | None" = None
     is_cleanup = False
+    label = ""
+    """The command as people know it, without its wrapper."""
     suite_output: SuiteOutput | None = None
 
     def __init__(
@@ -271,7 +262,7 @@ class _SupervisedProgram:
 
         ``work`` talks to the program, and returns when the program is done.
         """
-        with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
+        with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log, self._show_activity():
             record_log_sources(self._job.log, self._job.sources)
             self._log.append_text(
                 f"--- {self._name}: {format_command(ProjectCommand(self._command, self._job.subfolder))}", is_own=True
@@ -289,6 +280,12 @@ class _SupervisedProgram:
             self._log.append_text(f"--- {self._name} {description}", is_own=True)
         detail = f"{self._name} {description}"
         return ProgramEnding(kind, detail, output, silent_tool=self._silent_tool, printed=self._log.printed_tail)
+
+    def _show_activity(self) -> AbstractContextManager[None]:
+        if self._is_agent and not self._job.profile.script:
+            return show_agent(self._progress)
+        label = self.label or (self._job.profile.name if self._is_agent else self._name)
+        return show_command(strip_control_characters(label), self._progress)
 
     async def _start_process(self) -> None:
         if self.is_cleanup:
@@ -351,11 +348,11 @@ class _SupervisedProgram:
                     return "looped", f"kept repeating `{call}` with the same result and no changed file"
                 if reason := find_reason_to_stop(progress, self.max_silence_seconds, self._reader.end):
                     if reason[0] == "silent":  # Once it is told to stop, the agent ends its calls.
-                        self._silent_tool = self._shorten_call(self._loop_watch.calls.find_open_tool())
+                        self._silent_tool = progress.open_tool
                     return reason
         except asyncio.CancelledError:
             # It is stopped from outside, so its silence so far was allowed.
-            progress.alive = max(progress.alive, progress.seconds)
+            progress.alive = max(progress.alive, progress.counted_seconds)
             raise
         finally:
             # An early second cancellation would cut short the agent's time to report its cost.
@@ -368,10 +365,17 @@ class _SupervisedProgram:
         return " ".join(call.replace("`", "'").split())[:_MAX_CALL_CHARS]
 
     def _update_progress(self) -> None:
+        progress = self._progress
         self._reader.poll_report_file()
-        self._progress.dollars = self._reader.dollars
-        self._progress.seconds = time.monotonic() - self._started_at
-        self._progress.alive = max(self._progress.alive, self._last_alive_at - self._started_at)
+        progress.record_cost(self._reader.dollars)
+        progress.seconds = progress.earlier_seconds + time.monotonic() - self._started_at
+        tool = self._loop_watch.calls.find_open_tool()
+        progress.open_tool = tool and self._shorten_call(tool)
+        alive = progress.earlier_seconds + self._last_alive_at - self._started_at
+        if alive > progress.alive + _CLOCK_TOLERANCE_SECONDS:
+            progress.outage = None
+        progress.alive = max(progress.alive, alive)
+        progress.has_called_tool = self._loop_watch.calls.has_seen_call
 
     async def _end_processes(self) -> None:
         """End all processes of the program, log their remaining output, and run the clean-up command if needed."""
@@ -383,9 +387,9 @@ class _SupervisedProgram:
         finally:
             await self.process.stop()
         self._reader.poll_report_file()
-        self._progress.dollars = self._reader.dollars
+        self._progress.record_cost(self._reader.dollars)
         if self.session and not self.session.has_sent_prompt:  # It has had nothing to ask its model.
-            self._progress.dollars = self._reader.dollars or 0
+            self._progress.record_cost(self._reader.dollars or 0)
         self._log_texts([self._reader.flush_partial_line() or None])
         if not self.is_cleanup and (self._was_stopped or self.session or self.process.returncode):
             await _run_cleanup_command(self._job)

@@ -19,6 +19,7 @@ from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.agent_errors import has_ended_well, may_be_outage, reads_like_outage
 from bot.runner.blame.failure_judge import FailureJudge
+from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
@@ -249,7 +250,7 @@ class AgentStage:
         self._claim.unpublished_work_path = str(workspace.path)
         self._claim.begin_stage("agent", "working")
         job = self._tester.build_launch_job(workspace, surroundings)
-        agent_exit = await supervise.run_agent(job, prompt, self._claim.progress)
+        agent_exit = await run_agent_through_outages(job, prompt, self._claim.progress)
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
         if has_ended_well(agent_exit, job, is_answer_of_model=self._is_answer_of_model(agent_exit)):
             self._files.update_attempt(broke_off=False)  # Even without a change: it has found nothing left to do.

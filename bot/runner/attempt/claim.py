@@ -10,9 +10,10 @@ from msgspec import structs
 
 from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.agents import supervise
+from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.attempt.transcript import TranscriptSender
 from bot.runner.connection import MAX_FAILED_CALLS
 from bot.runner.folder import SavedAttempt, Stage
@@ -77,10 +78,11 @@ class AttemptClaim:
         self.stage: Stage = "prepare"
         self.activity = "preparing"
         """What the attempt is doing now, as the table of slots shows it."""
-        self.progress = supervise.ProgramProgress(self._on_agent_started)
-        self.probe_progress = supervise.ProgramProgress()
+        self.progress = ProgramProgress(self._on_agent_started)
+        self.probe_progress = ProgramProgress()
         """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
         self.transcript = TranscriptSender(parts, job)
+        self.programs = ActivityTracker(self._report_notice)
         self.is_publishing = False
         self.unpublished_work_path = ""
         """The path of the workspace once it may have unpublished work, and empty otherwise."""
@@ -221,6 +223,9 @@ class AttemptClaim:
         event = replace(event, detail=self._secrets.mask(event.detail))
         self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
 
+    def _report_notice(self, sentence: str) -> None:
+        self.report_event(RunnerEvent(event="notice", detail=f"{self.job.item}: {sentence}"))
+
     def _on_agent_started(self) -> None:
         self._has_agent_started = True
         self._heartbeat_requested.set()  # the bot charges a lost runner only if it knows that the agent started
@@ -333,7 +338,7 @@ class AttemptClaim:
         self._has_agent_started = False
         self.probe_progress.alive = 0
         self.probe_progress.dollars = None
-        self.progress = supervise.ProgramProgress(self._on_agent_started)
+        self.progress = ProgramProgress(self._on_agent_started)
         self.begin_stage("judge", _MENDING)
         minutes = None if self._seconds_left is None else self._seconds_left / 60
         return replace(job, minutes=minutes, dollars=self._dollars_left)

@@ -134,7 +134,7 @@ class AttemptExecutor:
         try:
             while (lock := self._files.try_lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
-            with closing(lock), self.claim.transcript.follow_log():
+            with closing(lock), self.claim.transcript.follow_log(), self.claim.programs.follow_programs():
                 result = await self._run_catching_errors()
                 if self._script and result.ending in FAILURES_OF_WORK:
                     result = result._replace(script_failure=describe_script_failure(self._parts, self.job, result))

@@ -4,6 +4,9 @@ import re
 from dataclasses import dataclass
 
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.log import list_filled_lines
+from bot.runner.agents.output import SUMMARY_END_MARKER
+from bot.runner.agents.summary import SummaryStore
 
 _VARYING_WORD_PATTERN = re.compile(r"\b(?:\d[\w.:-]*|(?=[\w-]*\d)[\w-]{12,})")
 """Matches the words that may differ between two runs: numbers, and long words with a digit."""
@@ -74,6 +77,17 @@ def has_ended_well(ending: supervise.ProgramEnding, job: launch.LaunchJob, *, is
         return False
     last_lines = build_agent_failure_signature(ending, job).lines
     return is_answer_of_model or not any(map(_SERVICE_WORD_PATTERN.search, last_lines))
+
+
+def may_have_lost_gateway(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> bool:
+    """Return whether an agent has ended as one does whose gateway is down: in silence, or with an error about it."""
+    if ending.kind == "silent":
+        return not ending.silent_tool
+    last_lines = list_filled_lines(ending.printed)[-_AGENT_ERROR_LINES:]
+    if ending.kind == "exited":
+        has_summary = SUMMARY_END_MARKER in ending.printed or SummaryStore(job.folder).file.is_file()
+        return not has_summary and any(map(reads_like_outage, last_lines))
+    return ending.kind == "crashed" and any(map(_SERVICE_WORD_PATTERN.search, last_lines))
 
 
 def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:

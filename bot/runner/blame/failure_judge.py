@@ -13,6 +13,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
@@ -35,7 +36,7 @@ class FailureJudge:
     Each method returns the attempt's result if the work is not to blame, and otherwise ``None``.
     """
 
-    def __init__(self, parts: RunnerParts, job: RunnerJob, probe_progress: supervise.ProgramProgress) -> None:
+    def __init__(self, parts: RunnerParts, job: RunnerJob, probe_progress: ProgramProgress) -> None:
         self._parts = parts
         self._job = job
         self._log = parts.folder.get_issue_files(job.item).log

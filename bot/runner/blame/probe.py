@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature, is_same_error
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
@@ -43,7 +44,7 @@ def prepare_probe(job: launch.LaunchJob) -> launch.LaunchJob:
     return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=(), failed_output=None)
 
 
-async def run_probe(job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress) -> FailureSignature | None:
+async def run_probe(job: launch.LaunchJob, git: Git, progress: ProgramProgress) -> FailureSignature | None:
     """Run the trivial task with a job from :func:`prepare_probe`, and return how the agent failed.
 
     The result is ``None`` if the agent changed anything, however it ended.
@@ -53,16 +54,14 @@ async def run_probe(job: launch.LaunchJob, git: Git, progress: supervise.Program
 
 
 async def does_probe_fail_alike(
-    job: launch.LaunchJob, ending: supervise.ProgramEnding, git: Git, progress: supervise.ProgramProgress
+    job: launch.LaunchJob, ending: supervise.ProgramEnding, git: Git, progress: ProgramProgress
 ) -> bool:
     """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
     failure = await run_probe(prepare_probe(job), git, progress)
     return bool(failure and is_same_error(failure, build_agent_failure_signature(ending, job)))
 
 
-async def run_in_scratch_repository(
-    job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress
-) -> ProbeOutcome:
+async def run_in_scratch_repository(job: launch.LaunchJob, git: Git, progress: ProgramProgress) -> ProbeOutcome:
     """Create the scratch repository anew, and run the agent there with the trivial task."""
     await supervise.end_leftover_processes(job)
     await _create_scratch_repository(job, git)

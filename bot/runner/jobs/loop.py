@@ -168,7 +168,7 @@ class JobLoop:
                 await asyncio.wait([stopping])
 
     async def _do_job(self, job: LeasedJob) -> None:
-        session = JobSession(self._bot, job, self._memories.setdefault((job.kind, job.subject), {}))
+        session = JobSession(self._bot, job, self._memories.setdefault((job.kind, job.subject), {}), self._tell)
         try:
             await session.keep_lease(self._run_code(session))
         except OperationFailed as failure:
@@ -187,7 +187,7 @@ class JobLoop:
             async with self._profiles.open_parts(job.profile) as parts:
                 mask = parts.gather_secrets().mask
                 session.parts = parts
-                with release_clones_afterwards():
+                with release_clones_afterwards(), session.programs.follow_programs():
                     await module.run_job(session)
         except (Outage, OSError, Misconfigured, UserMistake) as error:
             fault = mask(str(error))

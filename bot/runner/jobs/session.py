@@ -1,12 +1,13 @@
 """Keeps the lease of one job while its code runs, and reports its results and what its agent uses."""
 
 import asyncio
-from collections.abc import AsyncIterator, Coroutine
+from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import asynccontextmanager, closing, suppress
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
+from bot.runner.agents.activity import ActivityTracker
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
 from bot.runner.jobs.leftovers import clean_up_job
 from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
@@ -44,8 +45,11 @@ class JobSession:
     parts: "RunnerParts"
     """What the job works with. It is set before the job's code runs."""
 
-    def __init__(self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any]) -> None:
+    def __init__(
+        self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any], tell: Callable[[str], None]
+    ) -> None:
         self.job = job
+        self.programs = ActivityTracker(lambda sentence: tell(f"{job.subject}: {sentence}"))
         self.failure: OperationFailed | None = None
         """The error with which the bot has answered the renewals of the lease, if the job was given up for it."""
         self._bot = bot

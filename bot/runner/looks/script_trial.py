@@ -8,6 +8,7 @@ from bot.record.proof import UnpublishedReason
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import list_filled_lines
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.folder import IssueFiles
 from bot.runner.git.intent import WorkIntent
@@ -31,7 +32,7 @@ class ScriptTrials:
         self._parts = parts
         self._intent = WorkIntent().add_words(task)
         self._most_seconds = most_seconds
-        self._runs: list[supervise.ProgramProgress] = []
+        self._runs: list[ProgramProgress] = []
 
     @property
     def seconds_used(self) -> float:
@@ -47,7 +48,7 @@ class ScriptTrials:
             installed = await (await trial.open_tree()).list_untracked("--ignored")
         summary = SummaryStore(job.folder)
         summary.begin_turn(0)
-        progress = supervise.ProgramProgress()
+        progress = ProgramProgress()
         self._runs.append(progress)
         ending = await supervise.run_agent(job, "", progress)
         if ending.kind != "exited":

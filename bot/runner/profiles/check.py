@@ -10,8 +10,9 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame import probe
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
@@ -63,7 +64,7 @@ async def check_agent(
     )
     job.clone.mkdir()
     job = probe.prepare_probe(job)
-    progress = supervise.ProgramProgress()
+    progress = ProgramProgress()
     try:
         program = job.resolve_program(job.build_agent_command())[0]
         if profile.script:

@@ -9,7 +9,9 @@ from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingInput, ReadingResult
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.cost_estimate import estimate_cost
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame.probe import does_probe_fail_alike
+from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.program import Git
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree
@@ -25,11 +27,11 @@ class ReadingAgent:
         self._git = git
         self._most_seconds = most_seconds
         self._most_dollars = most_dollars
-        self._runs: list[supervise.ProgramProgress] = []
+        self._runs: list[ProgramProgress] = []
 
     @property
     def seconds_used(self) -> float:
-        return sum(run.seconds for run in self._runs)
+        return sum(run.counted_seconds for run in self._runs)
 
     @property
     def seconds_left(self) -> float:
@@ -69,9 +71,9 @@ class ReadingAgent:
         return replace(launch_job, minutes=minutes, dollars=dollars)
 
     @contextmanager
-    def _count_run(self, job: launch.LaunchJob) -> Iterator[supervise.ProgramProgress]:
+    def _count_run(self, job: launch.LaunchJob) -> Iterator[ProgramProgress]:
         """Yield the progress of a new run of the agent, which counts against the allowance."""
-        progress = supervise.ProgramProgress(most_dollars=job.dollars)
+        progress = ProgramProgress(most_dollars=job.dollars)
         self._runs.append(progress)
         try:
             yield progress
@@ -88,7 +90,7 @@ class ReadingAgent:
         answer_file = job.workspace / answer_name
         remove_tree(answer_file)
         with self._count_run(job) as progress:
-            ending = await supervise.run_agent(job, job_input.prompt, progress)
+            ending = await run_agent_through_outages(job, job_input.prompt, progress)
         result = read_answer_file(answer_file, job_input.number)
         if result.fault is not CrewFault.NO_ANSWER_FILE:
             return result

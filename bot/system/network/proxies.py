@@ -53,7 +53,7 @@ def read_proxy(kind: str) -> Proxy | None:
         return None
     names = (f"{kind}_proxy", f"{kind.upper()}_PROXY")
     source = next((name for name in names if os.environ.get(name)), "the system's settings")
-    url = _parse_proxy_address(address)
+    url = parse_proxy_address(address)
     if url is None:
         raise Misconfigured(
             f"The proxy in {source} is no address that ecos can use: write http://HOST:PORT or socks5://HOST:PORT, "
@@ -62,7 +62,7 @@ def read_proxy(kind: str) -> Proxy | None:
     return Proxy(source, url)
 
 
-def _parse_proxy_address(address: str) -> httpx.URL | None:
+def parse_proxy_address(address: str) -> httpx.URL | None:
     """Parse the address of a proxy, and return ``None`` if ecos cannot use it."""
     try:
         url = httpx.URL(address if "://" in address else f"http://{address}")

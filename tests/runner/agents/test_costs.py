@@ -7,7 +7,8 @@ import pytest
 
 from bot.runner.agents import supervise
 from bot.runner.agents.cost_estimate import estimate_cost
-from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import run_agent
 from bot.system.tasks import cancel_and_wait
 from tests.runner.agents.jobs import build_agent_job
 

@@ -10,7 +10,8 @@ import pytest
 from bot.runner.agents.launch import CannotStart, LaunchJob, list_secret_values
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
-from bot.runner.agents.supervise import ProgramProgress, find_reason_to_stop
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import find_reason_to_stop
 from bot.runner.attempt.reviewing.job import hand_to_reviewer
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 

@@ -10,7 +10,8 @@ import pytest
 from bot.runner.agents.loops.calls import ToolCallReader
 from bot.runner.agents.loops.rule import LoopRule, ToolCall
 from bot.runner.agents.loops.watch import LoopWatch
-from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import run_agent
 from tests.runner.agents.jobs import ACP_AGENT, TOKEN, build_agent_job
 
 Round = Callable[[int], list[ToolCall]]

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import run_agent
 from tests.runner.agents.jobs import build_agent_job
 from tests.runner.agents.scripted_model import DOLLARS_PER_ANSWER, SUBMIT_COMMAND, needs_mini, serve_scripted_model
 

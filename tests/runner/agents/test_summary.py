@@ -7,8 +7,9 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputReader
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.summary import SummaryStore
-from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.agents.supervise import run_agent
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from tests.runner.agents.jobs import build_agent_job, build_python_command
 

@@ -12,8 +12,9 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.suite_command import run_test_command
-from bot.runner.agents.supervise import ProgramProgress, end_leftover_processes, run_agent, run_commands
+from bot.runner.agents.supervise import end_leftover_processes, run_agent, run_commands
 from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,

@@ -31,11 +31,13 @@ class ToolCallReader:
     """Reads the calls of ACP, Claude Code, Cursor, Codex and Gemini, whose events cannot be taken for each other."""
 
     def __init__(self) -> None:
+        self.has_seen_call = False
         self._open_calls: dict[str, tuple[float, _CallUpdate]] = {}
         """The start of each call that has not ended, and all that is known of it."""
 
     def read_ended_calls(self, event: dict[str, Any], now: float) -> Iterator[ToolCall]:
         for update in _list_updates(event):
+            self.has_seen_call = True
             started_at, known = self._open_calls.pop(str(update.call_id), (now, update))
             if update.arguments and not (known.arguments or update.result):
                 started_at = now  # Until now, the model was writing the call.

@@ -17,6 +17,7 @@ from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_files import get_earlier_check, has_new_faults
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.probe import does_probe_fail_alike
+from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
@@ -200,7 +201,7 @@ class MendingChance:
         prompt += complaints.render_task() + _SUMMARY_TEMPLATE.format(summary=format_block_quote(summary))
         job = self._claim.begin_mending(self._tester.build_launch_job(workspace, surroundings))
         try:
-            ending = await supervise.run_agent(job, prompt, self._claim.progress)
+            ending = await run_agent_through_outages(job, prompt, self._claim.progress)
             await self._waive_cost_of_outage(job, ending)
         finally:
             self._claim.end_mending()

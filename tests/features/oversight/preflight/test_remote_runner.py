@@ -73,7 +73,7 @@ async def test_repeated_look_at_a_failing_base_asks_only_git(planner, monkeypatc
     base = await fetch_default_branch(parts, "shop/api")
     test = BaseTest(parts.profile.name, "shop/api", base.branch, "failed")
     order = JobInput(1, to_plain(BaseState(test, digest_conditions(parts.profile, "shop/api", base.commit))))
-    session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {})
+    session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {}, print)
     session.parts = parts
     await base_test.run_job(session)
     monkeypatch.setattr(parts.pulls.github, "send", lambda call: pytest.fail(f"GitHub was asked for {call.path}"))

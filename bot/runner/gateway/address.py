@@ -1,0 +1,84 @@
+"""Finds the gateway that an agent uses, if a probe from this machine can tell whether the agent reaches it."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from pathlib import Path
+
+import httpx
+
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.gateway.agent_settings import AgentSettings, read_gateway_address
+from bot.system.network.proxies import LOOPBACK_HOSTS, parse_proxy_address
+from bot.toolchains.toolchain import Link
+
+
+@dataclass(frozen=True, slots=True)
+class Gateway:
+    """The server through which an agent reaches its model."""
+
+    url: httpx.URL
+    """The address that is probed. It has no user, password or query."""
+    proxy: httpx.URL | None = None
+
+    @property
+    def name(self) -> str:
+        """The host and the port, for people. The path is left out, since it may hold a key."""
+        return self.url.netloc.decode()
+
+
+def find_gateway(job: LaunchJob) -> Gateway | None:
+    """Return the gateway that the operator's own settings name for the agent of ``job``. Raises CannotStart."""
+    profile = job.profile
+    if profile.script or profile.wrapper:  # A wrapper may have another network, and another home folder.
+        return None
+    variables = replace(job, link=Link()).build_environment(agent=True)  # A link's variables come from repositories.
+    settings = AgentSettings(
+        words=(*profile.command, *profile.arguments), variables=variables, may_read=partial(_is_operators_file, job)
+    )
+    url = _parse_address(read_gateway_address(profile.name, settings))
+    if url is None:
+        return None
+    if not (proxy_address := _find_proxy_address(url, variables)):
+        return Gateway(url)
+    proxy = parse_proxy_address(proxy_address)
+    # The probe sends no password, and without it the proxy says nothing about the gateway.
+    return Gateway(url, proxy) if proxy and not proxy.userinfo else None
+
+
+def _is_operators_file(job: LaunchJob, path: Path) -> bool:
+    """Return whether ``path`` lies outside all that came from a repository, and where the agent can read it."""
+    if not path.is_absolute():
+        return False
+    foreign_folders = (job.workspace, job.clone, job.folder, *job.siblings, *job.borrowed)
+    if any(path.resolve().is_relative_to(folder.resolve()) for folder in foreign_folders):
+        return False
+    shared = job.profile.bubblewrap
+    return shared is None or any(map(path.is_relative_to, job.expand_command((*shared.read, *shared.write))))
+
+
+def _parse_address(address: str) -> httpx.URL | None:
+    """Return the address of the list of models, which costs nothing, or ``None`` if ``address`` is no web address."""
+    try:
+        url = httpx.URL(address.strip())
+        has_valid_port = url.port is None or 0 < url.port < 2**16
+        has_cut_password = b"@" in url.raw_path or "@" in url.fragment
+        if url.scheme not in ("http", "https") or not url.host or not has_valid_port or has_cut_password:
+            return None
+        return httpx.URL(scheme=url.scheme, host=url.host, port=url.port, path=f"{url.path.rstrip('/')}/models")
+    except (httpx.InvalidURL, ValueError):
+        return None
+
+
+def _find_proxy_address(url: httpx.URL, variables: Mapping[str, str]) -> str:
+    """Return the proxy that the agent's ``variables`` name for ``url``, or an empty text."""
+
+    def read_variable(name: str) -> str:
+        return (variables.get(name) or variables.get(name.upper(), "")).strip().strip("\"'")
+
+    exemptions = {entry.lstrip("*.") for entry in read_variable("no_proxy").lower().replace(",", " ").split()}
+    names = (f".{url.host}", f".{url.netloc.decode()}")
+    is_exempt = any(not entry or name.endswith(f".{entry}") for entry in exemptions for name in names)
+    if is_exempt or url.host in LOOPBACK_HOSTS:
+        return ""
+    return read_variable(f"{url.scheme}_proxy") or read_variable("all_proxy")

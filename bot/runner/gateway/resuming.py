@@ -1,0 +1,132 @@
+"""Runs an agent, and starts it again in the same workspace when an outage of its gateway has cut it off.
+
+To its caller this is one run with one allowance, so an outage uses up no attempt and fails no job.
+"""
+
+import asyncio
+from dataclasses import replace
+
+from bot.runner.agents import supervise
+from bot.runner.agents.activity import show_wait_for_gateway
+from bot.runner.agents.cost_estimate import estimate_cost
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.log import add_to_log
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.blame.agent_errors import may_have_lost_gateway
+from bot.runner.gateway.address import find_gateway
+from bot.runner.gateway.watch import GatewayWatch
+from bot.system.tasks import cancel_and_wait
+
+MAX_RESTARTS = 12
+"""After this many restarts, a failure is judged as any other. The task itself may bring the gateway down."""
+MAX_WAIT_SECONDS = 30 * 60
+"""After this wait the agent is started although the probe still fails, since only the agent can refute the probe."""
+INTERRUPTION_NOTE = """
+
+## You were interrupted
+
+An outage of the model's gateway cut off an earlier run on this very task. All files that it wrote or changed are
+still here, and may be unfinished. Look at them first, in a repository with `git status`, `git diff` and `git log`.
+Then go on from there, and do not start over. Your final answer must cover that work too.
+"""
+
+
+async def run_agent_through_outages(job: LaunchJob, prompt: str, progress: ProgramProgress) -> supervise.ProgramEnding:
+    """Run the agent as :func:`supervise.run_agent` does. ``progress`` gets the time and the cost of all its starts."""
+    gateway = await asyncio.to_thread(find_gateway, job)
+    if gateway is None:
+        return await supervise.run_agent(job, prompt, progress)
+    run = _ResumedRun(GatewayWatch(gateway, job.profile.name), progress)
+    try:
+        return await run.run_to_end(job, prompt)
+    finally:
+        run.settle_cost()
+
+
+class _ResumedRun:
+    """All starts of an agent for one task."""
+
+    def __init__(self, watch: GatewayWatch, progress: ProgramProgress) -> None:
+        self._watch = watch
+        self._progress = progress
+        self._starts: list[ProgramProgress] = []
+        """The time and the cost of each start that has ended."""
+
+    async def run_to_end(self, job: LaunchJob, prompt: str) -> supervise.ProgramEnding:
+        progress = self._progress
+        note = ""
+        while True:
+            outage_count = self._watch.outage_count
+            ending = await self._run_once(job, prompt + note)
+            if not await self._was_cut_off(ending, job, outage_count):
+                return ending
+            if progress.may_have_worked:
+                note = INTERRUPTION_NOTE
+            elif self._starts[-1].dollars is None:  # It has not reached its model.
+                self._starts[-1].dollars = 0
+            silent_seconds = progress.silent_seconds
+            self._book_starts()
+            if not self._limit_to_remainder(job):
+                return replace(ending, kind="limit", detail="the agent had used up its allowance before an outage")
+            add_to_log(job.log, f"--- an outage of {self._watch.gateway.name} cut the agent off, so it starts again")
+            with show_wait_for_gateway(self._watch.gateway.name, silent_seconds):
+                await self._watch.wait_for_return(MAX_WAIT_SECONDS)
+            job = self._limit_to_remainder(job) or job  # A person may have changed a limit meanwhile.
+
+    async def _run_once(self, job: LaunchJob, prompt: str) -> supervise.ProgramEnding:
+        progress = self._progress
+        watch_task = asyncio.create_task(self._watch.watch_silences(progress))
+        try:
+            return await supervise.run_agent(job, prompt, progress)
+        finally:
+            seconds = progress.alive - progress.earlier_seconds
+            self._starts.append(ProgramProgress(alive=seconds, dollars=progress.own_dollars, most_dollars=job.dollars))
+            await cancel_and_wait(watch_task)
+
+    async def _was_cut_off(self, ending: supervise.ProgramEnding, job: LaunchJob, earlier_outage_count: int) -> bool:
+        """Return whether the start that ended with ``ending`` has failed because the gateway was down."""
+        watch = self._watch
+        progress = self._progress
+        is_probe_refuted = len(self._starts) > 1 and progress.has_called_tool and not watch.has_answered
+        if len(self._starts) > MAX_RESTARTS or is_probe_refuted:
+            return False
+        if progress.outage and ending.kind in ("silent", "crashed"):
+            return True
+        if not may_have_lost_gateway(ending, job):
+            return False
+        has_met_outage = ending.kind != "silent" and watch.outage_count > earlier_outage_count
+        return has_met_outage or await watch.check()
+
+    def _book_starts(self) -> None:
+        """Let the next start count on top of the earlier ones. The silence of an outage is not charged."""
+        progress = self._progress
+        costs = [start.dollars for start in self._starts]
+        progress.earlier_dollars = sum(filter(None, costs))
+        progress.seconds = progress.earlier_seconds = progress.alive
+        progress.dollars = progress.earlier_dollars or (None if None in costs else 0)
+        progress.own_dollars = 0
+        progress.outage = None
+
+    def _limit_to_remainder(self, job: LaunchJob) -> LaunchJob | None:
+        """Return ``job`` with the time and money that are left, or ``None`` if either is used up."""
+        progress = self._progress
+        minutes = None if progress.most_seconds is None else (progress.most_seconds - progress.alive) / 60
+        dollars = None if progress.most_dollars is None else progress.most_dollars - (progress.dollars or 0)
+        if any(remainder is not None and remainder <= 0 for remainder in (minutes, dollars)):
+            return None
+        if dollars:  # A start that reported no cost is taken to have spent half of what it had.
+            dollars /= 2 ** sum(start.dollars is None for start in self._starts)
+        return replace(job, minutes=minutes, dollars=dollars)
+
+    def settle_cost(self) -> None:
+        """Add an estimate for each start that reported no cost. If none has reported any, the cost is unknown."""
+        progress = self._progress
+        reported = [start for start in self._starts if start.dollars]
+        unreported = [start for start in self._starts if start.dollars is None]
+        if not unreported:
+            return
+        dollars = sum(start.dollars or 0 for start in reported)
+        seconds = sum(start.alive for start in reported)
+        estimate = sum(estimate_cost(start, seconds, dollars) for start in unreported)
+        remainder = max(max(start.most_dollars or 0 for start in self._starts) - dollars, 0)
+        progress.dollars = dollars + min(estimate, remainder) if reported else None
