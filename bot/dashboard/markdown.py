@@ -10,6 +10,7 @@ from markdown_it.token import Token
 
 _OWN_LAYOUT_TAGS = re.compile(r"(?<= )<details><summary>[^<]*</summary> |</?(?:details|summary|sub|b)>|<!-- -->")
 """Matches the HTML that ecos puts into drafts. All other HTML is shown as text."""
+_LINE_CLASSES = {"+": "good", "-": "bad"}
 
 
 def render_markdown(text: str, github_url: str) -> str:
@@ -32,7 +33,18 @@ def _get_markdown_parser(github_url: str) -> MarkdownIt:
     allowed_prefixes = f"{github_url}/", "https://redirect.github.com/"
     parser.validateLink = lambda url: url.startswith(allowed_prefixes)  # type: ignore[method-assign]
     parser.add_render_rule("html_inline", _render_inline_html)
+    parser.options["highlight"] = _colour_diff
     return parser
+
+
+def _colour_diff(code: str, language: str, _: str) -> str:
+    """Return a diff as HTML with its added and removed lines marked. The parser escapes other code itself."""
+    if language != "diff":
+        return ""
+    return "".join(
+        f'<span class="{_LINE_CLASSES[line[0]]}">{escape(line)}</span>' if line[0] in _LINE_CLASSES else escape(line)
+        for line in re.findall(r".*\n|.+", code)
+    )
 
 
 def _render_inline_html(_: object, tokens: Sequence[Token], index: int, *__: object) -> str:

@@ -41,7 +41,7 @@ def test_approval_of_a_split_is_rejected_if_the_draft_changed_after_page_load(by
     assert site.run(site.log_calls.submit_and_await_decision(overtaken))[1][0].failed
     assert site.filed() == []
     page = anna.html(site.page())
-    assert "<bdi>Page on slow agents</bdi>" in page
+    assert ">Page on slow agents</h3>" in page
     assert anna.post(APPROVE, **parse_form_fields(page, APPROVE)).status_code == 303
     site.settle()
     assert [issue.title for issue in site.filed()][2:] == ["Page on slow agents"]
@@ -183,5 +183,5 @@ def test_split_page_shows_the_open_questions_with_html_escaped():
 
     page = Visitor(site, "anna").html(site.page())
 
-    assert "<h2>Questions</h2>" in page
+    assert "The planner has 1 question." in page
     assert "<code>Which &lt;b pager?</code>" in page

@@ -1,5 +1,6 @@
 """A split is edited, revised and approved on the dashboard, and nothing that was typed gets lost."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -303,3 +304,32 @@ def test_planner_that_failed_tries_again_without_a_wish():
 
     site.settle()
     assert DraftForm(anna, new_path).fields["N1.title"] == FIRST.title
+
+
+def list_open_folds(page: str) -> list[str]:
+    return re.findall(r'<details class="edit" open[^>]*><summary>Edit<span class="visually-hidden"> (\w+)', page)
+
+
+@pytest.mark.slow
+def test_proposal_is_a_document_whose_fields_open_only_for_unsaved_edits_and_problems():
+    site = build_site_with_split()
+    anna = Visitor(site, "anna")
+    form = DraftForm(anna, site.page())
+    form.press("save-draft", {"N3.title": "Call `page`", "N3.body": "- **Now**"})
+
+    page = anna.html(site.page())
+    refusal = DraftForm(anna, site.page()).press("approve", {"N1.title": "", "N2.body": "Mine", "N3.ticked": ""}).text
+
+    assert "Call <code>page</code></h3>" in page
+    assert "<li><strong>Now</strong></li>" in page
+    assert page.index("3 issues are proposed for WAZAA") < page.index(">Approve<") < page.index('id="N1"')
+    assert (list_open_folds(page), list_open_folds(refusal)) == ([], ["N1", "N2"])
+
+
+@pytest.mark.slow
+def test_planners_question_is_shown_as_prose_with_the_words_that_it_is_about():
+    site = PlannedSite()
+
+    (question,) = site.visit("anna").json(site.page())["editor"]["questions"]
+
+    assert (question["words"], question["about"]) == ("Mail or pager?", "Alerts on slow agents")

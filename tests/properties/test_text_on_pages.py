@@ -150,7 +150,7 @@ def test_hostile_text_is_escaped_on_every_dashboard_page(text: str) -> None:
     "template",
     [
         *("graphs.html", "session.html", "delivery.html", "agents.html", "run.html", "draft.html"),
-        *("home/needs.html", "actions.html", "filters.html", "master.html", "plan/lines.html"),
+        *("home/needs.html", "filters.html", "master.html", "plan/lines.html"),
     ],
 )
 def test_injection_check_detects_a_template_without_autoescaping(

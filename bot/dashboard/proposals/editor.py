@@ -3,15 +3,17 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.crews.proposal import Passage
 from bot.dashboard.markdown import render_markdown
+from bot.dashboard.proposals.document import render_document
 from bot.dashboard.proposals.typed_input import TypedInput, separate_questions
 from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_name
+from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_name, split_repository_field
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
-from bot.features.agents.proposals.texts import SplitMistake, render_mistake
+from bot.features.agents.proposals.texts import TEXTS, SplitMistake, render_mistake
 from bot.features.agents.split.editing import YES, list_editable_issues, read_fields
+from bot.features.agents.split.left_out import read_question_row
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.markdown.strip import strip_markdown
@@ -55,6 +57,19 @@ class IssueCard:
     remarks_html: str
     """What the comment says about the issue, such as why it is not ticked."""
     passages: Sequence[ShownPassage]
+    body_html: str
+    repositories: Sequence[str]
+    """The names in ``repository``. Each gets an issue."""
+    source: str
+    """The file that ecos copies in place of an agent's work."""
+    overwrites: bool
+    """Whether that loses local changes of the copy."""
+    quote_html: str
+    """The remark with the words of the plan that the issue serves."""
+    cautions_html: str
+    """All other remarks."""
+    is_unsaved: bool
+    """Whether a field other than the tick has a typed value that the proposal lacks."""
     is_changed_meanwhile: bool
     crossed_values: Sequence[str]
     """What somebody else has saved meanwhile in fields that the person has changed too."""
@@ -64,6 +79,10 @@ class IssueCard:
 class Question:
     html: str
     answer: str
+    words: str = ""
+    """The planner's own words, unless a person has rewritten the question."""
+    about: str = ""
+    """The words of the plan that it asks about."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,16 +128,18 @@ def build_editor(
             comment.WrittenDependency(row.key, row.items, fields[f"{row.key}.ticked"] == YES)
             for row in comment.parse_dependencies(text)
         ],
-        questions=[
-            Question(render_markdown(question, readers.pages), typed.answers.get(question, ""))
-            for question in questions
-        ],
+        questions=[_build_question(row, typed.answers.get(row, ""), readers) for row in questions],
         wish=typed.wish,
         ending_html=render_markdown(ending, readers.pages),
         has_planner=has_planner,
         is_from_outline=is_from_outline,
         unplaced=[(name, value) for name, value in all_typed.items() if name not in saved and name not in questions],
     )
+
+
+def _build_question(row: str, answer: str, readers: Audience) -> Question:
+    about, words = read_question_row(row)
+    return Question(html=render_markdown(row, readers.pages), answer=answer, words=words, about=about)
 
 
 def _build_cards(text: str, plan_lines: Sequence[str], readers: Audience, typed: TypedInput) -> Iterator[IssueCard]:
@@ -136,6 +157,8 @@ def _build_cards(text: str, plan_lines: Sequence[str], readers: Audience, typed:
         key = issue.key
         chosen_repo = resolve_repository_name(fields[f"{key}.repository"], readers)
         changed_names = [name for name in changed_meanwhile if name.startswith(f"{key}.")]
+        typed_names = [name for name in typed.changes if name.startswith(f"{key}.") and name != f"{key}.ticked"]
+        quote, cautions = _separate_quote(remarks.get(key, ""))
         yield IssueCard(
             key=key,
             is_ticked=fields[f"{key}.ticked"] == YES,
@@ -150,9 +173,23 @@ def _build_cards(text: str, plan_lines: Sequence[str], readers: Audience, typed:
             skills=issue.skills,
             remarks_html=render_markdown(remarks.get(key, ""), readers.pages),
             passages=[*_read_passages(issue.passages, plan_lines)],
+            body_html=render_document(fields[f"{key}.body"]),
+            repositories=split_repository_field(fields[f"{key}.repository"]),
+            source=issue.copy,
+            overwrites=bool(issue.overwrite),
+            quote_html=render_markdown(quote, readers.pages),
+            cautions_html=render_markdown(cautions, readers.pages),
+            is_unsaved=any(fields[name] != saved[name] for name in typed_names if name in saved),
             is_changed_meanwhile=bool(changed_names),
             crossed_values=[saved[name] for name in changed_names if name in typed.changes],
         )
+
+
+def _separate_quote(remarks: str) -> tuple[str, str]:
+    """Return the remark on an issue that quotes the plan, and its other remarks."""
+    first, _, others = remarks.strip().partition("\n\n")
+    labels = tuple(TEXTS[language].serves(words="") for language in Language)
+    return (first, others) if first.startswith(labels) else ("", remarks)
 
 
 def _get_full_name(repo: RepoId, readers: Audience) -> str:

@@ -70,6 +70,11 @@ class DraftPage:
     offers_adoption: bool = False
     html: str = ""
     """The whole text, or of a split the introduction."""
+    is_by_model: bool = False
+    signature_html: str = ""
+    """The paragraph of a split's introduction that says which model wrote it."""
+    notes_html: str = ""
+    """The rest of that introduction."""
     issues: Sequence[comment.WrittenIssue] = ()
     """The ticked issues, as an approval reads them."""
     unticked: Sequence[str] = ()
@@ -129,6 +134,7 @@ async def describe_draft(
         can_approve=can_be_approved(draft.purpose, text or ""),
         version=draft.body if text else None,
         problems=problems,
+        is_by_model=draft.engine is DraftAuthorKind.CREW,
     )
     if draft.purpose is not DraftPurpose.SPLIT:
         html = await run_in_thread(render_markdown, text or "", parts.pages)
@@ -192,13 +198,16 @@ def _extract_introduction(text: str) -> str:
 def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
     """Add to ``page`` the introduction of a split, what an approval would file, and what gets no issue."""
     proposal = comment.parse_proposal(text)
-    introduction = remove_waits(_extract_introduction(text))
+    introduction = re.sub(r"\A#.*", "", remove_waits(_extract_introduction(text))).strip()
     for language in Language:  # The page has a field for wishes.
         introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
+    signature, _, notes = introduction.partition("\n\n") if page.is_by_model else ("", "", introduction)
     needs = inherit_needs({issue.key: issue.needs for issue in proposal.issues}, proposal.unticked_needs)
     return replace(
         page,
-        html=render_markdown(re.sub(r"\A#.*", "", introduction), github_url),
+        html=render_markdown(introduction, github_url),
+        signature_html=render_markdown(signature, github_url),
+        notes_html=render_markdown(notes, github_url),
         issues=[replace(issue, needs=needs[issue.key]) for issue in proposal.issues],
         unticked=sorted(proposal.unticked),
         dependencies=[row for row in comment.parse_dependencies(text) if row.ticked],

@@ -35,10 +35,12 @@ async function audit(name) {
 }
 
 // "text" and "value" only look: for a text, or for a field with that name and text. "line" is the number of a new line in a diff.
+// "fold" is the line that opens a fold.
 function find(role, name, text) {
   const pattern = new RegExp(`^${name}`);
   if (role === "value") return page.locator(`[name="${name}"][value="${text}"]`);
   if (role === "text") return page.getByText(pattern);
+  if (role === "fold") return page.locator("summary", { hasText: pattern });
   if (role === "line") return page.locator("tr.added:visible", { hasText: name }).locator("td:nth-child(2)");
   return page.getByRole(role, { name: pattern });
 }
@@ -46,6 +48,7 @@ function find(role, name, text) {
 async function operate(control, role, text) {
   clicks++;
   if (role === "combobox") await control.selectOption({ label: text });
+  else if (role === "fold") await control.click();
   else if (role === "line") await control.click().then(() => page.keyboard.insertText(text));
   else if (text) await control.fill(text);
   else await Promise.all([page.waitForEvent("load"), control.click()]);

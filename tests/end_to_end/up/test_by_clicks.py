@@ -125,6 +125,8 @@ async def approve_edited_proposal(browser):
         ("audit", "sentence"),
         ("button", "Propose issues"),
         ("audit", "planning"),
+        ("fold", "Edit N2"),
+        ("audit", "document"),
         ("textbox", "Title of N2", "Draw a bar chart"),
         ("audit", "proposal"),
         ("button", "Approve"),
@@ -200,7 +202,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(ch
         await up.until(lambda: not any(item.open for item in laptop.store.issues.values()))
 
     assert end.faults == []
-    assert end.clicks == 21  # docs/dev/benchmarks.md gives this number.
+    assert end.clicks == 22  # docs/dev/benchmarks.md gives this number.
     (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
     prompts = {
         issue: "".join(start.prompt for start in laptop.scripts.starts(f"noor/{issue}"))

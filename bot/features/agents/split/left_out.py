@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 
+from bot.basics.vocabulary import Language
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, LeftOutKind, Passage
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
@@ -17,6 +18,7 @@ MAX_SECTION_CHARS = 4_000
 """The maximum length of the rows under one heading, in code points. Further rows are only counted."""
 MAX_FIRST_WORDS_CHARS = 60
 MAX_LISTED_RANGES = 400
+_CODE_SPAN = re.compile(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
 _KIND_SEQUENCE = (LeftOutKind.QUESTION, LeftOutKind.DONE, LeftOutKind.POSTPONED, LeftOutKind.OTHER)
 
 
@@ -85,6 +87,18 @@ def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Mark
         kind=entry.verdict.value,
         files=Markdown(", ").join(map(render_as_code, entry.files)),
     )
+
+
+def read_question_row(row: str) -> tuple[str, str]:
+    """Return the plan's words and the question in a row under "Questions". Both are empty unless ecos wrote the row."""
+    spans = [span[2].strip() for span in _CODE_SPAN.finditer(row)]
+    about, question = ["", "", *spans][-2:]
+    words = render_as_code(about) if about else ""
+    own_rows: list[str] = [
+        TEXTS[language].left_out_entry(words=words, why=render_as_code(question), kind="question", files="")
+        for language in Language
+    ]
+    return (about, question) if row in own_rows else ("", "")
 
 
 def render_as_code(words: str, max_chars: int = MAX_QUOTE_LENGTH) -> Markdown:
