@@ -81,9 +81,16 @@ class LimitedConnection(HttpToolsProtocol):
         cycle = self.cycle
         return cycle is None or cycle.response_complete or cycle.more_body or self.flow.write_paused
 
+    @property
+    def _is_idle(self) -> bool:
+        """Whether the client has not begun a request, and waits for no answer."""
+        cycle = self.cycle
+        return not self.header_bytes and (cycle is None or (cycle.response_complete and not cycle.more_body))
+
     def refuse(self, reason: str, status: int, explanation: str) -> None:
         """Close the connection, and say why unless an answer is already under way."""
-        self.server_state.count_refusal(reason)
+        if not (reason == "too-slow" and self._is_idle):  # Browsers open spare connections, and may never use them.
+            self.server_state.count_refusal(reason)
         if self.cycle is None or self.cycle.response_complete or not self.cycle.response_started:
             self.transport.write(_build_raw_response(HTTPStatus(status), explanation))
         self.transport.close()

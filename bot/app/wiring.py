@@ -38,6 +38,7 @@ from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.settings import EXTRACTIVE
 from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
+from bot.features.agents.runs.service.activities import list_running_programs
 from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.sessions.route import SessionEndpoint
@@ -503,6 +504,8 @@ class Bot:
             "messaging": self.messaging.build_status_report(),
         }
         sections["turns"] = to_plain(self.runs.collect_live_facts())
+        programs = list_running_programs(self.replica.state, self.runs.reports, self.runs.jobs.board)
+        sections["programs"] = [*map(to_plain, programs)]
         now = self._ports.now()
         filing = estimate_filing(self.replica.state, self._ports.pacer, now)
         if filing and (sentence := filing.describe(now)):

@@ -12,7 +12,7 @@ from bot.dashboard.plan_views.burn_up import BurnUpChart
 from bot.dashboard.plan_views.contents import PlanLine
 from bot.dashboard.plan_views.counts import ContentCounts
 from bot.dashboard.plan_views.tree import PlanTree
-from bot.dashboard.runs.rows import UsageRow
+from bot.dashboard.runs.rows import ProgramRow, UsageRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.buttons import StartButtons
 from bot.dashboard.starting.preflight import BaseTestNotice
@@ -98,6 +98,7 @@ class PlanControls(TypedDict, total=False):
 class PlanPage(PlanHead, PlanBody, PlanControls):
     stage: StageDescription | None
     usage: UsageRow | None
+    programs: list[ProgramRow]
     base_tests: list[BaseTestNotice]
     history_from: str | None
     earlier: list[HistoryLink]

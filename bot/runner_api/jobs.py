@@ -9,6 +9,7 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import Arguments, Item, JsonObject
 from bot.record.merge_tests import RepositoryPattern
+from bot.runner_api.activity import Activity
 from bot.runner_api.pins import ProfileName
 from bot.runner_api.runs import Amount, Output, ProfileLimits, RunnerName, Seconds
 
@@ -72,6 +73,8 @@ class LeasedJob(Struct, frozen=True, kw_only=True):
     seconds: float = 0
     """The time that all runs of its agent may use together. A job without an agent has none."""
     dollars: float | None = None
+    takes_activity: bool = False
+    """Whether the bot accepts ``ReportJob.activity``."""
 
 
 class WaitingJob(Struct, frozen=True, kw_only=True):
@@ -96,7 +99,7 @@ class TakeResult(Struct, frozen=True):
     waiting: tuple[WaitingJob, ...] = ()
 
 
-class ReportJob(Arguments, frozen=True, kw_only=True):
+class ReportJob(Arguments, frozen=True, kw_only=True, omit_defaults=True):
     """Renew ``lease``, and say what its agent has used so far."""
 
     lease: RunnerName
@@ -109,6 +112,8 @@ class ReportJob(Arguments, frozen=True, kw_only=True):
     is_last: bool = False
     fault: Output = ""
     """In the last report, why the job could not be done."""
+    activity: Activity | None = None
+    """What the job's program is doing now, if one runs."""
 
 
 class ReportResult(Struct, frozen=True, kw_only=True):

@@ -10,6 +10,7 @@ from bot.findings.judged_commit import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import CopyTask
 from bot.record.proof import CommitProof, UnpublishedChange
+from bot.runner_api.activity import Activity
 from bot.runner_api.pins import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
@@ -347,6 +348,8 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts ``End.script_failure`` and ``End.foreign_head``."""
     takes_bug_endings: bool = False
     """Whether the bot accepts the endings ``bug`` and ``bug-after-work``."""
+    takes_activity: bool = False
+    """Whether the bot accepts ``Beat.activity``."""
     runner_commits: tuple[str, ...] = ()
     """The commits that runners have pushed to ``pull_request``."""
     replaceable_heads: tuple[str, ...] = ()
@@ -427,6 +430,8 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     """What the runner is about to push. The bot records it by itself if it finds it in a pull request."""
     broke_off: bool = False
     """Whether the agent did not finish that work."""
+    activity: Activity | None = None
+    """What the attempt's program is doing now, if one runs."""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):
@@ -607,6 +612,8 @@ class RunRow(Struct, frozen=True, kw_only=True):
     """The part of ``seconds`` that reviews have used."""
     review_dollars: float = 0
     """The part of ``dollars`` that reviews have used."""
+    activity: Activity | None = None
+    """What the program of the running attempt is doing now."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):

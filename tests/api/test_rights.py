@@ -20,6 +20,7 @@ from bot.features.agents.runs.service.agent_callers import build_agent_caller
 from bot.features.agents.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token
 from bot.features.agents.runs.service.known_runners import KnownRunners
 from bot.features.agents.runs.service.listing import build_listing
+from bot.features.agents.runs.service.reports import ReportStore
 from bot.features.agents.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.agents.tools import context
 from bot.features.agents.tools.calls import resolve_claim_token
@@ -312,7 +313,7 @@ async def test_agent_learns_of_no_run_or_pull_request_in_a_repository_that_is_hi
     runs = [(AGENT_RUNS, issue, run) for issue in (ISSUE, WEB_ISSUE)]
     state = add_link(build_state(*build_agent_rows(WEB_NAME), *runs, trust=TRUST), PULL, Relation.CLOSES, WEB_ISSUE)
     caller = await AccessHarness(state).build_caller()
-    listing = build_listing(caller, List(), KnownRunners(), can_go_on=True)
+    listing = build_listing(caller, List(), KnownRunners(), ReportStore(), can_go_on=True)
     assert [(row.item, row.pull_request) for row in listing.runs] == [("acme/web#1", None)]
     assert "acme/api" not in str(caller.describe_status(WEB_ISSUE))
 

@@ -60,7 +60,7 @@ def test_client_with_unfinished_request_times_out_with_408(sent: bytes, clock: C
 
     assert b" 408 " in told
     assert told.endswith(b"\r\n\r\nthe request took too long\n")
-    assert refused == ["too-slow"]
+    assert refused == (["too-slow"] if sent else []), "an idle connection is no refused client"
 
 
 def test_client_that_does_not_read_the_response_is_disconnected(clock: Clock) -> None:
@@ -96,7 +96,7 @@ def test_request_being_handled_is_neither_timed_out_nor_evicted(clock: Clock) ->
         assert begun.wait()
         clock.runs = True
         for _ in range(2):  # then the server has looked at the first one twice
-            assert b" 408 " in read_until_closed(connect_and_send(url))
+            assert b" 408 " in read_until_closed(connect_and_send(url, UNFINISHED))
         assert refused == ["too-slow"] * 2
         clock.runs = False
         begun.clear()

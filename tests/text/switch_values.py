@@ -57,6 +57,7 @@ from bot.record.pins import PinFate
 from bot.record.proof import CriterionStatus, EarlierTestsOutcome, FileFault, ReviewFailure, UnpublishedReason
 from bot.record.session import TASK_KINDS, NoteKind
 from bot.runner.copies import errors
+from bot.runner_api.activity import ActivityKind
 from bot.runner_api.looks import LookFailure
 from bot.runner_api.preflight import CommandOutcome, Problem
 from bot.runner_api.runs import LimitName
@@ -235,6 +236,7 @@ WALKS: dict[str, Iterable[str]] = {
     "work:taken:stage": ClaimStage,
     "actions.html:profiles:profile.paused": PROFILE_FAULTS,
     "actions.html:state:run.state": get_args(RunState),
+    "activities.html:now:activity.kind": get_args(ActivityKind),
     "graphs.html:figure:edge.kind": list_literals(EdgeStyle, "kind"),
     "home.html:plan_of_people:master.risk": PlanRisk,
     "issue/starting.html:split_progress:progress.stage": DraftStage,
@@ -278,6 +280,7 @@ Such a value is free text in the log, which another version may have written, or
 """
 
 TRUE_FOR_ALL: dict[str, str] = {
+    "activities.html:purpose:kind": "any other job, and an attempt, is running",
     "cli/notify:announcement:event": "any other event is a cause for which work waits for a person",
     "features/agents/claims:refused:stage": "two stages add a hint",
     "features/agents/proposals:left_out_entry:kind": "whatever is no question is a reason",

@@ -8,6 +8,7 @@ from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured
+from bot.cli.agents.long_waits import tell_long_waits
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
@@ -70,6 +71,7 @@ class LocalJobs:
         subjects = tuple(only)
         stays = not (subjects or machine_kinds)
         self._environment = environment
+        self._tell = tell
         self._tell_once = cache(tell)
         self.bot = connect_as_operator(environment)
         self.profiles = LocalProfiles(
@@ -99,7 +101,7 @@ class LocalJobs:
         """Do the jobs that are due now. Raises Outage."""
 
         async def run_until_idle() -> None:
-            async with aclosing(self.bot):
+            async with aclosing(self.bot), tell_long_waits(self._tell):
                 await follow_renames_of_bot(self.bot, self._environment, self._tell_once)
                 await self.loop.run_until_idle()
 

@@ -17,6 +17,7 @@ from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.cli.client.loopback import send_operator_request
 from bot.cli.operations import build_operation_arguments, show_and_get_exit_code
+from bot.cli.output.activities import describe_activity
 from bot.cli.output.formatting import (
     format_count,
     print_safe_text,
@@ -165,7 +166,8 @@ def _describe_run_state(row: runs.RunRow) -> str:
     attempt ended.
     """
     if row.slot:
-        return f"running in slot {row.slot.rpartition('-')[2]}"
+        slot = row.slot.rpartition("-")[2]
+        return f"slot {slot}, {describe_activity(row.activity)}" if row.activity else f"running in slot {slot}"
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
     last_ending = _describe_last_ending(row)

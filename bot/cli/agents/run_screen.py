@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
@@ -11,11 +12,14 @@ from rich.constrain import Constrain
 from rich.live import Live
 from rich.table import Table
 
+from bot.cli.agents.long_waits import tell_long_waits
+from bot.cli.output.activities import describe_activity, name_job_purpose
 from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, to_json_value, wants_json
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
 from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
+from bot.runner.agents.activity import list_trackers
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
@@ -74,11 +78,16 @@ def _format_event(event: RunnerEvent) -> str:
 
 @asynccontextmanager
 async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
-    """Show a live table of the runner's slots while the block runs. Nothing is shown with ``--json`` or
-    without a terminal.
+    """Show a live table of the runner's slots and jobs while the block runs.
+
+    Without a terminal, lines about long waits take its place. Nothing is shown with ``--json``.
     """
-    if wants_json() or not is_stdout_terminal():
+    if wants_json():
         yield
+        return
+    if not is_stdout_terminal():
+        async with tell_long_waits(_print_notice):
+            yield
         return
 
     async def refresh_forever() -> None:
@@ -94,19 +103,30 @@ async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
             await cancel_and_wait(refresh_task)
 
 
+def _print_notice(sentence: str) -> None:
+    print_event(str, RunnerEvent(event="notice", detail=sentence))
+
+
 def build_slot_table(runner: AgentRunner) -> Table:
     table = Table(box=None, pad_edge=False, header_style="dim", expand=True)
     for name in _COLUMN_NAMES:
         table.add_column(name.upper(), no_wrap=True)
-    table.add_column("LAST OUTPUT", no_wrap=True, overflow="ellipsis", ratio=1)
+    table.add_column("NOW", no_wrap=True, overflow="ellipsis", ratio=1)
     for slot, attempt in sorted(runner.attempts.items()):
         row = _format_attempt_row(attempt) if attempt else ("", "", "idle", "", "", localize_times(runner.idle_message))
         table.add_row(*map(build_cell, (str(slot), *row)))
+    for tracker in list_trackers():
+        if tracker.job_kind and (activity := tracker.current):
+            purpose = name_job_purpose(tracker.job_kind)
+            subject = re.sub(r"^.*?/| \(.*", "", tracker.subject)  # Only the repository's name and the number fit.
+            table.add_row(*map(build_cell, ("", subject, "", purpose, "", "", describe_activity(activity))))
     return table
 
 
 def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
     job = attempt.job
+    activity = attempt.claim.programs.current
+    wait = describe_activity(activity) if activity and activity.kind != "agent" else ""
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (
         job.item.partition("/")[2],
@@ -114,5 +134,5 @@ def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
         attempt.claim.activity,
         f"{minutes}:{seconds:02}",
         f"${attempt.claim.dollars_spent:.2f}" if attempt.claim.dollars_spent else "",
-        attempt.claim.progress.line[:300] or job.title,
+        wait or attempt.claim.progress.line[:300] or job.title,
     )

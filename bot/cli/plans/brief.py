@@ -13,6 +13,7 @@ from bot.cli.output.formatting import parse_since_option, print_safe_text, show_
 from bot.cli.output.markdown import show_table
 from bot.cli.output.times import format_duration, format_output_time, localize_times
 from bot.cli.plans.github_wait import print_wait_for_github
+from bot.cli.plans.running_programs import print_gateway_outages
 from bot.cli.terminal import json_option, pass_environment
 from bot.config.folder import get_sleeps_path
 from bot.config.variables import get_data_dir
@@ -92,6 +93,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show_table(("rule", "since", "what"), rows, piped_text)
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
+        print_gateway_outages(ledger, report)
         print_wait_for_github(report)
         if sleeps and not wants_json():
             print_safe_text(_describe_sleeps(sleeps), err=True)

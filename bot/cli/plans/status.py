@@ -31,6 +31,7 @@ from bot.cli.output.markdown import is_stdout_terminal, show_markdown
 from bot.cli.output.summary import print_wrapped, quote_command
 from bot.cli.output.times import localize_times
 from bot.cli.plans.next_step import build_step_finder, describe_next_step, describe_step_of
+from bot.cli.plans.running_programs import print_running_programs
 from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
@@ -98,6 +99,7 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
             )
             return
         _show_overview(ledger, report, everything)
+        print_running_programs(ledger, report)
         warn_if_stale(find_staleness(report, ledger.state))
 
 
@@ -124,6 +126,7 @@ def _report_item(ledger: LedgerView, report: BotReport | None, item: IssueId, ev
         # The step and its other turns say all that needs a person. These lines say what else moves meanwhile.
         rows = list_turn_rows(ledger, report, item)
         print_turns([row for row in rows if row["who"] is not Mover.PERSON and row["cause"] is not step.cause])
+        print_running_programs(ledger, report, item)
     warn_if_stale(staleness)
 
 

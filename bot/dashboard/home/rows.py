@@ -8,7 +8,7 @@ from bot.basics.vocabulary import IssueId
 from bot.dashboard.agent_rows import ClaimRow
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.questions import QuestionRow
-from bot.dashboard.runs.rows import ProfileRow, RunRow
+from bot.dashboard.runs.rows import ProfileRow, ProgramRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileList
 from bot.dashboard.starting.preflight import BaseTestNotice
@@ -170,6 +170,7 @@ class HomeActions(TypedDict):
     can_type_plan: bool
     can_skip_planning: bool
     running: list[RunRow]
+    jobs: list[ProgramRow]
     paused: list[ProfileRow]
     base_tests: list[BaseTestNotice]
     today: str

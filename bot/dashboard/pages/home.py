@@ -12,6 +12,7 @@ from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summa
 from bot.dashboard.home.rows import ExternalClaimRow, FoundNeeds, Group, HomeActions, HomePage, Overview
 from bot.dashboard.page import Page, Request, Viewer
 from bot.dashboard.pages.agents import build_claim_row
+from bot.dashboard.runs.activities import list_job_rows
 from bot.dashboard.runs.pages import list_paused_profiles, list_running_agents
 from bot.dashboard.signals import build_entry_row, build_signal_row
 from bot.dashboard.starting.adoption import find_plan_to_adopt
@@ -53,6 +54,7 @@ async def show_home(viewer: Viewer, request: Request) -> HomePage:
         can_type_plan=await may_type_plan(viewer),
         can_skip_planning=viewer.operates,
         running=await list_running_agents(viewer, parts),
+        jobs=await list_job_rows(viewer, parts),
         paused=await list_paused_profiles(viewer, parts),
         base_tests=await list_base_test_notices(viewer, parts),
         today=format_day(parts.now()),

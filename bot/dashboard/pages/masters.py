@@ -35,6 +35,7 @@ from bot.dashboard.plan_views.burn_up import build_burn_up_chart
 from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
+from bot.dashboard.runs.activities import list_plan_rows
 from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
 from bot.dashboard.starting.buttons import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
@@ -103,6 +104,7 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
         **controls,
         "stage": card.stage,
         "usage": card.usage,
+        "programs": [] if as_of else await list_plan_rows(viewer, request.parts, item),
         "base_tests": await list_base_test_notices(viewer, request.parts) if card.stage else [],
         "history_from": format_iso_time(60_000 * (min(start, now) // 60 + 1)),  # pages show minutes
         "earlier": [

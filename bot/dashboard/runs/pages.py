@@ -12,7 +12,8 @@ from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format
 from bot.dashboard.paging import PagedRows, paginate, replace_rows
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories, may_read_transcript
-from bot.dashboard.runs.rows import AttemptRow, DailyUsageRow, ProfileRow, RunDetails, RunRow, RunState
+from bot.dashboard.runs.activities import describe_run_activity, list_job_rows
+from bot.dashboard.runs.rows import AttemptRow, DailyUsageRow, ProfileRow, ProgramRow, RunDetails, RunRow, RunState
 from bot.dashboard.runs.transcript import TRANSCRIPT_PAGE
 from bot.dashboard.runs.usage import add_live_usage, apply_latest_report, describe_reviews, may_see_cost, sum_usage
 from bot.dashboard.submitting import format_item_path
@@ -47,6 +48,7 @@ class RunsPage(TypedDict):
     continuing: PagedRows[RunRow]
     ended: PagedRows[RunRow]
     profiles: list[ProfileRow]
+    jobs: list[ProgramRow]
 
 
 class RunPage(TypedDict):
@@ -54,6 +56,7 @@ class RunPage(TypedDict):
     attempts: list[AttemptRow]
     output: str | None
     """None if the viewer may not read it."""
+    jobs: list[ProgramRow]
 
 
 async def list_running_agents(viewer: Viewer, parts: BotParts) -> list[RunRow]:
@@ -115,6 +118,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> RunR
         question=await describe_open_question(viewer, item),
         may_stop=may_triage and workable and run_state == "running",
         may_release=may_triage and run_state == "stopped" and identify_wait_for_person(item, state) is not None,
+        activity=await describe_run_activity(viewer, parts, item, run),
     )
 
 
@@ -169,6 +173,7 @@ async def _show_runs(viewer: Viewer, request: Request) -> RunsPage:
         continuing=await build_list("continuing", [item for item in others if item in continuing]),
         ended=await build_list("ended", [item for item in others if item not in waiting and item not in continuing]),
         profiles=await _list_profile_rows(viewer, parts),
+        jobs=await list_job_rows(viewer, parts),
     )
 
 
@@ -223,7 +228,9 @@ async def _show_run(viewer: Viewer, request: Request) -> RunPage:
     if not await may_read_transcript(viewer, parts, item):
         output = None
     details = await describe_run(viewer, parts, item)
-    return RunPage(run=details.run, attempts=details.attempts, output=output)
+    return RunPage(
+        run=details.run, attempts=details.attempts, output=output, jobs=await list_job_rows(viewer, parts, item)
+    )
 
 
 async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> RunDetails:

@@ -5,6 +5,7 @@ from typing import Literal
 
 from bot.dashboard.questions import QuestionRow
 from bot.features.oversight.review.data import NamedItem
+from bot.runner_api.activity import ActivityKind
 
 RunState = Literal["running", "stopping", "stopped", "asking", "continuing", "ended"]
 
@@ -18,6 +19,27 @@ class UsageRow:
     """None if the viewer may not see it."""
     estimated: bool
     """Whether ``dollars`` is an upper bound, since an agent reported no cost."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ActivityRow:
+    """What a command or an agent is doing now, and for how long."""
+
+    kind: ActivityKind
+    seconds: int
+    name: str
+    """The command, the tool or the gateway. It is empty if the viewer may not see it."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class ProgramRow:
+    """The command or the agent that runs for a job or an attempt."""
+
+    job_kind: str
+    """It is empty for an attempt."""
+    item: NamedItem | None
+    repositories: list[str]
+    activity: ActivityRow
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,6 +65,7 @@ class RunRow:
     question: QuestionRow | None
     may_stop: bool
     may_release: bool
+    activity: ActivityRow | None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -47,6 +47,8 @@ class Lease:
     silent_checks: int = 0
     is_lost: bool = False
     """Whether its runner is gone. It stays on the board until its agent is charged."""
+    activity: object = None
+    """The ``Activity`` in its runner's last report, if that had one."""
 
     @property
     def item(self) -> IssueId:
@@ -87,6 +89,8 @@ class JobBoard:
         """The service through which the preflight's worker has runners check their machines."""
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}
+        self.activity_count = 0
+        """Grows whenever the activity of a lease changes."""
         self._term: Term | None = None
         self._subject_numbers = count(1)
         self._connections: dict[TakerKey, _Connection] = {}
@@ -216,6 +220,10 @@ class JobBoard:
     def add_lease(self, lease: Lease) -> None:
         self.leases[lease.token] = lease
         self.on_change()
+
+    def note_activity(self, lease: Lease, activity: object) -> None:
+        self.activity_count += activity != lease.activity
+        lease.activity = activity
 
     def remove_lease(self, lease: Lease) -> None:
         self.leases.pop(lease.token, None)

@@ -81,6 +81,8 @@ class BotReport(PendingWorkReport, total=False):
     """A sentence on the issues that wait for their turn at GitHub, if there are any."""
     turns: object
     """``LiveFacts`` as JSON."""
+    programs: list[object]
+    """Each ``RunningProgram`` as JSON."""
     background: TasksReport
     clock: ClockReport
     polling: PollingReport

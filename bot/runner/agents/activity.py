@@ -12,12 +12,15 @@ MIN_SILENCE_SECONDS = 15
 """A shorter pause in an agent's output is not called a silence."""
 
 _current_tracker = ContextVar["ActivityTracker | None"]("activity_tracker", default=None)
+_following_trackers: list["ActivityTracker"] = []
 
 
 class ActivityTracker:
     """Knows the running programs of one attempt or job. ``tell`` prints a sentence about it for the person."""
 
-    def __init__(self, tell: Callable[[str], None]) -> None:
+    def __init__(self, subject: str, tell: Callable[[str], None], *, job_kind: str = "") -> None:
+        self.subject = subject
+        self.job_kind = job_kind
         self.tell = tell
         self.describers: list[Callable[[], Activity]] = []
 
@@ -30,16 +33,23 @@ class ActivityTracker:
     def follow_programs(self) -> Iterator[None]:
         """Follow the programs that the block starts, and those of the tasks that it creates."""
         token = _current_tracker.set(self)
+        _following_trackers.append(self)
         try:
             yield
         finally:
+            _following_trackers.remove(self)
             _current_tracker.reset(token)
+
+
+def list_trackers() -> list[ActivityTracker]:
+    """List those of all attempts and jobs of this process, which may have several loops of jobs but has one screen."""
+    return [*_following_trackers]
 
 
 def tell_person(sentence: str) -> None:
     if tracker := _current_tracker.get():
         with suppress(OSError):  # A closed output is no fault of the program.
-            tracker.tell(sentence)
+            tracker.tell(f"{tracker.subject}: {sentence}")
 
 
 def describe_agent(progress: ProgramProgress) -> Activity:

@@ -82,7 +82,7 @@ class AttemptClaim:
         self.probe_progress = ProgramProgress()
         """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
         self.transcript = TranscriptSender(parts, job)
-        self.programs = ActivityTracker(self._report_notice)
+        self.programs = ActivityTracker(job.item, self._report_notice)
         self.is_publishing = False
         self.unpublished_work_path = ""
         """The path of the workspace once it may have unpublished work, and empty otherwise."""
@@ -224,7 +224,7 @@ class AttemptClaim:
         self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
 
     def _report_notice(self, sentence: str) -> None:
-        self.report_event(RunnerEvent(event="notice", detail=f"{self.job.item}: {sentence}"))
+        self.report_event(RunnerEvent(event="notice", detail=sentence))
 
     def _on_agent_started(self) -> None:
         self._has_agent_started = True
@@ -286,6 +286,8 @@ class AttemptClaim:
             text_digest,
             push.passed if push and self.job.takes_results else None,
         )
+        if self.job.takes_activity:
+            heartbeat = structs.replace(heartbeat, activity=self.programs.current)
         if push and self.job.takes_pushes:
             heartbeat = structs.replace(heartbeat, pushing=push.delivered, broke_off=push.leaves_requests_open)
         seconds_alive = progress.alive

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
+from bot.record.readings import PLANNING_KIND
 from bot.runner.agents.activity import ActivityTracker
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
 from bot.runner.jobs.leftovers import clean_up_job
@@ -49,7 +50,8 @@ class JobSession:
         self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any], tell: Callable[[str], None]
     ) -> None:
         self.job = job
-        self.programs = ActivityTracker(lambda sentence: tell(f"{job.subject}: {sentence}"))
+        subject = f"proposal {job.subject}" if job.kind == PLANNING_KIND else job.subject
+        self.programs = ActivityTracker(subject, tell, job_kind=job.kind)
         self.failure: OperationFailed | None = None
         """The error with which the bot has answered the renewals of the lease, if the job was given up for it."""
         self._bot = bot
@@ -156,4 +158,5 @@ class JobSession:
             dollars=self._agent.dollars_to_charge if self._agent else 0,
             is_last=is_last,
             fault=fault,
+            activity=self.programs.current if self.job.takes_activity else None,
         )

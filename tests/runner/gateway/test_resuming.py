@@ -88,7 +88,7 @@ async def run_with_outage(
     """Run the agent while the gateway is down. It comes back once ecos shows the outage, and ``is_over``."""
     gateway.status = 503
     told: list[str] = []
-    tracker = ActivityTracker(told.append)
+    tracker = ActivityTracker("acme/api#1", told.append)
     progress = ProgramProgress()
     with tracker.follow_programs():
         task = asyncio.create_task(resuming.run_agent_through_outages(job, "Work.", progress))

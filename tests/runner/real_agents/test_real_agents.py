@@ -19,6 +19,7 @@ from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.blame import probe
+from bot.runner.gateway import resuming
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
@@ -208,7 +209,8 @@ async def test_401_from_model_server_pauses_profile_without_counting_an_attempt(
 
 @pytest.mark.long
 @each_agent
-async def test_unreachable_model_server_pauses_profile_without_counting_an_attempt(machine, agent):
+async def test_unreachable_model_server_pauses_profile_without_counting_an_attempt(machine, agent, monkeypatch):
+    monkeypatch.setattr(resuming, "MAX_RESTARTS", 0)  # Or the runner would wait for hours first.
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         set_up_agent(machine, agent, f"http://127.0.0.1:{closed.getsockname()[1]}")

@@ -223,7 +223,7 @@ class RunService:
 
     async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
         can_go_on = self._progress.can_work_go_on(caller.build_work_model(), self.collect_live_facts())
-        return listing.build_listing(caller, params, self._starter.known_runners, can_go_on)
+        return listing.build_listing(caller, params, self._starter.known_runners, self.reports, can_go_on)
 
     async def list_sibling_repositories(self, caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
         return await list_siblings(await build_agent_caller_for_dry_run(caller, params.profile), params)
@@ -277,6 +277,7 @@ class RunService:
                     cost=new_booking.cost,
                     output=params.output,
                     fingerprints=params.fingerprints,
+                    activity=params.activity,
                 )
             )
             if _should_log_heartbeat(booking, new_booking) and not find_interruption(caller, booking):

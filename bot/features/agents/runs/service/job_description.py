@@ -109,6 +109,7 @@ def add_attempt_to_job(
         takes_workflows=True,
         takes_script_causes=True,
         takes_bug_endings=True,
+        takes_activity=True,
         runner_commits=tuple(sorted(list_runner_commits(pull, state))) if pull else (),
         replaceable_heads=_list_replaceable_heads(caller, booking.item),
         approved_workflows=approved.diff.digest if approved else "",

@@ -8,6 +8,7 @@ from bot.basics.vocabulary import DAY, IssueId
 from bot.features.agents.runs.limits import ProfileBudget, build_budget
 from bot.features.agents.runs.service.known_runners import KnownRunners
 from bot.features.agents.runs.service.obstacle_texts import explain_pause_or_fault
+from bot.features.agents.runs.service.reports import ReportStore
 from bot.features.agents.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -42,7 +43,9 @@ Older runners cannot read a listing that has an ending that they do not know.
 """
 
 
-def build_listing(caller: Caller, params: types.List, runners: KnownRunners, can_go_on: bool) -> types.RunListing:
+def build_listing(
+    caller: Caller, params: types.List, runners: KnownRunners, reports: ReportStore, can_go_on: bool
+) -> types.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -56,7 +59,7 @@ def build_listing(caller: Caller, params: types.List, runners: KnownRunners, can
         else [caller.holder.agent]
     )
     run_rows = (
-        _build_run_row(caller, item, run)
+        _build_run_row(caller, item, run, reports)
         for item in sorted(item for item in agent_runs if is_open_in_served_repo(item, state))
         if item.repo in caller.sees and (run := agent_runs[item])
         if (run.attempts[-1].profile in profile_names if run.attempts else find_intervention_reason(item, state))
@@ -116,7 +119,7 @@ def _sum_assumed_dollars(attempts: Iterable[AgentAttempt], use: Usage) -> float:
     return (for_attempts + use.assumed_review_cost) / MICROS_PER_DOLLAR
 
 
-def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
+def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore) -> types.RunRow:
     last_attempt = run.attempts[-1] if run.attempts else None
     need = find_intervention_reason(item, caller.state)
     booking = find_booking(last_attempt.profile, last_attempt.token, caller.state) if last_attempt else None
@@ -140,4 +143,5 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run) -> types.RunRow:
         assumed_dollars=_sum_assumed_dollars(run.attempts, total),
         review_seconds=total.review_time / 1000,
         review_dollars=total.review_cost / MICROS_PER_DOLLAR,
+        activity=reports.get_activity(item, booking.token) if booking else None,
     )

@@ -13,6 +13,7 @@ from bot.features.agents.runs.service.transcript_store import TranscriptLimits, 
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import CREW_COMMENT_ID
+from bot.runner_api.activity import Activity
 from bot.text.fingerprints import Fingerprint
 
 MAX_STORED_REPORTS = 1_000
@@ -34,6 +35,7 @@ class Report:
     fingerprints: tuple[Fingerprint, ...] = ()
     is_erased: bool = False
     """Whether ``output`` is only kept to recognize it, if the runner sends it again."""
+    activity: Activity | None = None
 
 
 class ReportStore:
@@ -79,6 +81,10 @@ class ReportStore:
 
     def get(self, item: IssueId) -> Report | None:
         return self._latest_by_issue.get(item)
+
+    def get_activity(self, item: IssueId, token: int) -> Activity | None:
+        report = self.get(item)
+        return report.activity if report and report.token == token else None
 
     def get_fingerprints(self, item: IssueId) -> tuple[Fingerprint, ...]:
         report = self.get(item)

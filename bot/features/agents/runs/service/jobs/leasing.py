@@ -160,6 +160,7 @@ class JobService:
             order=types.JobInput(_get_input_number(lease), to_plain(job_input)),
             seconds=booking.use.most_time / 1000 if booking else 0,
             dollars=compute_remaining(booking.use.most_cost, 0, MICROS_PER_DOLLAR) if booking else None,
+            takes_activity=True,
         )
 
     def find_lease(self, caller: Caller, token: str) -> Lease | None:
@@ -179,6 +180,7 @@ class JobService:
         if lease.is_lost:
             return types.ReportResult()
         lease.silent_checks = 0
+        self.board.note_activity(lease, report.activity)
         kind = self._get_kind(lease)
         is_recorded = False
         if report.result is not None and report.order_number == _get_input_number(lease):

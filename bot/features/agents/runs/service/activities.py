@@ -1,0 +1,58 @@
+"""Lists what the programs of all attempts and jobs are doing now, as their runners last reported it."""
+
+from collections.abc import Iterable
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.service.reports import ReportStore
+from bot.orchestrator.jobs.board import JobBoard
+from bot.runner_api.activity import Activity
+from bot.state.model import State
+from bot.work.plan import find_contained_work
+from bot.work.pulls import list_issues_worked_on
+from bot.work.status import WorkModel
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunningProgram:
+    """The command or the agent that runs for an attempt or a job."""
+
+    job_kind: str = ""
+    """It is empty for an attempt."""
+    item: IssueId | None
+    repos: frozenset[RepoId]
+    """All repositories that the attempt or the job is known to be about."""
+    activity: Activity
+
+
+def list_running_programs(state: State, reports: ReportStore, board: JobBoard) -> list[RunningProgram]:
+    """List those of the attempts first. Of a group, only the leader knows those of the jobs."""
+    programs = [
+        RunningProgram(item=booking.item, repos=frozenset([booking.item.repo]), activity=activity)
+        for booking in list_running_bookings(state)
+        if (activity := reports.get_activity(booking.item, booking.token))
+    ]
+    for lease in board.leases.values():
+        if isinstance(lease.activity, Activity) and not lease.is_lost:
+            job = lease.job
+            repos = job.repos | {job.item.repo} if job.item else job.repos
+            programs.append(RunningProgram(job_kind=job.kind, item=job.item, repos=repos, activity=lease.activity))
+    return programs
+
+
+def select_programs_for(item: IssueId, programs: Iterable[RunningProgram], work: WorkModel) -> list[RunningProgram]:
+    """Select the programs for ``item``, its parts and their pull requests, and for their repositories as a whole."""
+    if not (programs := [*programs]):
+        return []
+    items = {item, *find_contained_work(item, work)}
+    repos = {each.repo for each in items}
+
+    def is_for_item(program: RunningProgram) -> bool:
+        if program.item is None:
+            return not repos.isdisjoint(program.repos)
+        return not items.isdisjoint(
+            {program.item, *list_issues_worked_on(program.item, work.state, with_inferred=True)}
+        )
+
+    return [*filter(is_for_item, programs)]
