@@ -101,7 +101,7 @@ async def test_status_reports_that_no_owner_in_the_policy_installed_the_app(tmp_
     async with open_live_sandbox(tmp_path) as life:
         life.environment["ECOS_ECOSYSTEM"] = str(policy)
         async with run_bot_in_sandbox(life):
-            told = await status_once(life, lambda report: "the App" in (report["unserved"] or ""))
+            told = await status_once(life, lambda report: "the App is installed for" in (report["unserved"] or ""))
 
     assert told["served"] == []
     assert "the App is installed for none of the policy's owners (octo)" in told["unserved"]

@@ -18,7 +18,7 @@ from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_me
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Halt, MergeCandidate
 from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
-from bot.features.pulls.merging.request.dependencies import map_dependents
+from bot.features.pulls.merging.request.dependencies import list_just_finished_items, map_dependents
 from bot.features.pulls.merging.request.pin_choice import plan_pins
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.pulls.merging.request.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
@@ -31,6 +31,7 @@ from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequenc
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, find_known_failure, list_tests_of_head
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
@@ -55,6 +56,8 @@ def predict_from_state(
     branches = BRANCHES.of(state)
     side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
+    if selection.obstacles and (just_closed := list_just_finished_items(LANDINGS.of(state), audience)):
+        selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, waivers, is_alone=is_alone)

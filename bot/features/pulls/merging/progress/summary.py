@@ -2,13 +2,13 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.basics.vocabulary import FOREVER, Duration, IssueId, ItemState
+from bot.basics.vocabulary import FOREVER, IssueId, ItemState
 from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
     describe_old_pins,
 )
 from bot.features.pulls.merging.request.arguments import MergedPull, MergeSummary, OpenEntry
-from bot.features.pulls.merging.request.dependencies import list_items_finished_by
+from bot.features.pulls.merging.request.dependencies import list_just_finished_items
 from bot.features.pulls.merging.request.selection import find_parts
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
@@ -22,9 +22,6 @@ from bot.work.plan import (
     list_entries_keeping_plan_open,
     list_unticked_tasks_by_plan,
 )
-
-TIME_TO_READ_CLOSING = Duration(5 * 60_000)
-"""How long a poll may take to show that a merge has closed an issue."""
 
 
 def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None = None) -> MergeSummary | None:
@@ -80,14 +77,7 @@ def _describe_merged_pull(pull: IssueId, audience: Audience, reader: PinReader |
 def _list_open_entries(plan: IssueId, merged: Collection[IssueId], audience: Audience) -> Iterator[OpenEntry]:
     """Yield the open issues, tasks and criteria of ``plan``, without the issues that a merge has just closed."""
     work = audience.work
-    landings = LANDINGS.of(audience.state)
-    just_merged = [
-        pull
-        for pull in merged
-        if pull in landings
-        if audience.is_open(pull) or work.now - landings[pull].at < TIME_TO_READ_CLOSING
-    ]
-    finished = list_items_finished_by(just_merged, audience)
+    finished = list_just_finished_items(merged, audience)
     for item in sorted(find_remaining_items(plan, work) - finished - {plan}):
         yield OpenEntry(
             title=audience.get_title_text(item) or "",

@@ -3,16 +3,19 @@
 It asks the pull request's gate, which is the check of its dependencies.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Duration, IssueId
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import DependencyReport, build_dependency_report, list_dependencies
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.landings import list_built_on
+from bot.state.feature_tables.landings import LANDINGS, list_built_on
 from bot.state.model import State
 from bot.work.endings import is_dropped
+
+TIME_TO_READ_CLOSING = Duration(5 * 60_000)
+"""How long a poll may take to show that a merge has closed an issue."""
 
 
 def list_issues_of_pull(pull: IssueId, state: State) -> set[IssueId]:
@@ -33,6 +36,18 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
         ):
             finished.add(issue)
     return finished
+
+
+def list_just_finished_items(pulls: Iterable[IssueId], audience: Audience) -> set[IssueId]:
+    """List what ecos's own merges of ``pulls`` have finished so lately that the state may still show it as open."""
+    landings = LANDINGS.of(audience.state)
+    just_merged = {
+        pull
+        for pull in pulls
+        if pull in landings
+        if audience.is_open(pull) or audience.work.now - landings[pull].at < TIME_TO_READ_CLOSING
+    }
+    return list_items_finished_by(just_merged, audience)
 
 
 def _list_finished_for(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
