@@ -14,6 +14,7 @@ from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.released.arguments import ReportReading, TakeReading
 from bot.features.agents.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.features.agents.tools.operations import ADD_AGENT
+from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.readings import InputFile
@@ -26,6 +27,7 @@ from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.operations import LIST, REPORT_JOB, SET, TAKE_JOB
 from bot.system.tasks import cancel_and_wait
+from bot.work.status import build_work_for_readers
 from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
@@ -166,6 +168,9 @@ async def test_planning_counts_against_the_limits_and_obeys_them(planner):
     assert BY_AGENT in await planner.split()
     assert "expected JSON" in planner.prompts[1]
     assert (planner.account.today.attempts, planner.account.today.cost) == (1, 2_000_000)
+    state = planner.lab.stage.run.bot.state
+    usage = sum_plan_usage(planner.lab.issue(PLAN).at, build_work_for_readers(state, None))
+    assert (usage.dollars, usage.is_cost_estimated) == (2, True)
 
     assert "has reached a limit" in await planner.split()
     await planner.machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))

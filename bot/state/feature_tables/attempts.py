@@ -114,6 +114,8 @@ class JobBooking:
     """The plan that the agent reviews. Any other job counts as one of the day's attempts."""
     taker: str = ""
     """For a review, the agent whose runner has begun it."""
+    split_plan: IssueId | None = None
+    """The plan that the agent splits into issues."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,12 +24,13 @@ from bot.features.plans.drafts.writers import draft_runner, earlier_answer, theo
 from bot.features.plans.drafts.writers.papers_writer import PapersWriter
 from bot.features.plans.drafts.writers.session_notes_writer import SessionNotesWriter
 from bot.orchestrator.feature import Extension, Feature
+from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 
 DRAFTS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     folds=(*FOLDS, draft_runner.FOLD),
-    tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, *SECTION_TABLES.values()),
+    tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, PLANNING_USAGE, *SECTION_TABLES.values()),
     message_renderers=MESSAGE_RENDERERS,
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
     write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),

@@ -22,6 +22,7 @@ from bot.features.plans.drafts.facts import (
 from bot.features.plans.drafts.messages import DraftProposed
 from bot.features.plans.drafts.purposes import get_purpose_definition
 from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft, make_notes_place
+from bot.features.plans.drafts.spending import charge_draft
 from bot.features.plans.drafts.table import (
     HANDLED_SESSIONS,
     OPEN_DRAFTS,
@@ -43,7 +44,6 @@ from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
-from bot.state.feature_tables.model_usage import record_model_usage
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.wishes import WISHES, WishStage, list_wishes
 from bot.state.fold.erasing import convert_origin_to_place
@@ -92,11 +92,10 @@ def _fold_crew_answered(branch: State, fact: CrewAnswered, index: Index, now: In
     updated_draft = replace(
         draft,
         steps=(*draft.steps, (fact.step, fact.answer)),
-        spent=draft.spent.subtract(fact.booked) + fact.spent,
         stands=fact.stands or draft.stands,
     )
     OPEN_DRAFTS.put(branch, fact.draft, updated_draft, index)
-    record_model_usage(branch, fact.spent, fact.booked, now)
+    charge_draft(branch, fact.draft, index, now, spent=fact.spent, booked=fact.booked)
 
 
 def _fold_notes_quoted(branch: State, fact: NotesQuoted, index: Index, now: Instant) -> None:

@@ -25,6 +25,7 @@ from bot.state.feature_tables.attempts import (
     find_job_booking,
     get_profile_account,
 )
+from bot.state.feature_tables.planning_usage import PlanningUsage, add_planning_usage
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -41,6 +42,8 @@ class JobStartCalled(FeatureInbound):
     token: str
     declared: LimitSettings
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
+    split_plan: IssueId | None = None
+    """The plan that the agent is to split into issues."""
 
 
 @kind("reading-use-called")
@@ -102,7 +105,7 @@ def decide_job_start(call: JobStartCalled, state: State, now: Instant) -> JobBoo
     budget = build_budget(call.profile, state, now, call.declared)
     if find_job_booking(call.token, state) or budget.find_job_obstacle():
         return None
-    return JobBooked(JobBooking(allot_use(call.token, budget)))
+    return JobBooked(JobBooking(allot_use(call.token, budget), split_plan=call.split_plan))
 
 
 def decide_job_use(call: JobUseCalled, state: State, now: Instant) -> JobBooked | JobCharged | None:
@@ -143,6 +146,10 @@ def _store_charge(branch: State, fact: JobCharged, index: Index, now: Instant) -
     account = add_usage_today(get_profile_account(use.profile, branch), fact.usage, now)
     others = tuple(booking for booking in account.jobs if booking.use.name != use.name)
     PROFILE_ACCOUNTS.put(branch, use.profile, replace(account, jobs=others), index)
+    if plan := fact.booking.split_plan:
+        charge = fact.charge
+        usage = PlanningUsage(time=charge.time, cost=charge.cost or 0, is_estimated=charge.estimated)
+        add_planning_usage(branch, plan, usage)
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

@@ -9,7 +9,6 @@ import dataclasses
 from collections.abc import Awaitable, Callable
 from typing import ClassVar
 
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_withheld_work
@@ -20,8 +19,9 @@ from bot.crews.settings import UNBOUNDED
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
+from bot.features.plans.drafts.spending import charge_draft
 from bot.features.plans.drafts.stamps import stamp_items
-from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
+from bot.features.plans.drafts.table import Draft, get_seen_marks
 from bot.features.plans.drafts.writers import master_progress
 from bot.features.plans.drafts.writers.briefing import build_brief
 from bot.features.plans.drafts.writers.draft_writer import DraftWriter, NoDraft
@@ -39,7 +39,7 @@ from bot.record.kind import kind
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
 from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
-from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
+from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -76,11 +76,7 @@ def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _fold_cost_booking(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
-    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
-    if draft is not None:
-        spent = draft.spent.subtract(fact.booked) + fact.spent
-        OPEN_DRAFTS.put(branch, fact.draft, replace(draft, spent=spent), index)
-    record_model_usage(branch, fact.spent, fact.booked, now)
+    charge_draft(branch, fact.draft, index, now, spent=fact.spent, booked=fact.booked)
 
 
 def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:

@@ -9,6 +9,7 @@ from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.turn import TurnCause
 from bot.orchestrator.jobs.board import Lease
 from bot.record.draft import CrewFault
+from bot.record.readings import PLANNING_KIND
 from bot.state.feature_tables.attempts import find_job_booking
 
 
@@ -21,7 +22,8 @@ class PostedJobs(JobKind[Any]):
         assert posted
         taker = lease.taker
         if posted.uses_agent:
-            await self.runner_calls.submit(JobStartCalled(taker.agent, lease.token, taker.limits))
+            plan = lease.job.item if lease.job.kind == PLANNING_KIND else None
+            await self.runner_calls.submit(JobStartCalled(taker.agent, lease.token, taker.limits, split_plan=plan))
             if find_job_booking(lease.token, caller.state) is None:
                 obstacle = build_budget(taker.agent, caller.state, caller.ports.now(), taker.limits).find_job_obstacle()
                 posted.end(CrewFault.AGENT_PAUSED if obstacle is TurnCause.PAUSED else CrewFault.AGENT_LIMIT)
