@@ -53,6 +53,9 @@ class Scene:
 
     async def send(self, call: Call) -> Outcome:
         texts = self.comments if call.path.endswith("/comments") else self.pulls
+        if call.method == "PATCH":
+            texts[0] |= cast("Any", call.body)
+            return GitHubAnswer(200, body=texts[0])
         if call.method != "GET":
             texts.append({**cast("Any", call.body), "number": 2, "state": "open", "base": {"ref": "main"}})
             return GitHubAnswer(self.status, body=texts[-1])
@@ -139,7 +142,7 @@ async def test_interrupted_repair_comments_only_once_even_after_a_502_response(t
     assert [pull["body"] for pull in scene.pulls] == ["Edited by a person."]
 
 
-async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> None:
+async def test_repair_with_a_summary_quotes_it_in_a_comment_and_in_the_description(tmp_path: Path) -> None:
     scene = Scene(tmp_path)
     await scene.deliver(JOB)
     scene.write_summary(REPAIR, "Renamed it.")
@@ -147,6 +150,7 @@ async def test_repair_with_a_summary_quotes_it_in_a_comment(tmp_path: Path) -> N
     await scene.deliver(REPAIR)
 
     assert "\n> Renamed it.\n" in scene.comments[0]["body"]
+    assert "\n> Renamed it.\n" in scene.pulls[0]["body"]
 
 
 @pytest.mark.long

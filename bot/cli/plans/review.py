@@ -203,7 +203,7 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
     for issue in pull.issues:
         yield f"Verdict: {issue.verdict.words}"
         for delivery in issue.deliveries:
-            if delivery.agent_summary:
+            if delivery.agent_summary and not delivery.has_outdated_summary:
                 yield f"The agent says > {' '.join(delivery.agent_summary.split())}"
         for delivery in issue.deliveries[-1:]:
             yield from map(str.strip, _describe_test_commands(delivery))
@@ -322,14 +322,14 @@ def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:
     if delivery.redone:
         warning += " (the issue was done again later)"
     yield f"    {kind} {delivery.commit[:SHORT_SHA_LENGTH]}{warning}"
-    if delivery.agent_summary:
+    if delivery.agent_summary and not delivery.has_outdated_summary:
         yield "      The agent says:"
-    for line in delivery.agent_summary.splitlines():
-        yield f"      > {line}"
+        yield from (f"      > {line}" for line in delivery.agent_summary.splitlines())
     yield from _describe_test_commands(delivery)
     if delivery.tested:
         yield from _describe_test_conditions(delivery.tested)
-    yield from format_remarks(delivery.remarks, indent=6)
+    if not delivery.has_outdated_review:
+        yield from format_remarks(delivery.remarks, indent=6)
     if delivery.proof and (review := delivery.proof.review):
         yield f"      {format_review_cost(review.seconds, review.dollars)}"
 

@@ -15,8 +15,11 @@ async def edit_description(pulls: PullRequestClient, pull: IssueRef, mend: Calla
 
     The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
     """
+    mended = None
     for _ in range(_MAX_DESCRIPTION_EDITS):
         description = await pulls.read_description(pull)
+        if description == mended:
+            return
         mended = mend(description)
         if mended == description:
             return

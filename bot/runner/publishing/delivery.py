@@ -49,8 +49,7 @@ async def open_or_update_pull(
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
 
-    This raises Outage, and is safe to repeat. Of the text in a description, only a verdict that no person
-    has edited is ever rewritten.
+    This raises Outage, and is safe to repeat. Nothing that a person has written in a description is lost.
     """
     if job.is_persons_pull:
         await post_report(parts, job, report, workspace.ref)
@@ -86,7 +85,7 @@ async def open_or_update_pull(
 
 
 async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef) -> None:
-    """Let ``pull`` close the issue again, and report the new work, since the description is about the old."""
+    """Let ``pull`` close the issue again, and report the new work."""
     description = await parts.pulls.read_description(pull)
     if (restored := restore_closing_line(description, job.number)) != description:
         await parts.pulls.write_description(pull, restored, description)

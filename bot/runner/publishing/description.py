@@ -17,12 +17,14 @@ from bot.findings.command_results import (
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import Verdict, Weight
 from bot.findings.markdown import render_remarks
+from bot.findings.marks import enclose_part
 from bot.findings.of_commits import add_commit, get_unpublished_changes, list_commit_findings
 from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
+from bot.runner.publishing.renewed_parts import RenewedPart, insert_above_part, replace_part
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.runner_api.pins import PinTarget
 from bot.runner_api.runs import RunnerJob
@@ -43,6 +45,8 @@ MAX_PART_LENGTH = 8_000
 All parts together stay below GitHub's limit of 65,536.
 """
 _MAX_LIST_ENTRY_LENGTH = 500
+_PART_LENGTHS = (MAX_PART_LENGTH, 2_000, 500, 120)
+"""The lengths that are tried for each part while a description has too little room."""
 _SECTION_ROOM_DIVISOR = 20
 """A section may take at most the description's remaining room divided by this, so that later issues fit too."""
 _TEXTS = MessageTemplates(__file__)
@@ -67,7 +71,7 @@ class Report:
 
 def has_news(job: RunnerJob, report: Report) -> bool:
     """Return whether the report of a repair changes anything on the pull request."""
-    return is_worth_comment(job, report) or bool(find_changed_verdicts(job, report))
+    return is_worth_comment(job, report) or bool(report.proof.review or find_changed_verdicts(job, report))
 
 
 def is_worth_comment(job: RunnerJob, report: Report) -> bool:
@@ -107,6 +111,40 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
 def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
     """Return ``description`` with the verdicts as they are after the push."""
     return replace_verdicts(find_changed_verdicts(job, report), Language(job.language), description)
+
+
+def renew_description(job: RunnerJob, report: Report, description: str) -> str:
+    """Return ``description`` with the verdicts, the decisions, the summary, the tests and the review after the push."""
+    description = _add_decisions(job, report, update_verdicts(job, report, description))
+    forms = [_replace_parts(job, report, description, length) for length in _PART_LENGTHS]
+    spare_chars = MAX_SOURCE_CHARS - len(forms[-1])
+    max_chars = len(forms[-1]) + spare_chars // (_SECTION_ROOM_DIVISOR if job.joint else 1)
+    return next((form for form in forms if len(form) <= max_chars and _can_replace(form, description)), description)
+
+
+def _add_decisions(job: RunnerJob, report: Report, description: str) -> str:
+    """Return ``description`` with the decisions that it lacks. Earlier ones stay, since agents report only new ones."""
+    decisions = read_agent_report(report.summary).decisions
+    quotes = (truncate_line(quote_disarmed(f"- {decision}"), _MAX_LIST_ENTRY_LENGTH) for decision in decisions)
+    new_quotes = "\n".join(quote for quote in quotes if quote.removesuffix("…") not in description)
+    if not new_quotes:
+        return description
+    text = _join_blocks(_get_texts(job).later_decisions(), new_quotes)
+    extended = insert_above_part(description, RenewedPart.EVIDENCE, job.number, text)
+    return extended if _can_replace(extended, description) else description
+
+
+def _replace_parts(job: RunnerJob, report: Report, description: str, length: int) -> str:
+    note = _get_texts(job).edited_part(commit=report.commit[:7])
+    if read_agent_report(report.summary).summary:  # A mere merge of the base has none, and leaves the work as it was.
+        summary = _render_summary(job, report, length)
+        description = replace_part(description, RenewedPart.SUMMARY, job.number, summary, note)
+    return replace_part(description, RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length), note)
+
+
+def _can_replace(new: str, old: str) -> bool:
+    """Return whether the description ``new`` is short enough for GitHub, and states the same links as ``old``."""
+    return len(new) <= MAX_SOURCE_CHARS and _parse_link_statements(new) == _parse_link_statements(old)
 
 
 def replace_verdicts(verdicts: Mapping[int, WordedVerdict], language: Language, description: str) -> str:
@@ -248,7 +286,7 @@ def _add_ending(description: str, ending: str, item: str) -> str:
 
 def _list_ever_shorter_sections(job: RunnerJob, report: Report, issue: str) -> Iterator[str]:
     """Yield the forms of an issue's section. The shortest has only the title and the verdict."""
-    for length in (MAX_PART_LENGTH, 2_000, 500, 120):
+    for length in _PART_LENGTHS:
         yield _render_issue_section(job, report, issue, length)
     verdict = _judge_commits(job, job.number, _list_commits(job, report))
     block = render_verdict_block(job.number, verdict, Language(job.language), length=120)
@@ -278,26 +316,39 @@ def _is_ending_readable(ending: str, description: str) -> bool:
 
 
 def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MAX_PART_LENGTH) -> str:
-    texts = _get_texts(job)
-    agent_report = read_agent_report(report.summary)
-    decisions = "\n".join(f"- {decision}" for decision in agent_report.decisions)
-    language = Language(job.language)
-    commits = [row for row in _list_commits(job, report) if row.issue == job.number]
-    verdict = _judge_commits(job, job.number, commits)
-    results = word_command_results(report.tests, commits, language)
-    review = render_remarks(word_review(commits[-1].review, language), language, length)
-    summary = _render_quote(texts.summary(), agent_report.summary, length) or texts.no_summary()
+    decisions = "\n".join(f"- {decision}" for decision in read_agent_report(report.summary).decisions)
+    verdict = _judge_commits(job, job.number, _list_commits(job, report))
     return _join_blocks(
-        _render_script_summary(job) if report.is_script else summary,
+        enclose_part(RenewedPart.SUMMARY, job.number, _render_summary(job, report, length)),
         byline,
         render_report_marker(job, report),
-        render_verdict_block(job.number, verdict, language, length, covers_pull=job.is_persons_pull),
-        _render_quote(texts.decisions(), decisions, length),
+        render_verdict_block(job.number, verdict, Language(job.language), length, covers_pull=job.is_persons_pull),
+        _render_quote(_get_texts(job).decisions(), decisions, length),
+        enclose_part(RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length)),
+    )
+
+
+def _render_summary(job: RunnerJob, report: Report, length: int) -> str:
+    if report.is_script:
+        return _render_script_summary(job)
+    texts = _get_texts(job)
+    return _render_quote(texts.summary(), read_agent_report(report.summary).summary, length) or texts.no_summary()
+
+
+def _render_evidence(job: RunnerJob, report: Report, length: int) -> str:
+    """Return the tests of the pushed commit, and the newest review. A mere merge of the base gets no review."""
+    texts = _get_texts(job)
+    language = Language(job.language)
+    commits = [row for row in _list_commits(job, report) if row.issue == job.number]
+    results = word_command_results(report.tests, commits, language)
+    reviewed = next((row for row in reversed(commits) if row.review), commits[-1])
+    review = render_remarks(word_review(reviewed.review, language), language, length)
+    return _join_blocks(
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),
         render_remarks(word_test_facts(commits[-1], language), language, length // 4),
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
-        review and _join_blocks(texts.review_heading(commit=report.commit[:7]), review),
+        review and _join_blocks(texts.review_heading(commit=reviewed.commit[:7]), review),
     )
 
 

@@ -26,6 +26,7 @@ from bot.runner.publishing.description import (
     is_worth_comment,
     render_report_marker,
     render_update_comment,
+    renew_description,
     update_verdicts,
 )
 from bot.runner_api.runs import RunnerJob
@@ -81,11 +82,12 @@ async def post_report(
 ) -> None:
     """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage.
 
-    It also renews the verdicts in a runner's description. Only the newest commit can end a doubt there.
+    The newest commit also renews a runner's description. An older one can only add a doubt to the verdicts there.
     """
     results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
-    if results and not job.is_persons_pull and (is_newest or results == {Verdict.WORTH_A_LOOK}):
-        await edit_description(parts.pulls, pull, partial(update_verdicts, job, report))
+    if not job.is_persons_pull and (is_newest or results == {Verdict.WORTH_A_LOOK}):
+        update = renew_description if is_newest else update_verdicts
+        await edit_description(parts.pulls, pull, partial(update, job, report))
     if is_worth_comment(job, report):
         comment = render_update_comment(job, report)
         await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))

@@ -16,6 +16,7 @@ from bot.runner.publishing.description import (
 from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title, render_pull_title
 from bot.runner_api.runs import JointBranchTarget
 from bot.text.agent_reports import split_off_names
+from bot.text.hidden_text import strip_hidden_text
 from tests.runner.scripted.attempt import JOB
 
 
@@ -89,11 +90,17 @@ def test_title_of_a_person_stays_unless_a_maintainer_asks(title, marked, remark,
 
 def test_description_begins_with_what_changed():
     report = Report(profile="a", summary="Rounded.")
-    assert render_pull_description(JOB, report).startswith("## What changed\n\nThese are the agent’s own words.")
+    assert (
+        strip_hidden_text(render_pull_description(JOB, report))
+        .lstrip()
+        .startswith("## What changed\n\nThese are the agent’s own words.")
+    )
     joint = render_joint_pull_footer(JOB, "Risks")
     for number in (1, 2):
         joint = add_issue_section(joint, replace(JOB, number=number), report, "")
-    assert re.fullmatch(r"# `Totals`\n\n## What changed.*Closes #1.*Closes #2.*Risks", joint, re.DOTALL)
+    assert re.fullmatch(
+        r"# `Totals`\s+## What changed.*Closes #1.*Closes #2.*Risks", strip_hidden_text(joint), re.DOTALL
+    )
 
 
 @pytest.mark.parametrize(("name", "folder"), [("aux", "ecos-work"), ("Web", "ecos-work"), ("a" * 100, "a" * 40)])

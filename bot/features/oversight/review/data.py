@@ -68,6 +68,10 @@ class DeliveryReview:
     broke_off: bool
     redone: bool
     """Whether the issue was done again later."""
+    has_outdated_summary: bool = False
+    """Whether a later commit has a summary, which describes the work as it is now."""
+    has_outdated_review: bool = False
+    """Whether a later commit was reviewed, so that the objections to this one no longer count."""
     proof: CommitProof | None
     remarks: list[Remark]
     """The numbers of tests and the review of ``proof``, in words."""

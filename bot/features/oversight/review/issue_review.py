@@ -1,6 +1,6 @@
 """Builds the review of one issue in a pull request: its verdict, its criteria and its commits. Pure."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import takewhile
 
 from bot.basics.vocabulary import IssueId, Language, TextId
@@ -25,6 +25,7 @@ from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import find_script
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
@@ -45,12 +46,24 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
         judged = read_judged_commit(issue, delivery, state, audience.words)
         commits = add_commit([] if delivery.starts_over else commits, judged)
         rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
+    _mark_outdated(rows, is_persons=is_persons_pull(pull, state))
     return IssueReview(
         item=item,
         verdict=word_verdict(list_issue_findings(issue, pull, state, audience.words), language),
         criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
         deliveries=rows,
     )
+
+
+def _mark_outdated(rows: Sequence[DeliveryReview], *, is_persons: bool) -> None:
+    """Mark the summaries and reviews in ``rows``, which has the oldest first, that a later one has replaced."""
+    # In a person's pull request, each summary is only about its own repair.
+    with_summary = [row for row in rows if row.agent_summary and not is_persons]
+    for row in with_summary[:-1]:
+        row.has_outdated_summary = True
+    reviewed = [row for row in rows if row.proof and row.proof.review and row.proof.review.failure is None]
+    for row in reviewed[:-1]:
+        row.has_outdated_review = True
 
 
 def judge_pull_without_issue(
