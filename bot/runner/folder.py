@@ -58,7 +58,7 @@ class SavedAttempt:
     text_digest: str = ""
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False
-    """Whether the issue was edited after the work was done, and no agent has finished since."""
+    """Whether the issue was edited or got a remark after the work was begun, and no agent has finished since."""
     is_announced: bool = False
     """Whether the bot knows of the last push, and so may have completed it after this machine failed."""
     needs_workspace: bool = False

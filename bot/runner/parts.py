@@ -20,7 +20,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.limit_gate import LimitGate
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
-from bot.runner.prompts.task import AttemptSituation, render_prompt
+from bot.runner.prompts.task import AttemptSituation, KeptWork, render_prompt
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import RunnerJob
 from bot.system.clock import wall_clock
@@ -127,6 +127,7 @@ class RunnerParts:
         siblings: Sequence[SiblingNote] = (),
         unpublished: Sequence[UnpublishedChange] = (),
         *,
+        kept_work: KeptWork | None = None,
         old_failures: str = "",
         new_failures: str = "",
     ) -> str:
@@ -145,6 +146,7 @@ class RunnerParts:
             new_failures=new_failures,
             is_persons_pull=job.is_persons_pull,
             conflicts=conflicts,
+            kept_work=kept_work,
             earlier=saved.failure,
             earlier_words=saved.last_words,
             output=saved.output,

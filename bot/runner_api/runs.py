@@ -448,6 +448,8 @@ class BeatResult(Struct, frozen=True, kw_only=True):
 
     While it is set, the runner must start no agent and publish nothing.
     """
+    has_late_remark: bool = False
+    """Whether a person has made a remark that the work does not answer, so that it needs an agent again."""
 
 
 class PushedWork(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True):

@@ -88,7 +88,7 @@ def _find_remarked_issue(example: Example, prompt: str) -> ExampleIssue | None:
 
 def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
     """Change the files for an issue or its repair, and return the summary."""
-    if "\nCover only this repair" in prompt:
+    if "\nCover the whole change" not in prompt:
         return _repair_work(issue, _read_section(prompt, "Reviews"))
     if issue is None:
         return _write_note(_read_section(prompt, "The issue"))
@@ -109,8 +109,10 @@ def _repair_work(issue: ExampleIssue | None, remarks: str) -> str:
     mistake = issue.get("mistake") if issue else None
     if mistake and mistake["wrong"] in Path(mistake["paths"][0]).read_text("utf-8"):
         _replace_text(mistake["paths"], mistake["wrong"], mistake["right"])
-        return f"Put {' and '.join(mistake['paths'])} back as they were."
-    return _write_note(remarks)
+        repair = f"Put {' and '.join(mistake['paths'])} back as they were."
+    else:
+        repair = _write_note(remarks)
+    return f"{issue['summary']}\n\n{repair}" if issue else repair
 
 
 def _review_plan(example: Example) -> dict[str, object]:

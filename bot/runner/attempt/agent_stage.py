@@ -23,7 +23,7 @@ from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.prompts.task import QUESTION_PREFIX
+from bot.runner.prompts.task import QUESTION_PREFIX, KeptWork
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
 from bot.runner.publishing.unpublished import add_unpublished_list
@@ -121,8 +121,10 @@ class AgentStage:
         if has_finished:
             self._files.update_attempt(misses_edit=False, was_idle=is_idle)
         elif self._files.read_saved_attempt().misses_edit:
-            detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
+            detail = f"{agent_exit.detail}, so the work may not fit the edited issue or the new remark"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
+        if changes.edited and self._parts.profile.test_commands_for(self._job.repository):
+            await self._claim.ensure_still_valid()  # After an edit or a remark, the tests would be in vain.
         result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
         if result.ending not in _ENDINGS_THAT_NEED_A_CHANGE:
             return result
@@ -229,12 +231,14 @@ class AgentStage:
         self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
         await record_task(self._job, workspace, context)
         new_failures = await self._tester.describe_persons_faults(workspace, surroundings)
+        kept_paths = await workspace.list_kept_paths()
         prompt = self._parts.build_prompt(
             self._job,
             context,
             conflicts,
             surroundings.describe_for_agent(),
             await workspace.list_unpublished(get_earlier_unpublished(self._job)),
+            kept_work=KeptWork(workspace.start_commit, kept_paths) if kept_paths else None,
             old_failures=await self._tester.describe_old_failures(workspace),
             new_failures=new_failures,
         )

@@ -299,6 +299,8 @@ class AttemptClaim:
         if not answer.stop:  # a person may have raised a limit
             progress.most_seconds = answer.seconds_left and seconds_alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
+        if answer.has_late_remark:
+            self._files.update_attempt(misses_edit=True, reviews=None)
         if answer.stop is AgentAttemptEnding.PUSH_FAILED:
             if self.stage == "push":
                 raise Outage(answer.message)

@@ -59,7 +59,7 @@ Nobody reads your output while you work. These commands reach people, as do tool
 - `ecos discovered 'TITLE'` files other work that you found.
 
 Before you exit, write a short summary in the language of the issue: what changed and why, and your doubts.
-Cover {scope}. It is quoted on the pull request.
+{scope}
 Write it to the file `{summary_file}`. If you may not write there,
 put it into your final message, between a line "{begins}" and a line "{ends}".
 {names}
@@ -81,13 +81,26 @@ conflicts, and fix any listed findings and what newly fails.
 Keep what the author meant, and change nothing else: your commit joins theirs.
 If a remark is a question, answer it in your summary. If nothing is listed, read the pull request's changes and mend
 clear mistakes. If there are none, or a check has failed only for a reason outside the code, say so."""
+_SCOPE_OF_NEW_WORK = "Cover the whole change, also what earlier attempts did. It is quoted on the pull request."
+_SCOPE_OF_REPAIR = """\
+If you changed files, it replaces the earlier summary on the pull request. So cover all the work on this issue as it is
+now, leave out what no longer holds, and end with what this repair changed."""
+_SCOPE_OF_PERSONS_PULL = "Cover only this repair, with all its attempts. It is quoted on the pull request."
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
 What passed before must still pass, and your new tests too. Leave old failures alone, unless the issue asks for them."""
+_KEPT_WORK_SECTION = """\
+## Work that is here already
+
+Earlier attempts at this task have changed the files below. That work is committed here, but it is not published, and
+it may be unfinished. Read it with `git diff {start}`, and go on from it. It counts as yours: do not write it a second
+time, and do not take it for old code that makes the task needless.
+"""
+_MAX_KEPT_PATHS = 50
 _LAST_ATTEMPT_SECTION = """\
 ## The last attempt
 
-Its work is still here, in commits that `git log` shows. It failed: {failure}.
+It failed: {failure}.
 """
 _OLD_FAILURES_SECTION = """\
 ## What fails already
@@ -120,9 +133,9 @@ _FAILED_TESTS_REMARK = """\
 If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask, unless the rules let you correct it.
 """
 _ISSUE_EDITED_SECTION = """\
-## The issue was edited
+## The issue was edited, or has a new remark
 
-Its text has changed since the last attempt, whose work is still here. Make that work fit the text above.
+That happened after the last agent had begun. Make its work fit what is asked for above.
 """
 _DEPENDENCY_CHANGED_SECTION = """\
 ## A dependency has changed
@@ -164,6 +177,15 @@ A merge left conflicts in these files. Some may have no conflict markers.
 
 
 @dataclass(frozen=True, slots=True)
+class KeptWork:
+    """What earlier attempts have left in the workspace and not published, however they ended."""
+
+    start: str
+    """The commit on which it began."""
+    paths: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
 class AttemptSituation:
     """The facts for a prompt that only the runner knows, such as the test command and how the last attempt ended."""
 
@@ -182,6 +204,7 @@ class AttemptSituation:
     """The same for what a person's pull request has broken."""
     is_persons_pull: bool = False
     conflicts: Sequence[str] = ()
+    kept_work: KeptWork | None = None
     earlier: str = ""
     """Why the last attempt failed."""
     earlier_words: str = ""
@@ -192,7 +215,7 @@ class AttemptSituation:
     """The file with the whole output of the last attempt's tests."""
     summary_file: str = ""
     was_edited: bool = False
-    """Whether the issue has changed since the work in the workspace was done."""
+    """Whether the issue has changed, or has got a remark, since the work in the workspace was begun."""
     siblings: Sequence[SiblingNote] = ()
     unpublished: Sequence[UnpublishedChange] = ()
     is_joint: bool = False
@@ -213,9 +236,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         kind="pull request" if situation.is_persons_pull else "issue",
         goal=_describe_goal(situation),
         tests=_describe_tests(situation),
-        scope="only this repair, with all its attempts"
-        if situation.turn
-        else "the whole change, also what earlier attempts did",
+        scope=_describe_summary_scope(situation),
         summary_file=situation.summary_file,
         question=QUESTION_PREFIX,
         no_change=NO_CHANGE_PREFIX,
@@ -248,6 +269,12 @@ def _describe_goal(situation: AttemptSituation) -> str:
     if situation.has_remarks:
         return _REMARK_GOAL
     return _REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL
+
+
+def _describe_summary_scope(situation: AttemptSituation) -> str:
+    if situation.is_persons_pull:
+        return _SCOPE_OF_PERSONS_PULL
+    return _SCOPE_OF_REPAIR if situation.turn else _SCOPE_OF_NEW_WORK
 
 
 def _describe_tests(situation: AttemptSituation) -> str:
@@ -307,6 +334,8 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield render_unpublished_section(situation.unpublished)
     if situation.has_changed_dependency:
         yield _DEPENDENCY_CHANGED_SECTION
+    if situation.kept_work:
+        yield from _render_kept_work_section(situation.kept_work)
     if situation.was_edited:
         yield _ISSUE_EDITED_SECTION
     if situation.conflicts:
@@ -329,11 +358,16 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield format_block_quote(situation.output)
     if situation.output_file:
         yield f"The whole output is in the file `{situation.output_file}`.\n"
-    if situation.earlier and situation.earlier_words:
+    if situation.earlier_words and (situation.earlier or situation.kept_work or situation.was_edited):
         yield "An earlier agent wrote this summary, which no person has read. Keep in yours what still holds.\n"
         yield format_block_quote(situation.earlier_words)
     if (situation.earlier or situation.new_failures) and situation.tests:
         yield _FAILED_TESTS_REMARK
+
+
+def _render_kept_work_section(work: KeptWork) -> Iterator[str]:
+    yield _KEPT_WORK_SECTION.format(start=work.start[:12])
+    yield from _quote_texts("\n".join(work.paths[:_MAX_KEPT_PATHS]), is_cut=len(work.paths) > _MAX_KEPT_PATHS)
 
 
 def _render_findings_section(context: ContextReport) -> Iterator[str]:

@@ -7,6 +7,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, Index, IssueId
 from bot.record.clients import PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
+from bot.state.feature_tables.wishes import Wish
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -27,6 +28,8 @@ class CommentReceipt:
 
     token: Index
     versions: tuple[str, ...]
+    shortened: tuple[str, ...] = ()
+    """The versions of the other comments that were there, and for which its prompt had too little room."""
 
 
 COMMENT_RECEIPTS = FeatureTable("comment_receipts", IssueId, tuple[CommentReceipt, ...])
@@ -36,6 +39,11 @@ def name_comment_version(comment: CommentId, body: str) -> str:
     """Return a name that changes with an edit. GitHub gives no time for the edit of a review."""
     # The log keeps this after the words are erased, so the digest is short.
     return f"{comment}:{sha256(body.encode('utf-8', 'surrogatepass')).hexdigest()[:4]}"
+
+
+def name_wish_version(wish: Wish) -> str:
+    """Return the name under which a receipt has ``wish``."""
+    return f"wish:{wish.key}:{wish.words.text}"
 
 
 def list_answering_attempts(attempts: Sequence[AgentAttempt]) -> Iterator[AgentAttempt]:
@@ -50,9 +58,14 @@ def list_answering_attempts(attempts: Sequence[AgentAttempt]) -> Iterator[AgentA
             yield attempt
 
 
-def list_handed_versions(issue: IssueId, token: Index, state: State) -> tuple[str, ...]:
+def get_receipt(issue: IssueId, token: Index, state: State) -> CommentReceipt:
+    """Return the receipt of the attempt with ``token``, or an empty one."""
     receipts = COMMENT_RECEIPTS.of(state).get(issue, ())
-    return next((receipt.versions for receipt in receipts if receipt.token == token), ())
+    return next((receipt for receipt in receipts if receipt.token == token), CommentReceipt(token, ()))
+
+
+def list_handed_versions(issue: IssueId, token: Index, state: State) -> tuple[str, ...]:
+    return get_receipt(issue, token, state).versions
 
 
 def map_delivered_versions(issue: IssueId, state: State) -> dict[str, list[AgentAttempt]]:

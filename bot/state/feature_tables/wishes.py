@@ -72,7 +72,7 @@ class Wish:
 
 
 WISHES = FeatureTable("wishes", IssueId, tuple[Wish, ...], whole=True, carried=prefer_new_item_row)
-"""The wishes for each plan, oldest first."""
+"""The wishes for each plan, oldest first. A remark on an issue without a pull request is a wish for that issue."""
 
 
 @kind("wish-noted")

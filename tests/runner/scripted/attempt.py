@@ -85,6 +85,9 @@ class ScriptedWorkspace(Workspace):
     async def list_unpublished(self, earlier=()):
         return self.record.unpublished.list_changes({}, earlier, ())
 
+    async def list_kept_paths(self):
+        return ("a.py",) if self.has_unpublished_commit else ()
+
     async def has_changed_since(self, commit):
         return commit != self.commit
 
@@ -129,6 +132,7 @@ class ScriptedAttempt:
             ReportReview: True,
         }
         self.requests = []
+        self.prompts = []
         repository.parts.folder.get_failures_path("coder").parent.mkdir(exist_ok=True)
         bot = SimpleNamespace(call=self.answer, call_with_retry=self.answer, url="")
         repository.parts = replace(repository.parts, bot=bot)
@@ -166,6 +170,7 @@ class ScriptedAttempt:
         return self.answers.get(type(request), {})
 
     async def run_agent(self, job, prompt, progress):
+        self.prompts.append(prompt)
         work, _, rest = self.turns.pop(0).partition(" ")
         kind, _, summary = rest.partition(" ")
         progress.dollars = self.dollars_per_turn

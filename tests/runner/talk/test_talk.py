@@ -19,7 +19,15 @@ from tests.runner.talk.day import OUTSIDER, PLAN, Day
 
 pytestmark = pytest.mark.anyio
 
-MISHAPS = {"stash half", "stash all", "break tests", "loop", "do nothing", "leave a failure"}
+MISHAPS = {
+    "stash half",
+    "stash all",
+    "break tests",
+    "loop",
+    "do nothing",
+    "leave a failure",
+    "be overtaken",
+}
 
 
 def build_story():
@@ -60,7 +68,7 @@ def check_files(day, review):
 
 
 def check_starts(day):
-    """Each repair is for a new remark, unless the agent has had a mishap with the last one."""
+    """Each repair is for a new remark, unless the last one has met with a mishap or was overtaken by another."""
     attempts = {row.token: row for run in AGENT_RUNS.of(day.state).values() for row in run.attempts}
     deeds_by_remark = {}
     for start in day.starts:
@@ -72,6 +80,8 @@ def check_starts(day):
             asks_about_diff = attempt.ending == "asked" and "## The last attempt" in start.prompt
             is_unfinished = start.deed == "reply" and (start.finds_failing_tests or asks_about_diff)
             deed = "leave a failure" if is_unfinished else start.deed
+            if attempt.ending == "stopped":
+                deed = "be overtaken"
             for remark in set(remarks):
                 deeds_by_remark.setdefault(remark, []).append(deed)
     for deeds in deeds_by_remark.values():

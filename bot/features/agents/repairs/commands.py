@@ -54,10 +54,10 @@ from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.attempts import BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
+from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.holds import QuestionAnswer
-from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
@@ -67,11 +67,13 @@ from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     get_repair_state,
     is_persons_pull,
+    is_taken_by_person,
+    list_postponed_requests,
     takes_remarks,
 )
-from bot.state.feature_tables.run_requests import find_script
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.state.feature_tables.wishes import Wish
+from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
@@ -130,6 +132,15 @@ class RepairWaits(Message):
 @kind("repair-stops-merge")
 class RepairStopsMerge(Message):
     """The reply that the repair was recorded, and overrules the earlier request to merge its pull request."""
+
+
+@kind("remark-noted")
+class RemarkNoted(Message):
+    """The reply that a remark goes to the next agent of the issue ``item``, before more of its work is published."""
+
+    item: IssueId
+    is_at_work: bool
+    """Whether an attempt runs, whose work that agent will go on from."""
 
 
 @kind("script-runs-again")
@@ -201,6 +212,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if can_rerun_script(item, state) and not by_agent:
             rerun = rerun_script(item, speaker.provenance.login, state, situation.now)
             return CommandAnswer(_announce_script(item, speaker, state), (rerun,))
+        if _takes_early_remarks(item, state) and not by_agent:
+            return _handle_early_remark(command, item, speaker, situation)
         return CommandAnswer(RepairRefused(item))
     origin = speaker.origin
     is_persons = is_persons_pull(pull, state)
@@ -283,16 +296,51 @@ def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situ
         return CommandAnswer(None)
     if speaker.origin and is_standing_back(situation.known):  # It would be planned twice.
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, "repair"))
-    wish = Wish(
+    answer = admit_wish(plan, _build_wish(instruction, speaker, situation), situation.known)
+    is_on_plan = speaker.origin is not None and speaker.origin.item == plan
+    return replace(answer, message=None) if answer.facts and is_on_plan else answer
+
+
+def _build_wish(instruction: RepairInstruction, speaker: Speaker, situation: Situation) -> Wish:
+    return Wish(
         key=f"{situation.cause}:{speaker.origin.comment if speaker.origin else 0}:{instruction.words.start}",
         by=Actor(speaker.provenance.by, speaker.provenance.login),
         words=instruction.words,
         at=situation.now,
         written=speaker.at,
     )
-    answer = admit_wish(plan, wish, situation.known)
-    is_on_plan = speaker.origin is not None and speaker.origin.item == plan
-    return replace(answer, message=None) if answer.facts and is_on_plan else answer
+
+
+def _takes_early_remarks(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is an open issue without a pull request, on which a runner's agent works or will work."""
+    if not is_open_issue_in_served_repo(item, state) or find_script(item, state) or is_taken_by_person(item, state):
+        return False
+    if any(has_state(pull, ItemState.OPEN, state) for pull in _list_candidate_pulls(item, state)[1:]):
+        return False
+    return item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
+
+
+def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Keep a remark on ``issue`` as a wish: its next agent reads it, and it becomes a repair if it comes too late."""
+    instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
+    if instruction is None:
+        return CommandAnswer(RepairRefused(issue))
+    if speaker.was_answered:  # It was kept before a restore.
+        return CommandAnswer(None)
+    readers = speaker.repository.id if speaker.repository else None
+    reply = RemarkNoted(issue, is_at_work=_is_agent_at_work(issue, situation.known))
+    answer = _end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
+    run = AGENT_RUNS.of(situation.known).get(issue)
+    if speaker.origin and speaker.origin.item == issue and not (run and run.pull):
+        return answer  # The agent reads it in the thread, with any later edit.
+    wish = _build_wish(instruction, speaker, situation)
+    wish = replace(wish, stage=WishStage.ANSWERED, recipients=(issue,), pending=(issue,))
+    return replace(answer, facts=(WishNoted(issue, wish.key, wish), *answer.facts))
+
+
+def _is_agent_at_work(issue: IssueId, state: State) -> bool:
+    run = AGENT_RUNS.of(state).get(issue)
+    return run is not None and run.is_running and not run.is_scripted
 
 
 def admit_request(
@@ -312,17 +360,29 @@ def admit_request(
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue
-    reply = RepairStopsMerge() if _stops_merge(pull, request, state) else None
+    reply: Message | None = RepairStopsMerge() if _stops_merge(pull, request, state) else None
     if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
         return CommandAnswer(reply, count_facts)
+    if issue == pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
+        # No plain comment answers on a person's pull request, so the request does.
+        return CommandAnswer(reply, (*count_facts, QuestionAnswered(pull, QuestionAnswer(login, situation.now))))
+    with_request = situation.with_facts_applied(count_facts).known
+    if _is_agent_at_work(issue, state) and request not in list_postponed_requests(pull, issue, with_request):
+        reply = reply or RemarkNoted(issue, is_at_work=True)
+    answer = _end_waits(issue, reply, situation, login=login, readers=readers)
+    return replace(answer, facts=(*count_facts, *answer.facts))
+
+
+def _end_waits(
+    issue: IssueId, reply: Message | None, situation: Situation, *, login: str, readers: RepoId | None
+) -> CommandAnswer:
+    """End the waits of ``issue``, since ``login`` has said what to do. A wait that stays replaces ``reply``."""
+    state = situation.known
     if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
-        if issue == pull:  # No plain comment answers on a person's pull request, so the request does.
-            return CommandAnswer(reply, (*count_facts, QuestionAnswered(pull, QuestionAnswer(login, situation.now))))
-        return CommandAnswer(RepairWaits(issue), count_facts)
-    lift_facts = lift_holds_for_repair_request(issue, login, state, situation.now)
-    work = build_work_for_readers(state, readers)
-    is_stopped = find_stopped_plan(issue, work) is not None
-    return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, (*count_facts, *lift_facts))
+        return CommandAnswer(RepairWaits(issue))
+    is_stopped = find_stopped_plan(issue, build_work_for_readers(state, readers)) is not None
+    lift_facts = tuple(lift_holds_for_repair_request(issue, login, state, situation.now))
+    return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, lift_facts)
 
 
 def _find_wish(
@@ -386,6 +446,7 @@ def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> It
     item = _find_target_item(command, thread, state)
     if not item:
         return
+    yield from map(make_item_key, find_reachable(item, build_work_for_readers(state, None).find_containing_items))
     for pull in _list_candidate_pulls(item, state):
         yield from list_request_read_keys(item, pull, state)
 
@@ -410,6 +471,11 @@ def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     return add_merge_reminder(TEXTS[audience.language].refused(name=name), pulls, audience)
 
 
+def _render_remark_noted(message: RemarkNoted, audience: Audience) -> str:
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
+    return TEXTS[audience.language].noted(name=name, is_at_work=message.is_at_work)
+
+
 def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].waits(name=name)
@@ -429,6 +495,7 @@ NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_details)
 MESSAGE_RENDERERS = (
     MessageRenderer(RepairRefused, _render_repair_refused),
     MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),
+    MessageRenderer(RemarkNoted, _render_remark_noted),
     MessageRenderer(RepairWaits, _render_repair_waits),
     MessageRenderer(ScriptRunsAgain, lambda _, audience: TEXTS[audience.language].script_runs_again()),
 )

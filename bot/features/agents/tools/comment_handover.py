@@ -16,10 +16,12 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, find_booking
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.comment_receipts import (
     CommentReceipt,
-    list_handed_versions,
+    get_receipt,
     map_delivered_versions,
     name_comment_version,
+    name_wish_version,
 )
+from bot.state.feature_tables.wishes import Wish
 
 MAX_UNANSWERED_CHARS = 30_000
 """Once unanswered comments take this much beside the context's size, further ones are shortened like all others."""
@@ -50,6 +52,11 @@ class CommentHandover:
         if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
             self._offered_comments[id(entry)] = _OfferedComment(entry, name_comment_version(comment, body))
 
+    def offer_wish(self, entry: _Entry, wish: Wish) -> None:
+        """Note that ``entry`` stands for ``wish``."""
+        if self._run:
+            self._offered_comments[id(entry)] = _OfferedComment(entry, name_wish_version(wish))
+
     @contextmanager
     def spare_unanswered(self, report: ContextReport) -> Iterator[None]:
         """Mark the comments that earlier work has not answered, and keep them out of ``report`` while it is cut."""
@@ -77,8 +84,10 @@ class CommentHandover:
             return
         offered_comments = (offered for name in _LIST_NAMES for offered in self._list_offered_comments(report, name))
         versions = {offered.version for offered in offered_comments if not offered.entry.get("cut")}
-        if not versions.issubset(list_handed_versions(self._item, attempt.token, self._state)):
-            receipt = CommentReceipt(attempt.token, tuple(sorted(versions)))
+        shortened = {offered.version for offered in self._offered_comments.values()} - versions
+        earlier = get_receipt(self._item, attempt.token, self._state)
+        if not (versions.issubset(earlier.versions) and shortened.issubset((*earlier.versions, *earlier.shortened))):
+            receipt = CommentReceipt(attempt.token, tuple(sorted(versions)), tuple(sorted(shortened)))
             await calls.submit(f"call:{calls.salt().hex()}", CommentsFetched(self._item, receipt), ())
 
     def _list_offered_comments(self, report: ContextReport, name: _ListName) -> list[_OfferedComment]:

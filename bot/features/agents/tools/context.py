@@ -225,7 +225,10 @@ async def build_context_report(
         result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in sorted(closed)]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
-    result["plan_comments"] = [*list_early_wishes(caller, item), *await collector.list_plan_comments(nearest_plans)]
+    wishes = list_early_wishes(caller, item, handover)
+    own_remarks = [wish for wish in wishes if wish["on"] == issue["item"]]
+    result["plan_comments"] = [wish for wish in wishes if wish not in own_remarks]
+    result["plan_comments"] += await collector.list_plan_comments(nearest_plans)
     blockers = list_blockers(item, other_issues, work)
     result["blockers"] = await collector.describe_blockers(blockers, work)
     result["earlier_work"], collector.left_out["earlier_work"] = await list_earlier_work(
@@ -235,7 +238,7 @@ async def build_context_report(
     result["own_work"] = [entry for entry in own_work if entry not in result["earlier_work"]]
     pull_entries = await collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
-    result["decisions"] = await collector.list_comments(item)
+    result["decisions"] = [*own_remarks, *await collector.list_comments(item)]
     result["notes"] = await collector.list_notes(item)
     session_items = [*dict.fromkeys((item, *list_surrounding_items(item, work)))]
     sessions = await read_sessions(caller, session_items, params.size, collector.left_out)

@@ -162,20 +162,47 @@ def _find_repairing_issue(pull: IssueId, state: State) -> IssueId | None:
     return issue if claim and claim.is_repairing else None
 
 
+def _open_reader(caller: Caller, pull: IssueId) -> FeedbackReader | None:
+    repository = caller.state.repositories.get(pull.repo)
+    if repository is None or repository.installation is None:
+        return None
+    ref = IssueRef(repository.snapshot.name, pull.number)
+    return FeedbackReader(caller.access.github.send, repository.installation, ref, {})
+
+
+async def _fetch_texts(github: FeedbackReader) -> list[Review | Comment]:
+    reviews, line_comments, comments = await asyncio.gather(
+        github.fetch_reviews(), github.fetch_unresolved_line_comments(), github.fetch_comments()
+    )
+    return [*reviews, *line_comments, *comments]
+
+
+async def list_maintainer_texts(caller: Caller, pull: IssueId, reader: IssueId) -> list[Review | Comment]:
+    """List the maintainers' reviews and comments on ``pull`` that ``context`` would give the agent of ``reader``."""
+    github = _open_reader(caller, pull)
+    texts = _drop_texts_for_others(caller, pull, reader, await _fetch_texts(github) if github else [])
+    report = Report()
+    await _list_reviews(report, caller, pull, _PullFeedback(texts=texts), ThreadReader(reader, caller.get_stored_text))
+    return [text for row, text, _ in report.sources if row["origin"] == "maintainer"]
+
+
+def _drop_texts_for_others(
+    caller: Caller, pull: IssueId, reader: IssueId, texts: Sequence[Review | Comment]
+) -> list[Review | Comment]:
+    line_comments = [text for text in texts if isinstance(text, LineComment)]
+    passed_on = list_comments_passed_to_others(caller, pull, reader, line_comments)
+    return [text for text in texts if text not in passed_on]
+
+
 async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
     """Fetch the reviews, comments and failed checks of ``pull`` from GitHub. For a closed one, no checks are
     fetched.
     """
     state = caller.state
-    repository = state.repositories.get(pull.repo)
-    if repository is None or repository.installation is None:
+    if (github := _open_reader(caller, pull)) is None:
         return _PullFeedback()
-    ref = IssueRef(repository.snapshot.name, pull.number)
-    github = FeedbackReader(caller.access.github.send, repository.installation, ref, {})
-    github_pull, reviews, line_comments, comments = await asyncio.gather(
-        github.fetch_pull(), github.fetch_reviews(), github.fetch_unresolved_line_comments(), github.fetch_comments()
-    )
-    feedback = _PullFeedback(github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing)
+    github_pull, texts = await asyncio.gather(github.fetch_pull(), _fetch_texts(github))
+    feedback = _PullFeedback(github_pull, texts=texts, missing=github.missing)
     head = github_pull.head.sha if github_pull and github_pull.head else state.head_commits.get(pull)
     if not head or not state.items[pull].is_open_pull:
         return feedback
@@ -208,8 +235,7 @@ async def _add_pull_to_report(
 ) -> None:
     line_comments = {get_comment_id(text): text for text in feedback.texts if isinstance(text, LineComment)}
     if reader:
-        passed_on = list_comments_passed_to_others(caller, pull, reader, line_comments.values())
-        feedback = replace(feedback, texts=[text for text in feedback.texts if text not in passed_on])
+        feedback = replace(feedback, texts=_drop_texts_for_others(caller, pull, reader, feedback.texts))
     head = feedback.pull.head if feedback.pull else None
     name = str(caller.format_item_name(pull))
     branch = _find_branch_unless_fork(pull, feedback)

@@ -3,6 +3,7 @@
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.repairs.wishes import describe_other_recipients, list_earlier_wishes, read_planner_reply
+from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.text import read_span
@@ -12,14 +13,15 @@ from bot.state.visibility import may_show_code
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
 
 
-def list_early_wishes(caller: Caller, issue: IssueId) -> list[PlanComment]:
-    """List the wishes that belong to the task of ``issue``, the newest first."""
+def list_early_wishes(caller: Caller, issue: IssueId, handover: CommentHandover) -> list[PlanComment]:
+    """List the wishes that belong to the task of ``issue``, the newest first. A remark on it is a wish too."""
     entries = list[PlanComment]()
     for plan, wishes in sorted(WISHES.of(caller.state).items()):
         for wish in reversed(wishes):
             if issue in (*wish.pending, *wish.unbegun) and (words := read_span(wish.words, caller.get_stored_text)):
                 words += describe_other_recipients(wish, issue, caller.state)
                 entry = _describe_wish(caller, plan if plan.repo in caller.sees else issue, wish, words)
+                handover.offer_wish(entry, wish)
                 # Agents obey this list, so it must not have a model's words.
                 earlier = list_preceding_exchange(caller, plan, wish, issue)
                 entries += (entry, *(said for said in earlier if said["origin"] == "maintainer"))

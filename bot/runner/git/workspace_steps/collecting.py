@@ -71,6 +71,12 @@ class CollectingSteps(WorkspaceBase):
             await self._sync_tree_and_record(git)
             return bool(await read_diff(self._clone.git, commit, self.commit))
 
+    async def list_kept_paths(self) -> tuple[str, ...]:
+        """List the files that the unpublished work of earlier attempts changes. It leaves the index as it is."""
+        if not self.has_unpublished_commit:
+            return ()
+        return tuple(await read_diff(self._clone.git, self.start_commit, self.commit))
+
     def get_intent(self, turn: int) -> WorkIntent:
         return self._record.intent if self._record.intent.turn == turn else WorkIntent(turn)
 

@@ -171,18 +171,16 @@ def test_many_issues_share_one_request_and_an_outage_is_a_warning(monkeypatch):
     assert "could not read all" in warning.note
 
 
-def test_words_of_a_refused_repair_and_of_an_approval_are_unanswered_until_an_agent_has_them():
+def test_remarks_that_missed_their_attempt_and_the_words_of_an_approval_are_unanswered_until_an_agent_has_them():
     harness = TalkHarness()
     job, _ = harness.start_agent()
     early = [f"/ecos repair {WORDS}", f"/ecos repair {job.item} Round it."]
     astray = "/ecos repair #999 Not here."
     for text in (astray, f"/ecos repair {job.item}", *early):
         harness.comment_and_settle("anna", harness.issue, text)
-    refusal = harness.list_reply_texts(harness.issue)[-1]
     pull = parse_issue_name(harness.join(job))
     harness.act(acts.Review("tom", pull.repo, pull.number, "Fine, but rename x.", verdict="approved"))
     assert harness.list_unanswered() == ["Fine, but rename x.", astray, *early]
-    assert "has no pull request yet" in refusal
 
     harness.comment("anna", harness.issue, "/ecos repair Why?")
     job, prompt = harness.start_agent()

@@ -35,6 +35,7 @@ from bot.features.agents.runs.service.interruptions import (
 )
 from bot.features.agents.runs.service.jobs.leasing import JobService
 from bot.features.agents.runs.service.known_runners import TIME_TO_CONNECT, RunnerSighting
+from bot.features.agents.runs.service.late_remarks import LATE_REMARK_MESSAGE, has_late_remark
 from bot.features.agents.runs.service.pull_lookups import fetch_pull_branch
 from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.reports import Report, ReportStore
@@ -293,6 +294,9 @@ class RunService:
             staleness = self._stale_work.check_item(caller, booking.item)
             digest = "" if staleness else params.text_digest
             change_stop = await self._starter.issue_changes.find_stop_for_change(caller, booking, digest)
+            is_remarked = bool(digest) and not change_stop and await has_late_remark(caller, new_booking)
+            if is_remarked:
+                change_stop = AgentAttemptEnding.STOPPED, LATE_REMARK_MESSAGE
             # The machine may have slept while GitHub was asked.
             staleness = staleness or self._stale_work.check_item(caller, booking.item)
             booking = find_booking(profile, token, caller.state)
@@ -321,6 +325,7 @@ class RunService:
             seconds_left=seconds_left,
             dollars_left=dollars_left,
             stale=explain_publishing_delay(caller, booking, staleness),
+            has_late_remark=is_remarked,
         )
 
     async def _record_announced_push(self, caller: Caller, issue: IssueId, passed: PassedTests) -> None:

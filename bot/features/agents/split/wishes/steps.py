@@ -12,8 +12,9 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.comment_receipts import list_handed_versions, map_delivered_versions, name_wish_version
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest, find_script
 from bot.state.feature_tables.wishes import Wish, WishStage
 from bot.state.model import State
 from bot.work.wishes import find_pull_for_wish, list_open_issues
@@ -69,11 +70,13 @@ def address_wish(wish: Wish, concerned: Sequence[IssueId], permitted: Container[
 def hand_over(plan: IssueId, before: Wish, wish: Wish, state: State) -> WishAdvanced:
     """Return the step from ``before`` to ``wish``, in which each recipient that has a pull request by now gets it.
 
-    So does an issue whose script has stopped before its pull request.
+    So does an issue whose script has stopped before its pull request. One whose agent has read it needs no repair.
     """
     pending = []
     missed = [*wish.missed]
+    unbegun = [*wish.unbegun]
     handovers = []
+    version = name_wish_version(wish)
     for item in wish.pending:
         if not has_state(item, ItemState.OPEN, state):
             missed.append(item)
@@ -82,10 +85,21 @@ def hand_over(plan: IssueId, before: Wish, wish: Wish, state: State) -> WishAdva
                 handovers.append(Handover(item, item))
             else:
                 pending.append(item)
-        elif item not in wish.unbegun:
+        elif item in wish.unbegun:
+            continue
+        elif version in map_delivered_versions(item, state) and not find_script(item, state):
+            unbegun.append(item)
+        elif _is_in_running_attempt(version, item, state):  # ecos may see its pull request before its end.
+            pending.append(item)
+        else:
             handovers.append(Handover(item, pull))
-    after = replace(wish, pending=tuple(pending), missed=tuple(missed))
+    after = replace(wish, pending=tuple(pending), unbegun=tuple(unbegun), missed=tuple(missed))
     return WishAdvanced(plan, before, after, tuple(handovers))
+
+
+def _is_in_running_attempt(version: str, issue: IssueId, state: State) -> bool:
+    run = AGENT_RUNS.of(state).get(issue)
+    return run is not None and run.is_running and version in list_handed_versions(issue, run.attempts[-1].token, state)
 
 
 def find_stage_after_draft(plan: IssueId, wish: Wish, state: State) -> WishStage:
