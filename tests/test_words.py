@@ -48,6 +48,8 @@ PLACES: dict[str, tuple[str, ...]] = {
         "work/",
     ),
     "finding": (
+        "features/agents/repairs/findings.py",
+        "features/agents/split/wishes/planning.py",
         "features/agents/tools/findings.py",
         "features/oversight/review/",
         "features/pulls/merging/findings/",

@@ -180,6 +180,8 @@ class IssueAtWork:
     task: str
     summary: str
     """What its agents reported of their work."""
+    open_findings: str = ""
+    """The objections of reviewing models and the newly failing tests, which the member may refer to."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -39,6 +39,7 @@ _OPTIONAL_KEYS = (
     "is_manual",
     "passages",
     "issues_at_work",
+    "open_findings",
     "earlier_wishes",
     "names_other_work",
     "heading",

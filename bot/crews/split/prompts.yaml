@@ -186,6 +186,7 @@ planner:
       Put the existing issues that they build on into needs. If a proposal follows too, keep what the wish is not about.
     - reply: your answer to a question, your own question if the wish is unclear, or why nothing must change. Plain text
       in the member's language, at most {reply} characters. A mere question concerns no issue.
+    The wish may refer to open_findings, as in "do what the reviewer says". The agents of concerned get theirs too.
     The wish may answer the last of earlier_wishes. If you only replied to that one, the agents of done issues get both.
     Leave left_out and dependencies empty.
 

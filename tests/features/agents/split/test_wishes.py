@@ -6,16 +6,21 @@ import pytest
 
 from bot.basics.vocabulary import Permission
 from bot.cli.client.ledger import LedgerView
-from bot.crews.port import Finished
+from bot.crews.port import Finished, Step
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.split.by_agent.planning import AgentPlanning
 from bot.features.agents.split.wishes import watcher
 from bot.features.agents.split.wishes.texts import describe_wishes
+from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
 from bot.features.pulls.merging.observed.later_words import is_overruled
 from bot.lab.sandbox import acts
-from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.clients import AgentAttemptEnding
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
+from bot.record.proof import CommitProof, ModelReview, ReviewObjection
+from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context
 from bot.runner_api.runs import MAX_CONTEXT_CHARS
 from bot.state.feature_tables.merges import MergeRequest
@@ -24,13 +29,14 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.visibility import may_readers_know
 from bot.text.hidden_text import QUOTE_MARK
+from bot.work.status import build_work_for_readers
 from bot.work.wishes import map_commits_for_planner
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.record.nouns import build_filled_value
 from tests.replica.harness import parse_issue_name
-from tests.replica.virtual import SimulationSettings
+from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
 WISH = "Weigh everything in kilos"
 NEW_ISSUE = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), WISH, ())
@@ -39,9 +45,9 @@ NEW_ISSUE = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- 
 class WishHarness(JointHarness):
     """A joint run whose first ``done`` issues have joined. Its crew gives the ``answers`` one by one."""
 
-    def __init__(self, repos=(WEB,), done=2, description="Weigh the harvest."):
+    def __init__(self, repos=(WEB,), done=2, description="Weigh the harvest.", **more):
         self.answers, self.briefs = [], []
-        super().__init__(course=SimulationSettings(crew=self._run_crew))
+        super().__init__(course=SimulationSettings(crew=self._run_crew, **more))
         self.names = [self.issue, *map(self.add, repos)]
         self.edit_body("anna", self.plan, description)
         self.settle()
@@ -128,6 +134,44 @@ def test_two_wishes_in_a_row_each_reach_only_the_issues_concerned():
     assert "Obey" not in str(jobs)
     assert [brief.wish.words for brief in world.briefs] == ["Kilos", "Blue"]
     assert world.list_warnings() == []
+
+
+@pytest.mark.parametrize("reads_code", [True, False])
+def test_planner_that_may_read_code_gets_the_newest_summary_and_the_open_objections(reads_code):
+    world = WishHarness(repos=(), done=0, limits=ReplicaLimits(model_reads_code=reads_code))
+    pull = world.join(world.job(), summary="In grams.")
+    world.comment_and_settle("anna", pull, "/ecos repair In pounds.")
+    job = world.job()
+    world.join(job, reports=False)
+    work = runs.PushedWork(
+        branch=job.joint.branch,
+        commit=world.world.store.issues[world.get_item_id(pull)].branch.head,
+        summary="In pounds.",
+        proof=CommitProof(review=ModelReview(PROFILE, findings=(ReviewObjection("Nothing weighs the plums."),))),
+    )
+    world.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=job.pull_request, delivered=work)
+    world.settle()
+
+    world.tell("/ecos repair Do what the reviewer says.", answer(world.issue))
+
+    [issue] = world.briefs[-1].issues_at_work
+    assert issue.summary == ("In pounds." if reads_code else "")
+    assert ("Nothing weighs the plums." in issue.open_findings) == reads_code
+
+
+def test_cost_of_a_plan_includes_what_its_planner_has_really_spent(monkeypatch):
+    async def run(_, job, stepped):
+        await job.book(ModelUsage(calls=1, millis=9_000, micros=900_000))
+        stepped(Step("planner", "{}", ModelUsage(calls=1, millis=2_000, micros=120_000)))
+        return Finished((), DraftAuthorKind.CREW, proposal=answer(reply="It does."))
+
+    world = WishHarness(repos=(), done=0)
+    monkeypatch.setattr(SimulatedProcess, "run", run)
+
+    world.wish()
+
+    usage = sum_plan_usage(world.get_item_id(world.plan), build_work_for_readers(world.state, None))
+    assert (usage.seconds, usage.dollars) == (2, 0.12)
 
 
 def test_issue_at_work_gets_a_repair_afterwards_and_an_unbegun_one_reads_the_wish_with_its_task():

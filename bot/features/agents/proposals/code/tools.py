@@ -155,7 +155,7 @@ class CodeTools:
         state = self._context.state
         plan = self._plan.repo
         seen = [(repo, tuple(texts)) for repo, texts in self.seen_texts.items()]
-        seen += [(issue.id.repo, (issue.summary,)) for issue in brief.issues_at_work]
+        seen += [(issue.id.repo, (issue.summary, issue.open_findings)) for issue in brief.issues_at_work]
         earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
         for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.

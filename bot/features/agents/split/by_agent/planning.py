@@ -13,7 +13,6 @@ from bot.crews.proposal import Proposal
 from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import number_lines, parse_planner_answer
 from bot.crews.strict_json import MalformedJson
-from bot.features.agents.proposals.code.checkouts import name_checkouts
 from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.split.by_agent import material, prompt
@@ -31,6 +30,7 @@ from bot.record.readings import InputFile, ReadingJob, ReadingResult
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
+from bot.work.checkouts import name_checkouts
 from bot.work.wishes import map_commits_for_planner
 
 _CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)

@@ -10,6 +10,7 @@ from bot.features.agents.proposals.flaws import ProposalFlaw, list_flaws
 from bot.features.agents.proposals.names import resolve_item_name
 from bot.features.agents.proposals.text_check import TextChecker
 from bot.features.agents.proposals.verified import VerifiedProposal
+from bot.features.agents.repairs.findings import list_quoted_repos, select_findings, word_as_plain_text
 from bot.features.agents.repairs.wishes import list_earlier_wishes, read_planner_reply
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.wish import prepare_wish_words
@@ -32,7 +33,7 @@ from bot.work.wishes import find_pull_for_wish, list_open_issues
 MAX_EARLIER_WISHES = 3
 MAX_CHARS_PER_TEXT = 1_500
 MAX_CHARS_OF_ISSUES = 30_000
-"""What the tasks and summaries of all issues may take of the planner's prompt."""
+"""What the tasks, summaries and findings of all issues may take of the planner's prompt."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,14 +53,15 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
     issues = list_open_issues(brief.target, state)
     if not issues:
         raise NoDraft(CrewFault.UNGROUNDED)
-    room = min(MAX_CHARS_PER_TEXT, MAX_CHARS_OF_ISSUES // (2 * len(issues)))
+    room = min(MAX_CHARS_PER_TEXT, MAX_CHARS_OF_ISSUES // (3 * len(issues)))
     rows = []
     for issue in issues:
         title, body = await lookups.attribute_title_and_body(issue)
         pull = find_pull_for_wish(issue, state)
         shows_code = may_show_code(state, issue.repo, brief.target.repo)
-        deliveries = list_standing_deliveries(issue, pull, state) if pull and shows_code and brief.reads_code else []
-        summaries = filter(None, (lookups.get_stored_text(delivery.summary) for delivery in deliveries))
+        shown_pull = pull if shows_code and brief.reads_code else None
+        deliveries = list_standing_deliveries(issue, shown_pull, state) if shown_pull else []
+        summaries = filter(None, (lookups.get_stored_text(delivery.summary) for delivery in reversed(deliveries)))
         unfinished = "begun" if issue in AGENT_RUNS.of(state) else "not begun"
         row = IssueAtWork(
             id=issue,
@@ -67,7 +69,8 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
             state="done, in an unmerged pull request" if pull else unfinished,
             title=title.get_readable_text() or "",
             task=truncate_line(body.get_readable_text() or "", room),
-            summary=truncate_line(strip_hidden_text("\n\n".join(summaries)), room),
+            summary=truncate_line(strip_hidden_text(next(summaries, "")), room),
+            open_findings=truncate_line(_describe_findings(issue, shown_pull, audience), room) if shown_pull else "",
         )
         rows.append(row)
     earlier = tuple(
@@ -84,6 +87,18 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
     if instructions.earlier and any(issue.lines for issue in instructions.earlier.issues):
         return replace(brief, wish=instructions)  # The open proposal must keep its lines.
     return replace(brief, wish=instructions, theory=(), omitted=0)
+
+
+def _describe_findings(issue: IssueId, pull: IssueId, audience: Audience) -> str:
+    """Word the findings that a repair for ``issue`` would get, as far as the readers of the plan may see them too."""
+    return "\n\n".join(
+        word_as_plain_text(finding)
+        for finding in select_findings(issue, pull, audience, is_for_whole_pull=False)
+        if all(
+            audience.may_read_code(repo) and may_show_code(audience.state, repo, issue.repo)
+            for repo in list_quoted_repos(finding, pull)
+        )
+    )
 
 
 def check_answer(

@@ -4,7 +4,6 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.proposals.code.checkouts import name_checkouts
 from bot.features.agents.proposals.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_plan_version
 from bot.features.agents.runs.service.issue_text import is_text_trusted
 from bot.record.readings import ReadingCheckout
@@ -16,6 +15,7 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.text.hidden_text import strip_invisible_characters
+from bot.work.checkouts import name_checkouts
 from bot.work.endings import is_dropped
 from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
