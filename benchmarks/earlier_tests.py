@@ -104,4 +104,4 @@ async def _try_again(tester: CommitTester, base: BaseCommit, commit: str, first:
 
 async def _run_suite(tester: CommitTester, base: BaseCommit, commit: str) -> SuiteRun:
     surroundings = await gather_surroundings(tester.parts, REPOSITORY, base.remote, commit, siblings=())
-    return await tester.run_unless_passed(CheckoutTarget("test", "work", commit, base), surroundings)
+    return (await tester.run_unless_known(CheckoutTarget("test", "work", commit, base), surroundings)).run

@@ -1,7 +1,7 @@
 """``whole-path``: a plan goes from ``ecos split`` to its last merge, beside a script that does the same with git.
 
 Agents and tests take almost no time, so what remains is ecos's own. The bot pauses between writes as it does on GitHub.
-Two more cases count what a one-line fix takes, and how well slow agents use three slots.
+More cases count what a one-line fix takes, how often each command runs, and how well slow agents use three slots.
 """
 
 import asyncio
@@ -36,7 +36,10 @@ from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule, read_pins
 from bot.lab.sandbox.model.commits import tip
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftPurpose
+from bot.runner.agents.accepted_tests import replace_accepted_commands
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.system.event_loop import new_event_loop
+from bot.toolchains.project_command import ProjectCommand
 
 LIBRARY = "api"
 APP = "web"
@@ -59,12 +62,17 @@ class Case:
     name: str
     has_planner_and_reviewer: bool = False
     has_pin: bool = False
+    has_proposals: bool = False
 
 
 CASES = (Case("plain"), Case("planner and reviewer", has_planner_and_reviewer=True), Case("pin", has_pin=True))
 SLOTS_CASE = Case("three slots", has_planner_and_reviewer=True)
 FIX_CASE = Case("one-line fix", has_planner_and_reviewer=True)
-CASE_NAMES = tuple(case.name for case in (*CASES, SLOTS_CASE, FIX_CASE))
+REMARK_TITLES = {"remark on documents": f"Fix the typo in {LIBRARY}", "remark on code": f"Greet in Python in {LIBRARY}"}
+"""The issue of each case that counts the runs of commands."""
+CASE_NAMES = (*(case.name for case in (*CASES, SLOTS_CASE, FIX_CASE)), *REMARK_TITLES)
+COUNTED_COMMANDS = {"passing": "pass", "missing": "sys.exit(os.system('absent-site-builder') != 0)"}
+"""The Python code of two proposed commands. The second lets a shell call a program that is not installed."""
 SLOTS = 3
 Measurement = Callable[[Lab, Rows], Coroutine[None, None, None]]
 
@@ -77,6 +85,7 @@ def run(size: Size) -> dict[str, Any]:
         **{case.name: partial(_measure_plan, case, issues) for case in CASES},
         SLOTS_CASE.name: partial(_measure_slots, [(LIBRARY, title) for _, title in issues], size.agent_seconds),
         FIX_CASE.name: _measure_fix,
+        **{name: partial(_count_runs, name, title) for name, title in REMARK_TITLES.items()},
     }
     for name in ((size.case,) if size.case else CASE_NAMES) * size.repetitions:
         with (
@@ -159,6 +168,34 @@ async def _measure_fix(lab: Lab, rows: Rows) -> None:
     rows.add(FIX_CASE.name, measures | _measure_starts(lab))
 
 
+async def _count_runs(name: str, title: str, lab: Lab, rows: Rows) -> None:
+    """Count the runs of each command from the approval of one issue to its merge, with one remark between them."""
+    _prepare_lab(lab, Case(name, has_planner_and_reviewer=True, has_proposals=True))
+    async with lab.runner(**_build_variables(lab)) as runner:
+        await _run_command(lab, "split", title, "--no-plan", "--yes")
+        await lab.until(lambda: _list_delivery_times(runner), runner, glance=GLANCE_SECONDS)
+        await lab.stage.rest()
+        await _run_command(lab, "repair", PLAN, "Say it twice.")
+        await lab.until(lambda: _list_delivery_times(runner)[1:], runner, glance=GLANCE_SECONDS)
+        await lab.stage.rest()
+        await _measure_merge(lab, runner)
+        await lab.stage.rest()
+    _check_result(lab, FIX_CASE, [(LIBRARY, title)])
+    runs = Counter((lab.folder / "runs").read_text("utf-8").split())
+    rows.add(name, {f"{command}_runs": runs[command] for command in COUNTED_COMMANDS})
+
+
+def _propose_counted_commands(lab: Lab) -> None:
+    """Accept commands as proposals, each of which notes its runs."""
+    note = "import os, sys; print(sys.argv[2], file=open(sys.argv[1], 'a'), flush=True)"
+    commands = tuple(
+        ProjectCommand((sys.executable, "-I", "-S", "-c", f"{note}; {code}", str(lab.folder / "runs"), name))
+        for name, code in COUNTED_COMMANDS.items()
+    )
+    steps = RepositorySteps(test=commands)
+    replace_accepted_commands(f"{OWNER}/{LIBRARY}", steps, _build_variables(lab), is_proposal=True)
+
+
 def _prepare_lab(lab: Lab, case: Case, agent_seconds: float = 0) -> None:
     """Add the agent's profile and the pin."""
     lab.person.merges = False
@@ -172,6 +209,9 @@ def _prepare_lab(lab: Lab, case: Case, agent_seconds: float = 0) -> None:
         add_submodule(lab, _get_repo_id(lab, APP), _get_repo_id(lab, LIBRARY))
     file = lab.folder / "config/ecos/profiles.yml"
     file.parent.mkdir(parents=True)
+    if case.has_proposals:
+        del profile["test"]
+        _propose_counted_commands(lab)
     file.write_text(json.dumps(lab.profiles), "utf-8")
 
 

@@ -29,7 +29,15 @@ pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[1]
 ROWS = {
-    "whole-path": {"plain", "planner and reviewer", "pin", "three slots", "one-line fix"},
+    "whole-path": {
+        "plain",
+        "planner and reviewer",
+        "pin",
+        "three slots",
+        "one-line fix",
+        "remark on documents",
+        "remark on code",
+    },
     "everywhere": {"2, no limits", "2, real limits"},
     "look": {"file, 2", "text, 2", "copy, 2", "script, 2"},
     "ingest": {"door", "river"},
@@ -113,8 +121,8 @@ def add_uv_to_path() -> dict[str, str]:
     return os.environ | {"PATH": os.pathsep.join(folders)}
 
 
-def measured(name: str, folder: Path) -> dict[str, Any]:
-    command = [sys.executable, "-m", "benchmarks", name, "--json", "--tiny", "--folder", str(folder)]
+def measured(name: str, folder: Path, *options: str) -> dict[str, Any]:
+    command = [sys.executable, "-m", "benchmarks", name, "--json", "--tiny", "--folder", str(folder), *options]
     told = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False, env=add_uv_to_path())
     assert told.returncode == 0, told.stderr
     report: dict[str, Any] = json.loads(told.stdout)
@@ -132,6 +140,15 @@ def test_benchmark_prints_json_report_with_expected_rows(name: str, tmp_path: Pa
     figures = [figure for row in report["ecos"].values() for figure in row.values()]
     assert all(figure["min"] <= figure["median"] <= figure["max"] for figure in figures)
     assert list(tmp_path.iterdir()) == [], "a ledger was left behind"
+
+
+@pytest.mark.parametrize("case", [pytest.param("remark on documents", marks=pytest.mark.long), "remark on code"])
+def test_issue_with_a_remark_runs_a_passing_command_three_times_and_one_without_its_program_once(
+    case: str, tmp_path: Path
+) -> None:
+    runs = measured("whole-path", tmp_path, "--case", case)["ecos"][case]
+
+    assert (runs["passing_runs"]["max"], runs["missing_runs"]["max"]) == (3, 1)
 
 
 @pytest.mark.parametrize("name", SIZES)

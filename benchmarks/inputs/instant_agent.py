@@ -19,7 +19,9 @@ def answer_prompt(prompt: str) -> str:
     answer_file = re.search(r"ecos-answer[-\w]*\.json", prompt)
     if answer_file is None:
         number = os.environ["ECOS_ITEM"].partition("#")[2]
-        Path(f"issue-{number}.txt").write_text("Done.\n", "utf-8")
+        suffix = "py" if "in Python" in prompt else "txt"
+        with Path(f"issue-{number}.{suffix}").open("a", encoding="utf-8") as work:
+            print("# Done.", file=work)
         return "author"
     answer: object
     if prompt.startswith("# Review the plan"):

@@ -47,6 +47,8 @@ class Finding:
     """Whether the work that lacks a test is a copy, which equals its source."""
     lacks_library: bool = False
     """Whether one of the commands that it names cannot see an unmerged library."""
+    missing_programs: tuple[str, ...] = ()
+    """The programs for whose lack commands have checked nothing."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     objections: tuple[ReviewObjection, ...] = ()
     agent_words: str = ""

@@ -18,6 +18,7 @@ from bot.record.proof import (
 from bot.text.criteria import is_shared_criterion
 
 _KNOWN_OUTCOMES = (EarlierTestsOutcome.NOT_NEEDED, EarlierTestsOutcome.PASS, EarlierTestsOutcome.FAIL)
+_KINDS_OF_MISSING_PROGRAMS = (FindingKind.UNCHECKED_COMMANDS, FindingKind.DOCUMENTS_HOLD, FindingKind.IDLE_COMMANDS)
 
 
 def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commits: bool = False) -> list[Finding]:
@@ -46,6 +47,7 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
     if copies and copies[-1]:  # Each copy is made from the base, and replaces the earlier ones.
         findings.append(Finding(FindingKind.LOCAL_CHANGES_LOST, names=copies[-1]))
     findings += _list_comparison_findings(commits)
+    findings = _name_missing_programs(findings, commits)
     findings += _list_completion_findings(commits)
     findings += _list_review_findings(commits)
     if unpublished := get_unpublished_changes(commits):
@@ -125,6 +127,15 @@ def _is_needless_for_documents(finding: Finding, commits: Sequence[JudgedCommit]
     if finding.kind is FindingKind.UNCHECKED_COMMANDS:
         return commits[-1].comparison.has_only_unproven_gaps
     return finding.kind in (FindingKind.NO_TEST_COMMAND, FindingKind.HAD_NO_TEST)
+
+
+def _name_missing_programs(findings: Sequence[Finding], commits: Sequence[JudgedCommit]) -> list[Finding]:
+    """Return ``findings`` with the missing programs in the first one that their lack explains."""
+    explained = next((finding for finding in findings if finding.kind in _KINDS_OF_MISSING_PROGRAMS), None)
+    return [
+        replace(finding, missing_programs=commits[-1].comparison.missing_programs) if finding is explained else finding
+        for finding in findings
+    ]
 
 
 def _list_file_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:

@@ -121,12 +121,17 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
         branch=test.branch,
         detail=detail,
         log=test.log,
+        programs=_format_programs(test),
     )
     if not (test.uncovered_folders and test.can_be_compared):
         return sentence
     folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
     folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
     return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
+
+
+def _format_programs(test: BaseTest) -> str:
+    return ", ".join(f"`{program}`" for program in test.missing_programs)
 
 
 def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) -> str:
@@ -139,7 +144,9 @@ def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) 
 def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a default branch has ended. Of mere advice, say only where to read it."""
     if test.has_problem and not test.stops_work:
-        return _render("base_advice", language, repository=test.repository, log=test.log)
+        return _render(
+            "base_advice", language, repository=test.repository, log=test.log, programs=_format_programs(test)
+        )
     return describe_base_test(test, language)
 
 
@@ -155,6 +162,7 @@ def describe_command_outcome(result: CommandResult, language: Language = Languag
         is_set_up=result.is_set_up,
         passed=str(result.passed_count),
         failed=str(result.failed_count),
+        program=result.missing_program,
     )
 
 

@@ -108,6 +108,8 @@ class BaseComparison:
     """Whether each unchecked command is a proposal that has never worked."""
     lacks_library: bool = False
     """Whether one of the idle commands cannot see an unmerged library."""
+    missing_programs: tuple[str, ...] = ()
+    """The programs for whose lack commands fail."""
 
 
 class FileFault(StrEnum):

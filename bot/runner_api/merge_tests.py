@@ -63,6 +63,8 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     """Whether the repository is known to have a test command. Otherwise the job is only about its files."""
     script_task: str | None = None
     """The text of its issue, if it has only the result of the profile's script, which a moved base may outdate."""
+    is_asked: bool = False
+    """Whether a person has asked for the test itself, so that no remembered result will do."""
 
 
 class ReportedFiles(Struct, frozen=True):

@@ -207,6 +207,8 @@ class CommandResult:
     """The names of the first few failed tests or type errors."""
     is_idle: bool = False
     """Whether its failure is a mere note, since tests or a build check the work."""
+    missing_program: str = ""
+    """The program that it has not found."""
 
     @property
     def fails_as_a_whole(self) -> bool:
@@ -237,6 +239,8 @@ class BaseTest:
     """Whether nothing can be compared, but no work waits, since all that fails is a proposal that never worked."""
     tests_of_other_clone: tuple[str, ...] = ()
     """The files of tests that have an absolute path through a folder with the repository's name."""
+    missing_programs: tuple[str, ...] = ()
+    """The programs for whose lack commands fail."""
 
     @property
     def unchecked_commands(self) -> list[CommandResult]:

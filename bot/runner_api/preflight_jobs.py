@@ -25,6 +25,8 @@ class MachineCheckInput:
     are_connected: bool = False
     scripts: tuple[str, ...] = ()
     """The scripts that the work names. They need not run yet."""
+    is_asked: bool = False
+    """Whether a person has asked for the checks themselves, as with ``ecos doctor``, and not for an approval."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +35,8 @@ class BaseState:
 
     test: BaseTest
     conditions: str
+    is_asked: bool = False
+    """Whether a person has asked for the test itself, so that no remembered result will do."""
 
 
 @dataclass(frozen=True, slots=True)

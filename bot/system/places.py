@@ -27,6 +27,7 @@ USER_VARIABLES = (
     ),
 )
 """The environment variables that programs need in order to find the user's tools and settings."""
+_WINDOWS_SUFFIXES = (".exe", ".com", ".cmd", ".bat")
 _CMD_SPECIAL_CHARACTERS = re.compile(r'[&|<>^%!"\r\n]')
 
 
@@ -50,10 +51,17 @@ def find_command(name: str, folders: Sequence[str]) -> str | None:
     if is_powershell_script(name):
         scripts = (Path(folder.strip('"'), name) for folder in (*folders, ""))
         return next((str(path) for path in scripts if path.is_absolute() and os.access(path, os.R_OK)), None)
-    suffixes = (".exe", ".com", ".cmd", ".bat") if WINDOWS else ()
-    endings = ("",) if not WINDOWS or name.lower().endswith(suffixes) else suffixes
+    endings = ("",) if not WINDOWS or name.lower().endswith(_WINDOWS_SUFFIXES) else _WINDOWS_SUFFIXES
     paths = (Path(folder.strip('"'), name + ending) for folder in (*folders, "") for ending in endings)
     return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
+
+
+def list_programs(folder: Path) -> list[str]:
+    """List the paths of the programs and PowerShell's scripts in ``folder``, sorted. Raises OSError."""
+    with os.scandir(folder) as entries:
+        if WINDOWS:
+            return sorted(row.path for row in entries if row.name.lower().endswith((*_WINDOWS_SUFFIXES, ".ps1")))
+        return sorted(row.path for row in entries if not row.is_dir() and os.access(row.path, os.X_OK))
 
 
 def is_powershell_script(name: str) -> bool:

@@ -300,3 +300,16 @@ def test_copy_is_said_to_equal_its_source_only_until_somebody_adds_a_commit(has_
     findings = list_commit_findings([copy], has_untested_commits=has_untested_commits)
 
     assert ("equals the approved version" in str(word_verdict(findings, Language.ENGLISH))) == is_said
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize(("site", "is_about_documents"), [("", False), ("unproven", True), ("lint", False)])
+def test_verdict_names_a_missing_program_once(language, site, is_about_documents):
+    run = build_run(test="+a", site=f"! missing {site}")
+    comparison = Judgement(run, compare_runs(run, run)).summarize_for_review(run)
+    pushed = commit()
+    pushed = replace(pushed, proof=replace(pushed.proof, comparison=comparison))
+
+    verdict = word_verdict(list_commit_findings([only_documents(pushed) if is_about_documents else pushed]), language)
+
+    assert " ".join(reason.words for reason in verdict.reasons).count("`hugo`") == 1

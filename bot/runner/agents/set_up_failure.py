@@ -3,6 +3,7 @@
 import re
 from dataclasses import dataclass
 
+from bot.toolchains.missing_programs import explain_missing_program
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.refusals import explain_refusal
 from bot.toolchains.sources import NAMESAKE_WARNING
@@ -30,6 +31,8 @@ class SetUpFailure:
     """The git dependency that the set-up had no access to, if that is the cause."""
     printed: str = ""
     """The ``output`` without the runner's own lines."""
+    missing_program: str = ""
+    """The program that the command has not found, if that is the cause."""
 
     @property
     def is_for_namesake(self) -> bool:
@@ -47,4 +50,4 @@ class SetUpFailure:
             return f", since {refusal}"
         if _LONG_PATH_PATTERN.search(self.output):
             return ", since a path is too long: turn on LongPathsEnabled in Windows"
-        return ""
+        return explain_missing_program(self.missing_program)

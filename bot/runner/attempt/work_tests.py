@@ -1,5 +1,7 @@
 """Sets the workspace of an attempt up, and tests the commit that would publish its work."""
 
+import asyncio
+import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -8,6 +10,7 @@ from bot.basics.vocabulary import Language
 from bot.findings.wording import word_file_faults
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
+from bot.runner.agents.installed_programs import is_installed_in
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -22,7 +25,13 @@ from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.runner.testing.baselines import Baseline, prepare_base_before_plan, recall_base, run_suite_on_base
+from bot.runner.testing.baselines import (
+    Baseline,
+    prepare_base,
+    prepare_base_before_plan,
+    recall_base,
+    try_proposals_on_base,
+)
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import NewFailure, compare_runs, makes_work_wait
 from bot.runner.testing.earlier_tests.runs import ExtraRuns
@@ -146,6 +155,8 @@ class WorkTester:
         if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
             return PassedWork(surroundings)
         target = self._build_target(workspace, commit)
+        if not profile.tests_first:
+            await try_proposals_on_base(self._commit_tester, target.base)
         judgement = await CommitJudge(
             self._commit_tester,
             target,
@@ -169,7 +180,9 @@ class WorkTester:
         await self._claim.ensure_still_valid()
         if failure := run.set_up_failure:
             return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
-        if await self._may_need_workspace(judgement, target) and (result := await self._test_in_workspace(extra_runs)):
+        if await self._may_need_workspace(judgement, extra_runs) and (
+            result := await self._test_in_workspace(extra_runs)
+        ):
             return result
         new_failures = judgement.comparison.new_failures
         if judgement.is_acceptable:
@@ -201,17 +214,24 @@ class WorkTester:
 
     async def _recall_start(self, workspace: Workspace, tip: CheckoutTarget | None) -> SuiteRun | None:
         """Return the last known result of the branch's ``tip``, or else that of the base."""
-        known = await self._commit_tester.recall(tip, None) if tip else None
+        known = await self._commit_tester.open_memory(tip).recall_last() if tip else None
         return known.run if known else await recall_base(self._commit_tester, self._blame.get_base(workspace))
 
-    async def _may_need_workspace(self, judgement: Judgement, target: CheckoutTarget) -> bool:
-        """Return whether nothing passes in a fresh checkout, and that is not the work's doing."""
-        if any(command.checks_something for command in judgement.run.commands):
+    async def _may_need_workspace(self, judgement: Judgement, extra_runs: ExtraRuns) -> bool:
+        """Return whether a fresh checkout passes nothing through no fault of the work, and the workspace may help."""
+        run = judgement.run
+        if any(command.checks_something for command in run.commands):
             return False
+        if run.is_settled and not run.lacks_links:
+            programs = [command.missing_program for command in run.commands if command.missing_program]
+            is_in_workspace = partial(is_installed_in, extra_runs.workspace.path)
+            if not await asyncio.to_thread(any, map(is_in_workspace, programs)):
+                return False
         if not self._parts.profile.tests_first:
             return not judgement.comparison.new_failures
-        base_run = await run_suite_on_base(self._parts, target.base, self._commit_tester.log, with_tests=True)
-        return not any(command.checks_something for command in base_run.commands)
+        now = time.time()
+        baseline = await prepare_base(self._parts, extra_runs.target.base, self._commit_tester.log)
+        return not any(command.checks_something for command in (await baseline.run(not_before=now)).commands)
 
     async def _test_in_workspace(self, extra_runs: ExtraRuns) -> PassedWork | AttemptResult | None:
         """Test the work where the agent did it, since the tests may need what it installed, or ignored files.

@@ -9,6 +9,7 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
+from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -37,6 +38,8 @@ class _WatchedBase:
     """The bot's count of the repository's faults at the last try, so that each wait that ends leads to one try."""
     fetched: float = -inf
     """The monotonic time of the last fetch, in seconds."""
+    programs: str = ""
+    """The digest of the programs that were installed at the last look."""
 
 
 class BaseBranchWatcher:
@@ -88,8 +91,9 @@ class BaseBranchWatcher:
             self._parts.report(RunnerEvent(event="notice", detail=self._parts.gather_secrets().mask(detail)))
 
     async def _retry_base_if_due(self, repository: runs.WaitingRepository) -> bool:
-        """Test the repository's base if that is due, or if its commit or the profile is new. Return whether
-        its wait has ended.
+        """Test the repository's base if that is due, or if its commit, the profile or a program is new.
+
+        Return whether its wait has ended.
         """
         name = repository.name
         profile = self._parts.profile
@@ -108,11 +112,14 @@ class BaseBranchWatcher:
         # The default branch may have another name by now.
         remote = await self._fetch_remote(name) if is_due else watched.base.remote
         base = await self._fetch_newest_base(replace(watched.base, remote=remote))
-        if base == watched.base and not is_due:
+        programs = await asyncio.to_thread(digest_installed_programs, self._parts.environment)
+        watched.programs = watched.programs or programs
+        if base == watched.base and programs == watched.programs and not is_due:
             return False
         has_recovered = await self._test_base_and_report(base)
         self._reported_as_untried.discard(name)
         watched.base = base
+        watched.programs = programs
         watched.faults = repository.faults
         return has_recovered
 
@@ -135,16 +142,16 @@ class BaseBranchWatcher:
         with_tests = not (parts.profile.tests_first or base.with_stand_ins)
         run = await run_suite_on_base(parts, base, log, with_tests=with_tests)
         stage: Literal["setup-failed", "base-failed"] | None = None
+        remedy = f"`ecos run tests {name} --ask-agent` lets the agent find commands that work."
+        if run.missing_programs:
+            remedy = f"Install {', '.join(f'`{program}`' for program in run.missing_programs)}."
         if makes_work_wait(run):
             stage = "setup-failed" if run.set_up_failure else "base-failed"
-            detail = (
-                f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. "
-                f"`ecos run tests {name} --ask-agent` lets the agent find commands that work. The output is in {log}"
-            )
+            detail = f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. {remedy} The output is in {log}"
         elif not run.can_be_compared:
             detail = (
                 f"{name} no longer waits, but its proposed commands do not work on {base.branch}, so work on code "
-                f"is not checked. `ecos run tests {name} --ask-agent` lets the agent find commands that work."
+                f"is not checked. {remedy}"
             )
         elif not with_tests:
             detail = f"{name} no longer waits: its set-up works on {base.branch}."

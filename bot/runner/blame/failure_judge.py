@@ -100,10 +100,8 @@ class FailureJudge:
         base = self.get_base(workspace)
         if base_run.set_up_failure:
             return _blame_set_up(base, base_run.set_up_failure)
-        detail = (
-            f"{explain_failed_run(base_run)} on {base.branch} too, and names no test to compare, "
-            "so this uses up no attempt"
-        )
+        cause = "" if base_run.failed_commands[0].missing_program else ", and names no test to compare"
+        detail = f"{explain_failed_run(base_run)} on {base.branch} too{cause}, so this uses up no attempt"
         return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
 
     def get_base(self, workspace: Workspace) -> BaseCommit:

@@ -1,6 +1,7 @@
 """Runs one command of a set-up, and describes its failure."""
 
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.installed_programs import find_missing_program
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.surroundings import Surroundings
 from bot.toolchains.project_command import ProjectCommand
@@ -21,4 +22,5 @@ async def run_set_up_command(
         is_link=command.words in job.link.commands,
         has_stand_ins=bool(job.link.commands),
         unreadable=surroundings.find_unreadable_dependency(ending.output),
+        missing_program=find_missing_program(job, ending.printed) if ending.kind == "crashed" else "",
     )

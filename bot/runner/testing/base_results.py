@@ -1,12 +1,15 @@
 """Runs a profile's commands on a default branch, and describes the result for a preflight."""
 
+import asyncio
 import time
 from dataclasses import replace
 from hashlib import sha256
+from typing import Literal
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.command_lines import format_whole_command
+from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -15,6 +18,7 @@ from bot.runner.git.tree_entries import inspect_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.comparison import makes_work_wait
+from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult
@@ -41,24 +45,35 @@ def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
     return has_tests or bool(profile.setup_commands_for(repository))
 
 
-def digest_conditions(profile: AgentLaunchProfile, repository: str, commit: str) -> str:
-    """Return a digest that changes with ``commit`` and with ``profile``, but not with other repositories' commands."""
+async def digest_conditions(parts: RunnerParts, repository: str, commit: str) -> str:
+    """Return a digest of ``commit``, the profile and the installed programs, without other repositories' commands."""
+    profile = parts.profile
     accepted = profile.accepted.get(repository.casefold())
-    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None)
+    programs = await asyncio.to_thread(digest_installed_programs, parts.environment)
+    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), programs
     return sha256(ascii(conditions).encode()).hexdigest()
 
 
-async def run_base_test(parts: RunnerParts, base: BaseCommit, max_age_seconds: float = 0) -> BaseTest:
-    """Test ``base`` as the runner does, which then knows the result too. Raises Outage and OSError."""
-    not_before = time.time() - max_age_seconds
+async def run_base_test(
+    parts: RunnerParts, base: BaseCommit, reuses: Literal["none", "settled", "any"] = "none"
+) -> BaseTest:
+    """Test ``base`` as the runner does, which then knows the result too. Raises Outage and OSError.
+
+    ``reuses`` says which recent result will do. One is settled if all that fails in it lacks a program.
+    """
+    now = time.time()
     profile = parts.profile
     log = parts.folder.get_base_branch_files(base.repository).log
     test = BaseTest(profile.name, base.repository, base.branch, log=str(log))
     secrets = parts.gather_secrets()
     try:
         quiet_parts = replace(parts, report=lambda _: None)
-        baseline = await prepare_base(quiet_parts, base, log, with_tests=not profile.tests_first)
-        run = await baseline.run(not_before)
+        baseline = await prepare_base(
+            quiet_parts, base, log, with_tests=not profile.tests_first, is_asked=reuses == "none"
+        )
+        known = await baseline.tester.recall(baseline.target, baseline.surroundings)
+        is_reused = known and (reuses == "any" or known.run.is_settled)
+        run = await baseline.run(not_before=now - RESULT_LIFETIME_SECONDS if is_reused else now)
     except CannotStart as error:
         return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
     git = parts.workspaces.get_clone(base.remote).git
@@ -106,6 +121,7 @@ def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfil
         test,
         commands=(*set_up, *tests),
         can_be_compared=run.can_be_compared,
+        missing_programs=run.missing_programs,
         fails_only_proposals=not (run.can_be_compared or makes_work_wait(run)),
     )
     if run.has_passed:
@@ -124,6 +140,7 @@ def _describe_set_up(
         _describe_unrun(failure.command, secrets, is_set_up=True),
         outcome=CommandOutcome.SET_UP_FAILS,
         output=_format_output(failure.output, failure.detail, secrets),
+        missing_program=failure.missing_program,
     )
     if failure.command not in commands:  # A link has added or changed it.
         return [*results, failed]
@@ -137,6 +154,7 @@ def _describe_run(run: CommandRun, secrets: SecretScanner, *, is_idle: bool) -> 
         _describe_unrun(run.command, secrets, is_set_up=run.is_set_up),
         passed_count=run.report.passed_count,
         is_idle=is_idle,
+        missing_program=run.missing_program,
     )
     if run.has_passed and run.checks_something:
         return replace(result, outcome=CommandOutcome.PASSES)

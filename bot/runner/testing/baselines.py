@@ -11,12 +11,11 @@ from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS, SettledFailures
 from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.second_try import fails_as_before
 from bot.toolchains.new_projects import is_for_new_project
 from bot.toolchains.toolchain import ProjectFiles
-
-RESULT_LIFETIME_SECONDS = 12 * 3600
-"""How long the result of a base excuses a push. The machine and the dependencies change without a commit."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,23 +30,37 @@ class Baseline:
     surroundings: Surroundings
     description: str
     """The words for the log that say what this commit is."""
+    has_former_siblings: bool = False
+    """Whether it is to show what the siblings have broken since, so that it shares no failure with another base."""
 
     async def run(self, not_before: float) -> SuiteRun:
-        """Return the result of a run that began at ``not_before`` or later. Each failure in it has happened twice."""
+        """Return the result of a run that began at ``not_before`` or later.
+
+        Each failure in it has happened twice, unless a program is missing.
+        """
         tester = self.tester
-        clone = tester.parts.workspaces.get_clone(self.target.base.remote)
+        target = self.target
+        memory = tester.open_memory(target)
+        clone = tester.parts.workspaces.get_clone(target.base.remote)
         # Whoever comes second waits here, and then finds the result.
-        async with tester.parts.workspaces.git.take_lock(clone.folder / f"{self.target.name}-result.lock"):
-            known = await tester.recall(self.target, self.surroundings)
-            if known and known.is_newer_than(not_before):
+        async with tester.parts.workspaces.git.take_lock(clone.folder / f"{target.name}-result.lock"):
+            known = await tester.recall(target, self.surroundings)
+            if known and known.is_confirmed and known.is_newer_than(not_before):
                 add_to_log(tester.log, f"=== {self.description}: the result is known")
                 return known.run
             add_to_log(tester.log, f"=== {self.description}")
-            started_at = time.time()
-            run = await tester.run(self.target, self.surroundings)
-            if not run.has_passed:
-                run = await tester.try_again(self.target, self.surroundings, run)
-            await tester.remember(self.target, self.surroundings, run, started_at)
+            earlier = await memory.recall(self.surroundings)
+            start = await memory.note_start()
+            settled = SettledFailures()
+            if not self.has_former_siblings:
+                settled = await tester.recall_settled_failures(target, self.surroundings)
+            run = await tester.run(target, self.surroundings, settled.failures)
+            if not (earlier and fails_as_before(earlier.run, run)):
+                run = await tester.try_again(target, self.surroundings, run)
+            await memory.remember(self.surroundings, run, start)
+            # A failure that was only taken over must not seem to have just happened.
+            if target.commit == target.base.commit and not (settled.failures or self.has_former_siblings):
+                await memory.remember_base(run, start)
             return run
 
     async def run_for_work(self, work_files: ProjectFiles, not_before: float) -> SuiteRun:
@@ -74,6 +87,7 @@ async def prepare_base(
     *,
     with_tests: bool = True,
     siblings: Sequence[Sibling] | None = None,
+    is_asked: bool = False,
 ) -> Baseline:
     """Gather the surroundings in which ``base`` is tested. Without ``siblings``, fetch the newest. Raises Outage."""
     if siblings is None:
@@ -82,7 +96,8 @@ async def prepare_base(
     surroundings = await gather_surroundings(
         parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins
     )
-    tester = CommitTester(parts, parts.folder.get_base_branch_files(base.repository), log, with_tests=with_tests)
+    files = parts.folder.get_base_branch_files(base.repository)
+    tester = CommitTester(parts, files, log, with_tests=with_tests, is_asked=is_asked)
     description = f"{base.branch} at {base.commit[:12]}, without the agent's changes"
     return Baseline(tester, _build_target(base), surroundings, description)
 
@@ -108,20 +123,34 @@ async def prepare_base_before_plan(
 
     newest = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(base.issues, only_merged=True)
     baseline = await prepare_base(parts, base, log, siblings=[await go_back(sibling) for sibling in newest])
-    return replace(baseline, description=f"{base.branch} once more, with its siblings as they were before the plan")
+    description = f"{base.branch} once more, with its siblings as they were before the plan"
+    return replace(baseline, description=description, has_former_siblings=True)
 
 
 async def run_suite_on_base(parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool) -> SuiteRun:
     """Run the set-up on ``base`` now, and the tests if ``with_tests``. Raises Outage, OSError and CannotStart."""
     now = time.time()
-    baseline = await prepare_base(parts, base, log, with_tests=with_tests)
+    baseline = await prepare_base(parts, base, log, with_tests=with_tests, is_asked=True)
     return await baseline.run(not_before=now)
 
 
 async def recall_base(tester: CommitTester, base: BaseCommit) -> SuiteRun | None:
     """Return the last result of ``base`` with any siblings, if it is recent. It may inform, but must not decide."""
-    known = await tester.recall(_build_target(base), None)
-    return known.run if known and known.is_newer_than(time.time() - RESULT_LIFETIME_SECONDS) else None
+    known = await tester.open_memory(_build_target(base)).recall_last()
+    return known.run if known and known.is_recent else None
+
+
+async def try_proposals_on_base(tester: CommitTester, base: BaseCommit) -> None:
+    """Test ``base`` if a proposal has never worked and no recent base shows why, since that may spare the work its run.
+
+    Raises Outage, OSError and CannotStart.
+    """
+    profile = tester.parts.profile
+    commands = (*profile.setup_commands_for(base.repository), *profile.test_commands_for(base.repository))
+    has_proposals = any(profile.is_unproven(base.repository, command) for command in commands)
+    if has_proposals and not await tester.open_memory(_build_target(base)).recall_last_base():
+        baseline = await prepare_base(tester.parts, base, tester.log)
+        await baseline.run(not_before=time.time() - RESULT_LIFETIME_SECONDS)
 
 
 def _build_target(base: BaseCommit) -> CheckoutTarget:

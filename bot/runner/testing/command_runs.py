@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.runner.agents.installed_programs import find_missing_program, name_missing_program
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
@@ -16,6 +17,7 @@ from bot.runner.git.tree_entries import inspect_files
 from bot.runner.testing.results import CommandRun
 from bot.toolchains.later_steps import has_later_steps
 from bot.toolchains.lint_commands import checks_imports_elsewhere, is_lint_command
+from bot.toolchains.missing_programs import explain_missing_program
 from bot.toolchains.new_projects import may_need_work
 from bot.toolchains.numbered_tests import identify_numbered_tests
 from bot.toolchains.project_command import ProjectCommand
@@ -32,7 +34,8 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     except CannotStart as error:
         if not is_unproven:
             raise
-        return replace(run, detail="the test command cannot start", output=job.secrets.mask(str(error)))
+        run = replace(run, detail="the test command cannot start", output=job.secrets.mask(str(error)))
+        return _add_missing_program(run, name_missing_program(job, error))
     run = replace(
         run,
         has_passed=ended.ending.kind == "exited",
@@ -43,7 +46,13 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     )
     if run.names_its_failures:
         return replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
+    if ended.ending.kind == "crashed" and not run.report.failing:
+        return _add_missing_program(run, find_missing_program(job, run.output))
     return run
+
+
+def _add_missing_program(run: CommandRun, program: str) -> CommandRun:
+    return replace(run, missing_program=program, detail=run.detail + explain_missing_program(program))
 
 
 async def record_proven_commands(

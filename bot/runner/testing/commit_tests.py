@@ -1,7 +1,5 @@
 """Runs a profile's set-up and tests in a fresh checkout of a commit."""
 
-import asyncio
-import time
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
@@ -16,11 +14,12 @@ from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.command_runs import inspect_runs, record_proven_commands, run_command
-from bot.runner.testing.memory import RememberedRun, ResultFile
+from bot.runner.testing.memory import RememberedRun, ResultMemory, SettledFailures
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import take_run_lock
 from bot.runner.testing.second_try import combine_tries, select_commands_to_repeat
 from bot.runner.testing.set_up import run_set_up
+from bot.runner.testing.wording import explain_settled_failure
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.table import build_cacheless_variables
 
@@ -40,51 +39,67 @@ class CommitTester:
     skipped_set_up: tuple[ProjectCommand, ...] = ()
     with_caches: bool = True
     """False to make the installers download their packages again."""
+    is_asked: bool = False
+    """Whether each command must run whatever is known, as for a person who asks."""
 
-    async def run_unless_passed(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
-        """Run set-up and tests on ``target``, unless they have passed on the same files, base and siblings."""
-        known = await self.recall(target, surroundings)
-        if known and known.run.has_passed:
-            add_to_log(self.log, f"=== the files of {target.commit[:12]} have passed already")
-            return known.run
+    def open_memory(self, target: CheckoutTarget) -> ResultMemory:
+        profile = self.parts.profile
+        repository = target.base.repository
+        set_up = profile.setup_commands_for(repository), self.skipped_set_up, profile.link_commands_for(repository)
+        return ResultMemory(self.parts, target, (set_up, self._list_test_commands(target)))
+
+    async def recall(self, target: CheckoutTarget, surroundings: Surroundings) -> RememberedRun | None:
+        """Return the remembered result that can take the place of a run."""
+        return None if self.is_asked else await self.open_memory(target).recall(surroundings)
+
+    async def recall_settled_failures(self, target: CheckoutTarget, surroundings: Surroundings) -> SettledFailures:
+        if self.is_asked:
+            return SettledFailures()
+        return await self.open_memory(target).recall_settled_failures(surroundings)
+
+    async def run_unless_known(self, target: CheckoutTarget, surroundings: Surroundings) -> RememberedRun:
+        """Run set-up and tests on ``target`` once, unless a remembered result holds."""
+        if known := await self.recall(target, surroundings):
+            outcome = "passed" if known.run.has_passed else "been tested"
+            add_to_log(self.log, f"=== the files of {target.commit[:12]} have {outcome} already")
+            return known
         add_to_log(self.log, f"=== a fresh checkout of {target.commit[:12]}")
-        started_at = time.time()
-        run = await self.run(target, surroundings)
-        if run.has_passed:
-            await self.remember(target, surroundings, run, started_at)
-        return run
+        memory = self.open_memory(target)
+        start = await memory.note_start()
+        settled = await self.recall_settled_failures(target, surroundings)
+        run = await self.run(target, surroundings, settled.failures)
+        await memory.remember(surroundings, run, start, is_confirmed=run.is_settled)
+        return RememberedRun(run, start, target.commit, is_confirmed=run.is_settled)
 
-    async def run(self, target: CheckoutTarget, surroundings: Surroundings) -> SuiteRun:
-        """Run the set-up on ``target``, and then each test command, also if an earlier one has failed."""
-        return await self._run(target, surroundings, self._list_test_commands(target), is_alone=False)
+    async def run(
+        self, target: CheckoutTarget, surroundings: Surroundings, settled: Sequence[CommandRun] = ()
+    ) -> SuiteRun:
+        """Run the set-up on ``target``, and then each test command, also if an earlier one has failed.
+
+        Each of the ``settled`` failures takes the place of its command's run.
+        """
+        return await self._run(target, surroundings, self._list_test_commands(target), settled, is_alone=False)
 
     async def try_again(self, target: CheckoutTarget, surroundings: Surroundings, first: SuiteRun) -> SuiteRun:
-        """Repeat the failed run ``first`` with no other run of the repository beside it, and combine both.
+        """Repeat what may be unsteady in ``first`` with no other run of the repository beside it, and combine both.
 
         The checkout is new, since a test may pass on what its failed try left behind.
         """
+        if first.is_settled:
+            return first
         commands = self._list_test_commands(target)
-        if first.failed_commands and first.has_set_up_worked:
+        settled = []
+        if first.is_set_up_settled:
             commands = select_commands_to_repeat(first)
+            settled = [run for run in first.failed_commands if run.is_settled and not run.can_be_compared]
         add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")
-        return combine_tries(first, await self._run(target, surroundings, commands, is_alone=True))
+        return combine_tries(first, await self._run(target, surroundings, commands, settled, is_alone=True))
 
     async def run_in_workspace(self, target: CheckoutTarget, job: launch.LaunchJob) -> SuiteRun:
         """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
         async with take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
             runs = [await run_command(job, command) for command in self._list_test_commands(target)]
         return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
-
-    async def recall(self, target: CheckoutTarget, surroundings: Surroundings | None) -> RememberedRun | None:
-        """Return the remembered result of ``target``. Without ``surroundings``, it is the last with any siblings."""
-        files = await self._locate_results(target, surroundings)
-        return await asyncio.to_thread(files[0].read)
-
-    async def remember(
-        self, target: CheckoutTarget, surroundings: Surroundings, run: SuiteRun, started_at: float
-    ) -> None:
-        for file in await self._locate_results(target, surroundings):
-            await asyncio.to_thread(file.write, run, started_at)
 
     @asynccontextmanager
     async def check_out(
@@ -115,21 +130,32 @@ class CommitTester:
             yield checkout, job
 
     async def _run(
-        self, target: CheckoutTarget, surroundings: Surroundings, commands: Sequence[ProjectCommand], *, is_alone: bool
+        self,
+        target: CheckoutTarget,
+        surroundings: Surroundings,
+        commands: Sequence[ProjectCommand],
+        settled: Sequence[CommandRun],
+        *,
+        is_alone: bool,
     ) -> SuiteRun:
         git = self._get_clone(target).git
+        for run in settled:
+            add_to_log(self.log, explain_settled_failure(run))
+        settled_set_up = [run for run in settled if run.is_set_up]
+        skipped_set_up = [*self.skipped_set_up, *(run.command for run in settled_set_up)]
+        settled_tests = {run.command: run for run in settled if not run.is_set_up}
         try:
             async with (
                 take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
                 self.check_out(target, surroundings) as (_, job),
             ):
-                set_up = await run_set_up(job, surroundings, self.skipped_set_up)
+                set_up = await run_set_up(job, surroundings, skipped_set_up)
                 await record_proven_commands(job, git, target, set_up.working_proposals)
                 if set_up.failure:
                     return SuiteRun(set_up_failure=set_up.failure)
-                runs = [*map(CommandRun.from_unproven_set_up, set_up.unproven_failures)]
+                runs = [*settled_set_up, *map(CommandRun.from_unproven_set_up, set_up.unproven_failures)]
                 if not set_up.lacks_links:
-                    runs += [await run_command(job, command) for command in commands]
+                    runs += [settled_tests.get(command) or await run_command(job, command) for command in commands]
         except BuildFailed as error:
             return SuiteRun(set_up_failure=error.failure)
         working_proposals = [run.command for run in runs if run.is_unproven and run.checks_something]
@@ -143,29 +169,6 @@ class CommitTester:
 
     def _get_clone(self, target: CheckoutTarget) -> BareClone:
         return self.parts.workspaces.get_clone(target.base.remote)
-
-    async def _locate_results(self, target: CheckoutTarget, surroundings: Surroundings | None) -> list[ResultFile]:
-        """Return the place for the result in these ``surroundings``, if there are any, and for the last result.
-
-        They depend on the commit's files and not on its id, which is new each time the commit is built.
-        """
-        profile = self.parts.profile
-        repository = target.base.repository
-        clone = self._get_clone(target)
-        conditions = (
-            await clone.git("rev-parse", f"{target.commit}^{{tree}}"),
-            target.base.commit,
-            profile.setup_commands_for(repository),
-            self.skipped_set_up,
-            profile.link_commands_for(repository),
-            self._list_test_commands(target),
-            (profile.name, profile.variables, profile.environment),
-            (profile.wrapper, profile.bubblewrap),
-        )
-        last = ResultFile.locate(clone.folder, conditions)
-        if surroundings is None:
-            return [last]
-        return [ResultFile.locate(clone.folder, (conditions, surroundings.list_test_conditions())), last]
 
 
 def _leave_out_caches(job: launch.LaunchJob) -> launch.LaunchJob:

@@ -11,10 +11,11 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, Baseline, prepare_base
+from bot.runner.testing.baselines import Baseline, prepare_base
 from bot.runner.testing.changed_files import are_only_documents
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import Comparison, compare_runs
+from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import summarize_comparison
 from bot.runner_api.pins import MAX_UNCHECKED_COMMANDS, PassedTests
@@ -82,6 +83,7 @@ class Judgement:
             failed_commands=tuple(run.label for run in self.run.failed_commands[:MAX_PROOF_ROWS]),
             idle_commands=tuple(run.label for run in self.comparison.idle[:MAX_PROOF_ROWS]),
             has_only_unproven_gaps=self.has_only_unproven_gaps,
+            missing_programs=self.run.missing_programs[:MAX_PROOF_ROWS],
             lacks_library=any(run.misses_stand_ins for run in self.comparison.idle),
         )
         return None if summary == BaseComparison() else summary
@@ -118,9 +120,11 @@ class CommitJudge:
 
     async def judge(self) -> Judgement:
         """Test the commit. Raises Outage, OSError and CannotStart."""
+        memory = self.tester.open_memory(self.target)
         began = time.time()
         try_again = partial(self.tester.try_again, self.target, self.surroundings)
-        run = await self.tester.run_unless_passed(self.target, self.surroundings)
+        first = await self.tester.run_unless_known(self.target, self.surroundings)
+        run = first.run
         if run.has_passed:
             return Judgement(run)
         if run.set_up_failure:
@@ -128,9 +132,11 @@ class CommitJudge:
         judgement = await self._compare(run, not_before=began if self.is_merge else began - RESULT_LIFETIME_SECONDS)
         if not judgement.comparison.is_acceptable:
             # Nobody is blamed for a failure that happens only once, or on the word of an old run of the base.
-            judgement = await self._compare(await try_again(run), not_before=began, last_base_run=judgement.base_run)
-        if judgement.is_acceptable:
-            await self.tester.remember(self.target, self.surroundings, judgement.run, began)
+            run = await try_again(run)
+            if not first.is_newer_than(began):  # A person may have mended the machine since, which is not unsteady.
+                run = replace(run, unsteady=first.run.unsteady)
+            judgement = await self._compare(run, not_before=began, last_base_run=judgement.base_run)
+        await memory.remember(self.surroundings, judgement.run, first.start)
         if summary := summarize_comparison(judgement.comparison, judgement.run):
             add_to_log(self.tester.log, summary)
         return replace(judgement, needs_no_tests=judgement.has_only_unproven_gaps and await self._has_only_documents())
@@ -150,12 +156,18 @@ class CommitJudge:
             unproven_set_up = SuiteRun(tuple(command for command in run.commands if command.is_set_up))
             return Judgement(run, compare_runs(unproven_set_up, run))
         files = self.surroundings.files
-        if last_base_run and any(command.is_timed_out for command in last_base_run.commands):
+        settled = await self.tester.recall_settled_failures(self.target, self.surroundings)
+        if settled.cover(run):
+            base_run = settled.base_run
+            not_before = time.time() - RESULT_LIFETIME_SECONDS  # Time alone mends no such failure.
+        elif last_base_run and any(command.is_timed_out for command in last_base_run.commands):
             base_run = last_base_run  # A time-out is never remembered, so this one has just happened twice.
         else:
             base = await prepare_base(self.tester.parts, self.target.base, self.tester.log)
             base_run = await base.run_for_work(files, not_before)
         comparison = compare_runs(base_run, run)
+        if all(command.is_skipped for command in run.failed_commands):  # They have passed on no baseline.
+            return Judgement(run, comparison, base_run)
         for prepare_baseline in self.other_baselines:
             if not comparison.new_failures and (baseline := await prepare_baseline()):
                 new_failures = compare_runs(await baseline.run_for_work(files, not_before), run).new_failures

@@ -38,6 +38,10 @@ class CommandRun:
     """Whether it is a type checker that has seen a library's old version, while the tests had its stand-in."""
     identities: Mapping[str, str] = field(default_factory=dict)
     """What stays the same if a failed test moves, for those that are named after their line."""
+    missing_program: str = ""
+    """The program that the command has not found, if no test has failed."""
+    is_skipped: bool = False
+    """Whether this is the base's failure of a proposal that has never worked, since only documents differ."""
 
     @classmethod
     def from_unproven_set_up(cls, failure: SetUpFailure) -> "CommandRun":
@@ -49,7 +53,13 @@ class CommandRun:
             output=failure.printed,
             is_unproven=True,
             is_set_up=True,
+            missing_program=failure.missing_program,
         )
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether a second try could tell nothing new."""
+        return self.has_passed or self.is_skipped or bool(self.missing_program)
 
     @property
     def names_its_failures(self) -> bool:
@@ -98,12 +108,26 @@ class SuiteRun:
     @property
     def is_complete(self) -> bool:
         """Whether the tests have started, and have ended by themselves."""
-        return not (self.set_up_failure or any(run.is_timed_out for run in self.commands))
+        return not (self.set_up_failure or any(run.is_timed_out and not run.is_skipped for run in self.commands))
 
     @property
-    def has_set_up_worked(self) -> bool:
-        """Whether each set-up command has worked."""
-        return not (self.set_up_failure or any(run.is_set_up for run in self.commands))
+    def is_set_up_settled(self) -> bool:
+        """Whether each set-up command has worked, or is a proposal whose second try could tell nothing new."""
+        return not self.set_up_failure and all(run.is_settled for run in self.commands if run.is_set_up)
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether a second try could tell nothing new."""
+        if self.set_up_failure:
+            return bool(self.set_up_failure.missing_program)
+        return all(run.is_settled for run in self.commands)
+
+    @property
+    def missing_programs(self) -> tuple[str, ...]:
+        """The programs to install. What the tests lack does not count if a failed set-up should have brought it."""
+        causes = [run for run in self.commands if run.is_set_up] or self.commands
+        programs = [cause.missing_program for cause in (self.set_up_failure, *causes) if cause]
+        return tuple(dict.fromkeys(filter(None, programs)))
 
     @property
     def can_be_compared(self) -> bool:

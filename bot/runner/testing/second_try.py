@@ -8,12 +8,20 @@ from bot.toolchains.project_command import ProjectCommand
 
 
 def select_commands_to_repeat(first: SuiteRun) -> list[ProjectCommand]:
-    """Return the failed commands of ``first``, and those before them whose products they may need."""
-    failed = first.failed_commands
-    runs = first.commands[: first.commands.index(failed[-1]) + 1]
+    """Return the commands of ``first`` that may fail only once, and those before them whose products they may need."""
+    failed = [run for run in first.commands if not run.is_settled]
+    runs = [run for run in first.commands[: first.commands.index(failed[-1]) + 1] if not run.is_set_up]
     if all(run.is_lint for run in failed):  # A linter may need a build, but no tests and no other linter.
         return [run.command for run in runs if not (run.has_passed and (run.is_lint or run.report.counts))]
     return [run.command for run in runs]
+
+
+def fails_as_before(earlier: SuiteRun, run: SuiteRun) -> bool:
+    """Return whether each failure of ``run`` is one of the ``earlier`` run of the same files, and so no news."""
+    known = {(row.command, *row.report.failing, row.report.passed_count) for row in earlier.failed_commands}
+    unsettled = (row for row in run.commands if not row.is_settled)
+    is_known = all((row.command, *row.report.failing, row.report.passed_count) in known for row in unsettled)
+    return is_known and run.is_complete
 
 
 def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
@@ -21,9 +29,9 @@ def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
 
     ``second`` may lack commands that passed in ``first``.
     """
-    if not first.has_set_up_worked:
+    if not first.is_set_up_settled:
         return second
-    if not second.has_set_up_worked:
+    if not second.is_set_up_settled:
         return first
     repeated = {run.command: run for run in second.commands}
     commands = []

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from bot.runner.agents.log import TAIL_CHARACTERS
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.comparison import Comparison, NewFailure
-from bot.runner.testing.results import SuiteRun
+from bot.runner.testing.results import CommandRun, SuiteRun
 
 MAX_LISTED_NAMES = 50
 _MAX_NAME_CHARACTERS = 300
@@ -34,6 +34,13 @@ def explain_failed_run(run: SuiteRun) -> str:
         return explain_set_up_failure(run.set_up_failure)
     first = run.failed_commands[0]
     return f"{first.detail} (`{first.label}`)"
+
+
+def explain_settled_failure(run: CommandRun) -> str:
+    """Return the line for the log that says why a command is not run."""
+    if run.missing_program:
+        return f"--- `{run.label}` is not run again until the program `{run.missing_program}` is installed"
+    return f"--- `{run.label}` is not run for documents, since it fails on the base and has never worked"
 
 
 def describe_new_failures(failures: Sequence[NewFailure]) -> str:

@@ -128,7 +128,8 @@ async def test_result_is_not_reused_with_other_local_builds_or_another_followed_
         served = {"acme/units": ServedCopy(9, bench.folder, refs, "trunk")}
         return replace(built, dependencies=replace(built.dependencies, served=served))
 
-    await bench.tester.remember(bench.target, serve(), SuiteRun(), 0)
+    memory = bench.tester.open_memory(bench.target)
+    await memory.remember(serve(), SuiteRun(), await memory.note_start())
 
     assert await bench.tester.recall(bench.target, serve(unrelated="new"))
     for other in (serve(trunk="new"), serve(stable="new"), replace(serve(), local_builds=())):

@@ -126,7 +126,7 @@ class ScriptedRepository:
             add_to_job=lambda job: job,
         )
 
-    async def run_in_checkout(self, tester, target, surroundings, commands, *, is_alone):
+    async def run_in_checkout(self, tester, target, surroundings, commands, settled, *, is_alone):
         name = target.commit.removeprefix("built ")
         variants = [] if tester.with_caches else [f"{name} without caches"]
         variants += [f"{name} beside {row.commit}" for row in surroundings.siblings]

@@ -103,7 +103,7 @@ async def run_merge_test(session, monkeypatch, heads=(1,), **order):
     pulls = tuple(PullHead(repository_id=number, number=2, commit="head") for number in heads)
     order = {"base": "main", "issues": (), "pinned_libraries": (), "order": 1} | order
     await session.run(merge_test, MergeTestJob(**PULL, heads=pulls, **order))
-    return session.reports[0]
+    return session.reports[-1]
 
 
 @pytest.mark.parametrize(
@@ -211,12 +211,21 @@ async def test_failure_of_a_base_counts_only_if_it_happens_twice(repository, tmp
     assert (await baseline.run(not_before=0)).has_passed
 
 
-async def test_commit_that_was_excused_once_is_tested_again(repository, tmp_path):
+@pytest.mark.parametrize("is_asked", [False, True])
+async def test_same_files_are_tested_again_only_if_a_person_asks(session, repository, monkeypatch, is_asked):
+    repository.runs = {"base": "+a -b", "work": "+a -b"}
+    assert (await run_merge_test(session, monkeypatch)).has_old_failures
     repository.runs = {"base": "+a -b"}
-    base = await prepare_base(repository.parts, HEAD.base, tmp_path / "log")
-    await base.run(not_before=0)
+
+    assert (await run_merge_test(session, monkeypatch, is_asked=is_asked)).has_old_failures is not is_asked
+
+
+async def test_remembered_failure_of_the_work_is_tried_again_before_it_stops_a_merge(session, repository, monkeypatch):
+    repository.runs = {"work": "+a -b"}
+    assert (await run_merge_test(session, monkeypatch)).outcome == "failed"
     repository.runs = {}
-    assert (await base.tester.run_unless_passed(base.target, base.surroundings)).has_passed
+
+    assert (await run_merge_test(session, monkeypatch)).outcome == "passed"
 
 
 OWN = "Add it\n\nEcos-Issue: 1"

@@ -27,6 +27,7 @@ def build_command_run(words, program="test"):
     `+a` is a test that passed, and `-a` one that failed. `!` lets the command fail although no test did. With `text`
     the program counts its passed tests, and does not name them. With `cut`, or without any test, it has no names.
     `;` stands between two suites. `lint`, `unlinked`, `unproven` and `set-up` say what kind of command it is.
+    With `missing` it lacks a program.
     """
     words = words.split()
     passing = tuple(word[1:] for word in words if word.startswith("+"))
@@ -47,6 +48,7 @@ def build_command_run(words, program="test"):
         is_unproven="unproven" in words,
         is_set_up="set-up" in words,
         is_lint="lint" in words,
+        missing_program="hugo" if "missing" in words else "",
         misses_stand_ins="unlinked" in words,
     )
 

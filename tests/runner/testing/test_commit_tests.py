@@ -16,7 +16,7 @@ from bot.runner.testing import command_runs, commit_tests
 from bot.runner.testing.baselines import Baseline
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import makes_work_wait
-from bot.runner.testing.second_try import select_commands_to_repeat
+from bot.runner.testing.second_try import fails_as_before, select_commands_to_repeat
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import CommitFiles
 from bot.toolchains.toolchain import Link, ProjectFiles
@@ -145,6 +145,17 @@ def test_tests_that_have_passed_are_not_repeated_for_a_linter(tests, repeated):
     first = build_run(build="", test=tests, mypy="lint", ruff="! lint", docs="")
 
     assert [command.words[0] for command in select_commands_to_repeat(first)] == repeated.split()
+
+
+def test_command_whose_program_is_missing_gets_no_second_try():
+    first = build_run(build="", test="+a -b", site="! missing")
+
+    assert [command.words[0] for command in select_commands_to_repeat(first)] == ["build", "test"]
+
+
+@pytest.mark.parametrize(("now", "is_known"), [("+a -b", True), ("-a -b", False), ("-a +b", False), ("!", False)])
+def test_only_the_same_failure_as_before_needs_no_second_try(now, is_known):
+    assert fails_as_before(build_run(test="+a -b"), build_run(test=now)) is is_known
 
 
 async def test_mark_that_cannot_be_removed_stops_no_run_and_is_named_in_its_log(monkeypatch, tmp_path):

@@ -5,9 +5,6 @@ import shlex
 import pytest
 
 from bot.record.proof import BaseComparison
-from bot.runner.agents.set_up_failure import SetUpFailure
-from bot.runner.testing.memory import ResultFile
-from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.earlier_tests.harness import (
     UNITTEST,
@@ -175,20 +172,3 @@ async def test_tests_with_a_fixed_port_pass_in_three_slots(machine, tmp_path):
     assert await machine.run_once(HARMLESS, test, slots=3) == ["pull-request"] * 3
 
     assert not any(pull.body.count("workspace") for pulls in machine.lab.pulls().values() for pull in pulls)
-
-
-@pytest.mark.parametrize(
-    "run",
-    [
-        SuiteRun(set_up_failure=SetUpFailure(ProjectCommand(("npm", "ci")), "npm ci", "it failed")),
-        SuiteRun((CommandRun(ProjectCommand(("make",)), "make", has_passed=False, is_timed_out=True),)),
-    ],
-)
-def test_failed_set_up_and_time_out_are_not_remembered_and_void_the_earlier_result(tmp_path, run):
-    file = ResultFile.locate(tmp_path, "conditions")
-    file.write(SuiteRun(), started_at=1)
-    assert file.read().run == SuiteRun()
-
-    file.write(run, started_at=2)
-
-    assert file.read() is None

@@ -19,7 +19,7 @@ class _LastPoll:
 
 
 async def run_job(session: JobSession) -> None:
-    """Run the test if it is due, or if its commit or its profile has changed. Raises Outage."""
+    """Run the test if it is due, or if its commit, its profile or an installed program has changed. Raises Outage."""
     known = session.read_input(BaseState)
     parts = session.parts
     repository = known.test.repository
@@ -35,16 +35,18 @@ async def run_job(session: JobSession) -> None:
         if (remote := last_poll.remote) and not known.test.is_running:
             # Ask git alone, since hours of looks would use up the rate limit of GitHub's API.
             commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.default_branch)
-            if digest_conditions(parts.profile, repository, commit) == known.conditions:
+            if await digest_conditions(parts, repository, commit) == known.conditions:
                 return
         base = await fetch_default_branch(parts, repository)
         last_poll.remote = base.remote
-        conditions = digest_conditions(parts.profile, repository, base.commit)
+        conditions = await digest_conditions(parts, repository, base.commit)
         if conditions != known.conditions:
-            known = BaseState(BaseTest(known.test.profile, repository, base.branch, is_running=True), conditions)
+            test = BaseTest(known.test.profile, repository, base.branch, is_running=True)
+            known = BaseState(test, conditions, is_asked=known.is_asked and known.test.is_running)
             await session.report(BaseTestResult(known))
         if known.test.is_running:
-            await session.report(BaseTestResult(replace(known, test=await run_base_test(parts, base))))
+            test = await run_base_test(parts, base, reuses="none" if known.is_asked else "settled")
+            await session.report(BaseTestResult(replace(known, test=test)))
     except (EcosError, OSError) as error:
         if known.test.is_running:  # Otherwise the next poll tries again.
             detail = parts.gather_secrets().mask(str(error))

@@ -19,7 +19,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
-from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
+from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner_api.preflight import CommandResult
 from bot.runner_api.preflight_jobs import CommandSearchInput, SearchResult
@@ -60,7 +60,7 @@ async def _try_current_commands(parts: RunnerParts, base: BaseCommit) -> Sequenc
     if has_base_commands(parts.profile, base.repository):
         detail = f"Trying the current commands of {base.repository} on {base.branch} first."
         parts.report(RunnerEvent(event="notice", detail=detail))
-        results = (await run_base_test(parts, base, RESULT_LIFETIME_SECONDS)).commands
+        results = (await run_base_test(parts, base, reuses="any")).commands
     return results or list_unrun_commands(parts, base.repository)
 
 

@@ -52,7 +52,8 @@ async def run_job(session: JobSession) -> None:
     job = session.read_input(MergeTestJob)
     async with use_pull_files(session, job):
         try:
-            report = await _MergeTestRun(parts, job).run()
+            test = _MergeTestRun(parts, job)
+            report = await test.run()
         except JobOutdated:
             return
     # A command that waits for this test names the unchecked commands itself.
@@ -62,6 +63,11 @@ async def run_job(session: JobSession) -> None:
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
         subject = f"The merge of {job.pull_request}" if job.base else f"The newest commit of {job.pull_request}"
         parts.report(RunnerEvent(event="notice", detail=f"{subject} {_describe_outcome(report)}{logs}."))
+    if test.missing_programs:
+        programs = ", ".join(f"`{program}`" for program in test.missing_programs)
+        parts.report(
+            RunnerEvent(event="notice", detail=f"To let all commands of {job.repository} run, install {programs}.")
+        )
 
 
 def _describe_fault(report: ReportMergeTest) -> str | None:
@@ -93,9 +99,10 @@ class _MergeTestRun:
     def __init__(self, parts: RunnerParts, job: MergeTestJob) -> None:
         self._parts = parts
         self._job = job
+        self.missing_programs: tuple[str, ...] = ()
         files = parts.folder.get_issue_files(job.pull_request)
         self._files = files
-        self._tester = CommitTester(parts, files, files.log)
+        self._tester = CommitTester(parts, files, files.log, is_asked=job.is_asked)
         self._merger = HeadMerger(parts, job.heads, files.log)
         self._has_stand_ins = False
         self._is_script_outdated = False
@@ -171,6 +178,7 @@ class _MergeTestRun:
         before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
         judge = CommitJudge(self._tester, target, surroundings, is_merge=True, other_baselines=(before_plan,))
         judgement = await judge.judge()
+        self.missing_programs = judgement.run.missing_programs
         base_run = judgement.base_run
         if judgement.run.set_up_failure:
             now = time.time()

@@ -148,7 +148,7 @@ class _ProfileChecker:
                 is_to_be_tested = self._input.test_bases and has_base_commands(profile, name)
                 if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
                     test = BaseTest(profile.name, name, branch)
-                    self.bases.append(BaseState(test, digest_conditions(profile, name, commit)))
+                    self.bases.append(BaseState(test, await digest_conditions(parts, name, commit)))
             async with self._git_slots:
                 await self._empty_clone.check_push_access(remote)
         except (GitFailed, UnreadableRepository) as refusal:

@@ -10,8 +10,9 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.testing.baselines import RESULT_LIFETIME_SECONDS, prepare_base
+from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.commit_tests import CommitTester
+from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 
@@ -39,7 +40,7 @@ class CommitRuns:
         return await self._try(f"the tests of {self.target.base.branch}", self._run_base())
 
     async def recall_run(self, commit: str) -> SuiteRun | None:
-        known = await self.tester.recall(replace(self.target, commit=commit), self.surroundings)
+        known = await self.tester.open_memory(replace(self.target, commit=commit)).recall(self.surroundings)
         return known.run if known else None
 
     async def _try_again(self, commit: str, first: SuiteRun) -> SuiteRun:
@@ -50,7 +51,7 @@ class CommitRuns:
         return await baseline.run_for_work(self.surroundings.files, time.time() - RESULT_LIFETIME_SECONDS)
 
     async def _run(self, commit: str) -> SuiteRun:
-        return await self.tester.run_unless_passed(replace(self.target, commit=commit), self.surroundings)
+        return (await self.tester.run_unless_known(replace(self.target, commit=commit), self.surroundings)).run
 
     async def _try(self, name: str, run: Awaitable[SuiteRun]) -> SuiteRun | None:
         add_to_log(self.tester.log, f"=== {name}, only for comparison")

@@ -206,3 +206,28 @@ def test_several_commands_get_a_line_each(language):
 
     for text in (settings, offered):
         assert [line.split("`")[1] for line in text.splitlines()[1:]] == ["uv sync", "pytest", "npm test (in web)"]
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize(
+    ("change", "others"),
+    [({}, ()), ({"is_unproven": True}, ()), ({}, (OLD_FAILURES,)), ({"is_lint": True}, (OLD_FAILURES,))],
+    ids=["failed", "unproven", "checks-nothing", "idle"],
+)
+def test_each_warning_names_the_missing_program_and_blames_no_branch(language, change, others):
+    test = describe(SuiteRun((*others, CommandRun(BUILD, "build", False, missing_program="hugo", **change))))
+
+    texts = describe_base_test(test, language), summarize_base_test(test, language), render_in_proposal(test, language)
+
+    for text in (*texts, describe_command_outcome(test.commands[-1], language)):
+        assert "`hugo`" in text
+        assert "at fault" not in text
+        assert "La cause peut" not in text
+
+
+def test_program_that_a_failed_set_up_should_have_installed_is_not_named():
+    install = CommandRun(SETUP[1], "npm ci", False, is_unproven=True, is_set_up=True)
+
+    test = describe(SuiteRun((install, CommandRun(BUILD, "build", False, missing_program="vite"))))
+
+    assert "vite" not in describe_base_test(test)

@@ -24,7 +24,9 @@ def test_finding_ends_with_the_quoted_detail(problem):
 
 @pytest.mark.parametrize("outcome", ["checks-nothing", "failed", "unproven", "not-run"])
 def test_base_test_ends_with_the_quoted_detail(outcome):
-    text = TEXTS[Language.FRENCH].base_test(outcome=outcome, repository="api", branch="main", detail="x", log="a.log")
+    text = TEXTS[Language.FRENCH].base_test(
+        outcome=outcome, repository="api", branch="main", detail="x", log="a.log", programs=""
+    )
 
     assert text.endswith("Détail en anglais : « x »")
 

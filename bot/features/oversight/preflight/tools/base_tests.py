@@ -86,7 +86,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
             version=str(next(self._versions)),
             pause=POLL_INTERVAL,
         )
-        state = BaseState(replace(test, is_running=True), wanted.conditions)
+        state = replace(wanted, test=replace(test, is_running=True))
         self._bases[subject] = _KnownBase(state, job, self.calls.ports.now())
 
     def forget_test(self, profile: str, repository: str) -> None:

@@ -110,7 +110,8 @@ class MachineChecks:
                 if not (planned.setup or planned.test):
                     self._base_tests.forget_test(planned.profile, planned.repository)
             for base in report.bases:
-                self._base_tests.start_test(base, repos[base.test.repository], taker.agent)
+                wanted = replace(base, is_asked=job_input.is_asked)
+                self._base_tests.start_test(wanted, repos[base.test.repository], taker.agent)
             check.has_ended.set()
 
         def record_failure(failure: JobFailure) -> None:

@@ -129,6 +129,7 @@ class PreflightService:
             profiles=tuple(agent.profile for agent in agents),
             are_connected=bool(connected) or not needs_agent,
             scripts=tuple(sorted(filter(None, scripts))),
+            is_asked=not (params.plan or params.repository),
         )
         if connected or self.editor or leaves_job:
             of_github, of_machine = await asyncio.gather(

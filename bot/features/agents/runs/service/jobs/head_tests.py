@@ -49,9 +49,10 @@ class HeadTestJobs(MergeTestJobs):
             return None
         plan = plan_merge_test(pull, test_request.head, state, is_trusted=True)
         merge_test_request = MergeTestRequest(list_tried_heads(pull, test_request.head, state), test_request.entry)
-        return build_test_job(
+        job = build_test_job(
             PinnedPull(pull, test_request.head, "", test_plan=plan), merge_test_request, test_request.entry, caller
         )
+        return replace(job, is_asked=test_request.is_asked)
 
     def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
         return replace(test, unrequested_at=caller.ports.now(), base=find_base(pull, caller.state))

@@ -1,0 +1,42 @@
+"""Says which programs the set-up and test commands find on this machine."""
+
+import hashlib
+import os
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+from bot.runner.agents.environment import select_base_variables
+from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.system.places import find_command, list_programs
+from bot.toolchains.missing_programs import read_missing_program
+
+_FOLDERS_OF_PROGRAMS = ("bin", ".bin", "Scripts")
+
+
+def find_missing_program(job: LaunchJob, output: str) -> str:
+    """Return the program that a failed command of ``job`` lacks according to its ``output``, or "" if it lacks none."""
+    program = read_missing_program(output)
+    if not program or job.profile.has_wrapper:  # A wrapper has programs of its own.
+        return program
+    return "" if find_command(program, os.get_exec_path(job.build_environment(agent=False))) else program
+
+
+def name_missing_program(job: LaunchJob, error: CannotStart) -> str:
+    """Return the program for whose lack a command cannot start, without its folder, since GitHub may show it."""
+    return job.secrets.mask(Path(error.program).name)
+
+
+def digest_installed_programs(environment: Mapping[str, str]) -> str:
+    """Return a digest that changes when a program is added to the PATH of ``environment``, or removed from it."""
+    programs: list[str] = []
+    for folder in os.get_exec_path(select_base_variables(environment)):
+        with suppress(OSError):
+            programs += list_programs(Path(folder.strip('"')))
+    return hashlib.sha256(ascii(programs).encode()).hexdigest()
+
+
+def is_installed_in(workspace: Path, program: str) -> bool:
+    """Return whether ``workspace`` has ``program`` in a folder such as ``node_modules/.bin``."""
+    folders = (Path(folder) for folder, _, _ in os.walk(workspace.absolute()))
+    return find_command(program, [str(folder) for folder in folders if folder.name in _FOLDERS_OF_PROGRAMS]) is not None
