@@ -111,6 +111,8 @@ class Proposal:
     """The existing issues that are to get a wish."""
     reply: str = ""
     """The planner's words to the person who made a wish."""
+    title: str = ""
+    """A title for a plan that was typed as a sentence."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,6 +157,7 @@ def apply_revision(proposal: Proposal, revision: Revision) -> Proposal:
         dependencies=dependencies,
         concerned=revision.concerned or proposal.concerned,
         reply=revision.reply or proposal.reply,
+        title=proposal.title,
     )
 
 

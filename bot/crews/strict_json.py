@@ -54,6 +54,7 @@ _OPTIONAL_KEYS = (
     "search",
     "refused_count",
     "follows_plan_language",
+    "title",
     *WISH_FIELDS,
 )
 """The keys that may be missing, and that :func:`serialize_dataclass` writes only where they have a value.

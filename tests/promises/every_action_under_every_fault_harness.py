@@ -17,6 +17,7 @@ from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.runs.drops.closing import CloseDropped
 from bot.features.agents.runs.removals.reopening import ReopenUnfinished
 from bot.features.agents.split.empty_plan import CloseEmptyPlan
+from bot.features.agents.split.plan_title import RenamePlan, TitleChange
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.plans.drafts.proposal_closing import CloseProposal
@@ -216,6 +217,11 @@ def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
     action = Assign(stage.item, "anna")
     stage.do(planned(stage, action, "POST", "/assignees", assignees=["anna"]))
     return planned(stage, action, "DELETE", "/assignees", assignees=["anna"])
+
+
+def a_renaming(stage: ActionHarness) -> WriteTask:
+    task = stage.task(RenamePlan(stage.item, TextId("proposal"), TextId("title")))
+    return replace(task, plan=TitleChange(old=stage.world.store.issues[stage.item].title, new="Keep a diary"))
 
 
 def a_reopening(stage: ActionHarness) -> WriteTask:
@@ -535,6 +541,13 @@ CASES = {
         lambda s: planned(s, CloseEmptyPlan(s.item), "PATCH", "", state="closed"),
         lambda s: s.world.store.issues[s.item].open,
         False,
+    ),
+    "a plan's title": Case(
+        (RenamePlan, None),
+        "PATCH",
+        a_renaming,
+        lambda s: s.world.store.issues[s.item].title,
+        "Keep a diary",
     ),
     "an issue that a merge closes": Case(
         (CloseMerged, None),

@@ -56,7 +56,7 @@ def render_instructions(role: SplitRole, brief: Brief, max_issues: int) -> str:
 def _quote_request(brief: Brief) -> str:
     """Quote the plan's text, after its title unless that was made from the text."""
     text = brief.text.strip()
-    is_title_repeated = text.startswith(brief.title.removesuffix("…"))
+    is_title_repeated = brief.title.removesuffix("…").casefold() in text.casefold()
     lines = (text if is_title_repeated else f"{brief.title}\n{text}").splitlines()
     return "\n".join(f"> {line}" for line in lines)
 
@@ -115,7 +115,9 @@ def list_answer_fields(kind: type, *, for_wish: bool = False) -> dict[str, Any]:
 def get_answer_fields(proposal: Proposal | None) -> dict[str, object]:
     """Return the fields of ``proposal`` that the planner wrote, without those that ecos sets."""
     for_wish = bool(proposal and (proposal.concerned or proposal.reply))
-    return {name: getattr(proposal, name) for name in list_answer_fields(Proposal, for_wish=for_wish)}
+    names = list_answer_fields(Proposal, for_wish=for_wish)
+    # The title is asked for once, and no revision changes it.
+    return {name: getattr(proposal, name) for name in names if name != "title"}
 
 
 def parse_planner_answer(text: str, last_proposal: Proposal | None) -> Proposal:

@@ -122,6 +122,8 @@ planner:
     - lines: always empty.
     - is_manual: true only for what no change of files can do, such as getting a key. What needs it waits for a person.
 
+    Also give the whole plan a title: what it achieves, in about 50 characters, in the request's language.
+
     A part of the request that gets no issue goes into left_out, with line (its words, copied exactly), why (at most {reason}
     characters, in its language) and a verdict: done (name the files that show it, as repository:path), question (a guess
     could waste the work, so ask in why), postponed, or other (as for the work of an existing item).
@@ -224,7 +226,7 @@ answers:
     "left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],
     "dependencies":[{"item":"repository#0","needs":["repository#0"],"why":"…"}]}
   for_request: >-
-    JSON and nothing else: {"issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
+    JSON and nothing else: {"title":"…","issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
     "quote":"…","lines":[],"is_manual":false}],"left_out":[{"line":"…","why":"…","verdict":"done","files":["repository:path"]}]}
   Revision: >-
     Only what changes in the proposal; all that you do not name stays. changed: each new or changed issue, whole.

@@ -12,7 +12,7 @@ from bot.features.agents.proposals import comment
 from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_name, split_repository_field
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.proposals.texts import TEXTS, SplitMistake, render_mistake
-from bot.features.agents.split.editing import YES, list_editable_issues, read_fields
+from bot.features.agents.split.editing import PLAN_TITLE_FIELD, YES, ProposalFields, list_editable_issues, read_fields
 from bot.features.agents.split.left_out import read_question_row
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
@@ -86,9 +86,20 @@ class Question:
 
 
 @dataclass(frozen=True, slots=True)
+class PlanTitle:
+    """The title that an approval gives the plan. If it is empty, the plan keeps its own."""
+
+    text: str
+    is_unsaved: bool
+    crossed_value: str
+    """What somebody else has saved meanwhile, if the person has typed another title."""
+
+
+@dataclass(frozen=True, slots=True)
 class Editor:
     """The contents of the form."""
 
+    plan_title: PlanTitle | None
     cards: Sequence[IssueCard]
     repositories: Sequence[str]
     """The repositories in which an issue can be filed."""
@@ -118,6 +129,7 @@ def build_editor(
     destinations = {_get_full_name(repo, readers): repo for repo in list_destination_repos(plan, readers)}
     plan_lines = read_whole_plan(plan, readers).lines
     return Editor(
+        plan_title=_build_plan_title(saved, typed),
         plan_lines=plan_lines,
         without_passages=sorted(
             name for name, repo in destinations.items() if not may_show_code(readers.state, plan.repo, repo)
@@ -135,6 +147,15 @@ def build_editor(
         is_from_outline=is_from_outline,
         unplaced=[(name, value) for name, value in all_typed.items() if name not in saved and name not in questions],
     )
+
+
+def _build_plan_title(saved: ProposalFields, typed: TypedInput) -> PlanTitle | None:
+    if PLAN_TITLE_FIELD not in saved:
+        return None
+    saved_title = saved[PLAN_TITLE_FIELD]
+    title = typed.changes.get(PLAN_TITLE_FIELD, saved_title)
+    is_crossed = saved_title not in (title, typed.shown.get(PLAN_TITLE_FIELD))
+    return PlanTitle(text=title, is_unsaved=title != saved_title, crossed_value=saved_title if is_crossed else "")
 
 
 def _build_question(row: str, answer: str, readers: Audience) -> Question:

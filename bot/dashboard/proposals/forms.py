@@ -282,7 +282,7 @@ def _check_fields(changes: ProposalFields) -> Iterator[Problem]:
     """Yield a problem for each value that a proposal cannot hold."""
     for name, value in changes.items():
         key, _, field = name.partition(".")
-        if field == "title" and not value:
+        if field == "title" and not value and key != comment.PLAN_KEY:
             yield Problem(message("It needs a title. To leave an issue out, untick it."), key)
         elif field == "passages" and not comment.are_passages_readable(value):
             yield Problem(message("Write its passages as line numbers, such as `3-10, 14`."), key)

@@ -207,7 +207,7 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
         page,
         html=render_markdown(introduction, github_url),
         signature_html=render_markdown(signature, github_url),
-        notes_html=render_markdown(notes, github_url),
+        notes_html=render_markdown(comment.remove_plan_title(notes), github_url),
         issues=[replace(issue, needs=needs[issue.key]) for issue in proposal.issues],
         unticked=sorted(proposal.unticked),
         dependencies=[row for row in comment.parse_dependencies(text) if row.ticked],

@@ -44,7 +44,7 @@ def read_typed_input(form: Mapping[str, str], shown_text: str) -> TypedInput:
 
 def format_for_copying(form: Mapping[str, str]) -> str:
     """Return the fields of a proposal in ``form`` as one text, for a person whose sign-in or rights have ended."""
-    names = (name for name in form if re.fullmatch(r"[ND]\d+\.\w+|answer-\d+|wish", name))
+    names = (name for name in form if re.fullmatch(r"[ND]\d+\.\w+|plan\.title|answer-\d+|wish", name))
     return "\n".join(f"{name}: {form[name]}" for name in names)
 
 

@@ -1,4 +1,4 @@
-"""Reads and writes the body of an issue.
+"""Reads and writes the body of an issue, and reads its title.
 
 GitHub has no conditional write, so a write may overwrite somebody's edit. The webhook of a write contains
 what it replaced (``changes.body.from``), and the decision about that webhook restores lost edits.
@@ -6,7 +6,6 @@ what it replaced (``changes.body.from``), and the decision about that webhook re
 https://docs.github.com/rest/issues/issues#update-an-issue
 """
 
-from functools import partial
 from typing import Any
 
 from bot.basics.errors import Outage
@@ -24,15 +23,20 @@ MAX_BODY_CODE_POINTS = 65_536
 async def fetch_issue_body(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Fetch the body of the action's item. An empty body is returned as ``""``."""
     call = Call(task.installation, "GET", build_thread_path(task))
-    return await send_and_classify(task, call, partial(_parse_issue_body, task))
+    return await send_and_classify(task, call, lambda answer: _parse_issue(task, answer).body or "")
+
+
+async def fetch_issue_title(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
+    call = Call(task.installation, "GET", build_thread_path(task))
+    return await send_and_classify(task, call, lambda answer: _parse_issue(task, answer).title)
 
 
 async def write_issue_body(task: WriteTask, body: str) -> CallSuccess | PermanentRefusal | RetryLater:
     return await send_and_classify(task, Call(task.installation, "PATCH", build_thread_path(task), body={"body": body}))
 
 
-def _parse_issue_body(task: WriteTask, answer: Any) -> str:
-    """Return the body of the issue in ``answer``. Raises Outage if that is another issue than the task's.
+def _parse_issue(task: WriteTask, answer: Any) -> RestIssue:
+    """Return the issue in ``answer``. Raises Outage if that is another issue than the task's.
 
     GitHub redirects reads of a transferred issue, but not writes.
     """
@@ -41,4 +45,4 @@ def _parse_issue_body(task: WriteTask, answer: Any) -> str:
     is_same_repository = repository_url.endswith(f"/{task.repo.owner}/{task.repo.name}".casefold())
     if not is_same_repository or issue.number != task.action.item.number:
         raise Outage("the issue is elsewhere now")
-    return issue.body or ""
+    return issue

@@ -7,13 +7,13 @@ from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_title
 from bot.features.agents.plan_files.plan_text import build_plan_text
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.plan_files.sentence_title import make_title
 from bot.text.hidden_text import strip_hidden_text, strip_terminal_escapes
 from bot.text.markdown.blocks import normalize_newlines
 from bot.text.plain import to_plain_line
 
 MAX_SENTENCE_CHARS = 4_000
 MAX_PASTED_CHARS = 100_000
-MAX_TITLE_CHARS = 100
 _UNTITLED = "Plan"
 _LINE_MARKS = re.compile(r"\A(?:[-+*#>]+ +|[0-9]+[.)] +)?(?:\[.\] +)?")
 _UNSPACED_WORD = re.compile(r"[\u0e00-\u0eff\u3040-\u30ff\u3400-\u9fff]{2}")
@@ -59,7 +59,5 @@ def build_typed_plan_text(text: str) -> PlanText:
     first_words = next((line for line in lines if any(map(str.isalnum, line))), None)
     if plan.title != _UNTITLED or first_words is None:
         return plan
-    title = to_plain_line(first_words.rstrip(" .:"), MAX_TITLE_CHARS)
-    if title.endswith("…") and " " in title[MAX_TITLE_CHARS // 2 :]:
-        title = title.rpartition(" ")[0].rstrip(",") + "…"
+    title = make_title(to_plain_line(first_words, MAX_SENTENCE_CHARS))
     return replace(plan, title=defuse_title(title))

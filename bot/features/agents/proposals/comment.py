@@ -17,6 +17,9 @@ from bot.text.markdown.blocks import normalize_newlines
 from bot.text.plan.steps import has_manual_mark
 from bot.text.templates import TemplateMacros
 
+PLAN_KEY = "plan"
+"""Stands for the plan itself where a key names a proposed issue."""
+_PLAN_TITLE_LABELS = {Language.ENGLISH: "New title of the plan:", Language.FRENCH: "Nouveau titre du plan :"}
 _CHECKLIST_LINE = compile_lazily(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
 _ISSUE_ROW = compile_lazily(r"(N[1-9][0-9]?):?\s+(.+)")
 _DEPENDENCY_ROW = compile_lazily(r"(D[1-9][0-9]?):?\s+(.+)")
@@ -127,6 +130,45 @@ class Read:
 
 def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
     return f"- [{'x' if ticked else ' '}] {issue.key} {format_inline_code(issue.title)}"
+
+
+def render_plan_title(title: str, language: Language) -> str:
+    """Render the line that proposes a title for the plan. With an empty one, the plan keeps its own."""
+    label = _PLAN_TITLE_LABELS[language]
+    return f"{label} {format_inline_code(title)}" if title else label
+
+
+def parse_plan_title(text: str) -> str | None:
+    """Return the title that the proposal ``text`` gives its plan, or None if it has no line for one."""
+    return next((title for _, title in _find_plan_title_lines(text)), None)
+
+
+def set_plan_title(text: str, title: str, language: Language) -> str:
+    """Return the proposal ``text`` with ``title`` in its line for the plan's title."""
+    lines = normalize_newlines(text).split("\n")
+    for number, _ in _find_plan_title_lines(text):
+        lines[number] = render_plan_title(title, language)
+    return "\n".join(lines)
+
+
+def remove_plan_title(text: str) -> str:
+    """Return the proposal ``text`` without its line for the plan's title."""
+    numbers = dict(_find_plan_title_lines(text))
+    return "\n".join(line for number, line in enumerate(normalize_newlines(text).split("\n")) if number not in numbers)
+
+
+def _find_plan_title_lines(text: str) -> Iterator[tuple[int, str]]:
+    """Yield the number of each line that proposes a title for the plan, and that title."""
+    for number, piece in _number_pieces(text):
+        for label in _PLAN_TITLE_LABELS.values():
+            if isinstance(piece, str) and piece.startswith(label):
+                yield number, _parse_title(piece.removeprefix(label).strip())
+
+
+def _parse_title(written: str) -> str:
+    """Return a title that ecos wrote as code, or a person as plain words."""
+    quoted = _INLINE_CODE.fullmatch(written)
+    return " ".join((quoted[2] if quoted else written).split())
 
 
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
@@ -381,10 +423,9 @@ def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> Writte
             return line
     ranges = _PASSAGE.findall(",".join(fields.get(_PASSAGES_POSITION, ())))
     repository, skills, needs, lines = (fields.get(position, ()) for position in range(4))
-    title = quoted[2] if (quoted := _INLINE_CODE.fullmatch(titles[0])) else titles[0]
     return WrittenIssue(
         key=key,
-        title=" ".join(title.split()),
+        title=_parse_title(titles[0]),
         repository=", ".join(repository),
         skills=skills,
         needs=needs,

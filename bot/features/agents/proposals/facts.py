@@ -97,6 +97,8 @@ class Split:
     """The version of the plan in which the passages of the parts are counted."""
     agent: str = ""
     """The value of ``--agent`` for its proposal."""
+    replaced_title: TextId | None = None
+    """The plan's title at the approval, if the proposal gives it another."""
 
     def get_part(self, key: str) -> SplitPart:
         return next(part for part in self.parts if part.key == key)
@@ -154,6 +156,7 @@ class SplitApproved(Fact):
     plan_version: PlanVersion | None = None
     """The version of the plan in which the passages are counted, if a part has any."""
     agent: str = ""
+    replaced_title: TextId | None = None
 
 
 @kind("part-linked")
@@ -215,6 +218,7 @@ def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: 
         dependencies=fact.dependencies,
         plan_version=fact.plan_version,
         agent=fact.agent,
+        replaced_title=fact.replaced_title,
     )
     SPLITS.put(branch, fact.item, split, index)
     PLANS_BEING_FILED.put(branch, fact.item, fact.draft, index)

@@ -48,6 +48,8 @@ class VerifiedProposal:
     """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""
     proposed_count: int = 0
     """The number of issues before any was dropped."""
+    title: str = ""
+    """The title that is proposed for the plan, if it has no flaw."""
 
 
 def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:

@@ -32,6 +32,7 @@ from bot.features.agents.proposals.repositories import list_chosen_repositories
 from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
 from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
 from bot.features.agents.split.open_lines import find_filed_lines
+from bot.features.agents.split.plan_title import find_replaced_title
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.agents.split.verify import verify_proposal
@@ -84,6 +85,8 @@ class SplitRead(FeatureDetail):
     dependencies: tuple[NewDependency, ...] = ()
     run_options: RunOptions = RunOptions()
     order: ProposedOrder | None = None
+    replaced_title: TextId | None = None
+    """The plan's title, if the proposal gives it another."""
 
 
 def is_split_stale(draft: Draft, state: State) -> bool:
@@ -161,6 +164,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         dependencies=proposal.dependencies,
         plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
         agent=draft.agent,
+        replaced_title=proposal.replaced_title,
     )
     facts: list[Fact] = [split]
     if draft.item not in find_master_issues(situation.known):
@@ -215,6 +219,7 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                     dependencies=dependencies,
                     run_options=run_options,
                     order=order,
+                    replaced_title=find_replaced_title(contents[draft.body], draft.item, audience),
                 )
             )
     return tuple(details), ()
@@ -265,7 +270,8 @@ def _parse_and_verify_parts(
         text=f"{whole.text}\n{whole.description}",
         chosen_repositories=read_warned_repositories(contents[version]),
     )
-    verified = verify_proposal(Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False)
+    ticked = Proposal(tuple(_list_ticked_issues(parsed)), (), title=comment.parse_plan_title(contents[version]) or "")
+    verified = verify_proposal(ticked, brief, audience, by_model=False)
     starts = _map_line_numbers_to_starts(plan, state, contents)
     issues_by_key = {issue.key: issue for issue in parsed.issues}
 

@@ -14,6 +14,7 @@ from bot.text.markdown.blocks import normalize_newlines
 from bot.work.graph import find_reachable
 
 ProposalFields = Mapping[str, str]
+PLAN_TITLE_FIELD = f"{comment.PLAN_KEY}.title"
 YES = "yes"
 NO = "no"
 
@@ -24,9 +25,11 @@ def list_editable_issues(proposal: comment.Read) -> list[comment.WrittenIssue]:
 
 
 def read_fields(text: str) -> ProposalFields:
-    """Return the fields of all issues and dependencies of a proposal."""
+    """Return the fields of all issues and dependencies of a proposal, and its title for the plan."""
     proposal = comment.parse_proposal(text)
     fields = {f"{row.key}.ticked": YES if row.ticked else NO for row in comment.parse_dependencies(text)}
+    if (plan_title := comment.parse_plan_title(text)) is not None:
+        fields[PLAN_TITLE_FIELD] = plan_title
     for issue in list_editable_issues(proposal):
         fields |= {
             f"{issue.key}.ticked": NO if issue.key in proposal.unticked else YES,
@@ -78,6 +81,8 @@ def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
         match field:
             case "ticked":
                 text = comment.set_tick(text, key, ticked=value == YES)
+            case "title" if name == PLAN_TITLE_FIELD:
+                text = comment.set_plan_title(text, value, language)
             case "title":
                 text = comment.set_title(text, key, value)
             case _:

@@ -46,10 +46,10 @@ def should_close_plan(report: CrewReported, verified: VerifiedProposal | None, a
     if verified is not None and report.engine is DraftAuthorKind.CREW:
         proofs = [entry.verdict is LeftOutKind.DONE and entry.files for entry in verified.left_out]
         is_empty = bool(proofs) and all(proofs) and not (verified.issues or verified.problems)
-    return is_empty and _is_unused_copy(report.item, audience)
+    return is_empty and is_unused_copy(report.item, audience)
 
 
-def _is_unused_copy(plan: IssueId, audience: Audience) -> bool:
+def is_unused_copy(plan: IssueId, audience: Audience) -> bool:
     """Return whether ecos opened ``plan`` from a file or a typed text, and it is open, unedited and without work."""
     state = audience.state
     issue = state.items.get(plan)
@@ -73,7 +73,7 @@ def decide_closing(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _prepare_closing(task: WriteTask, action: CloseEmptyPlan, audience: Audience) -> WriteTask:
-    if not _is_unused_copy(action.item, audience):
+    if not is_unused_copy(action.item, audience):
         return task
     call = Call(task.installation, "PATCH", build_thread_path(task), body=CLOSE_AS_NOT_PLANNED)
     return replace(task, plan=call)

@@ -4,7 +4,17 @@ from bot.features.agents.claims.full_texts import FULL_TEXT_READERS
 from bot.features.agents.proposals import facts, texts
 from bot.features.agents.proposals.kept_repositories import list_repositories_of_open_plans
 from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, STORED_FILES
-from bot.features.agents.split import approval, empty_plan, handler, line_tracking, recognition, rules, runner, writes
+from bot.features.agents.split import (
+    approval,
+    empty_plan,
+    handler,
+    line_tracking,
+    plan_title,
+    recognition,
+    rules,
+    runner,
+    writes,
+)
 from bot.features.agents.split.copying import complete_outline, complete_passages
 from bot.features.agents.split.lost_proposals import rules as lost_proposals
 from bot.features.agents.split.wishes import rules as wish_rules
@@ -51,7 +61,7 @@ SPLITTING = Feature(
     ),
     item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),
-    write_kinds=(*writes.WRITES, empty_plan.WRITE),
+    write_kinds=(*writes.WRITES, empty_plan.WRITE, plan_title.WRITE),
     receipt_handlers=writes.RECEIPTS,
     rules=(
         rules.decide_split_advanced,

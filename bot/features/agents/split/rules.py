@@ -20,6 +20,7 @@ from bot.features.agents.proposals.facts import (
 )
 from bot.features.agents.proposals.texts import SplitReported, SplitUndoing
 from bot.features.agents.split.dependencies.links import sync_dependency_links
+from bot.features.agents.split.plan_title import RenamePlan
 from bot.features.agents.split.writes import ClosePart, FilePart
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
@@ -61,6 +62,8 @@ def list_split_actions(inbound: Inbound, before: Situation, changes: DecisionCha
         if split is None:
             continue
         if old_split is None or old_split.draft != split.draft:
+            if split.replaced_title:
+                yield RenamePlan(plan, proposal=split.body, over=split.replaced_title)
             yield from (
                 FilePart(plan, split.draft, part.key, part.repo) for part in split.parts if not part.is_left_out
             )

@@ -23,6 +23,7 @@ from bot.crews.proposal import (
     Proposal,
     ProposedIssue,
 )
+from bot.features.agents.proposals.comment import PLAN_KEY
 from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.proposals.inheritance import inherit_needs, list_absent_needs
@@ -123,7 +124,18 @@ def verify_proposal(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
         for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
-    return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies, len(proposal.issues))
+    title = " ".join(proposal.title.split())
+    title_flaws = [*verifier.find_title_flaws(title)]
+    if not by_model:  # A model's plan keeps its title, which is not worth another call.
+        problems += (ProposalProblem(PLAN_KEY, flaw) for flaw in title_flaws)
+    return VerifiedProposal(
+        issues=issues,
+        left_out=left_out,
+        problems=tuple(dict.fromkeys(problems)),
+        dependencies=dependencies,
+        proposed_count=len(proposal.issues),
+        title="" if title_flaws else title,
+    )
 
 
 def list_roster_skills(audience: Audience) -> list[str]:
@@ -257,6 +269,13 @@ class _ProposalVerifier:
         line = to_plain_line(reason, MAX_QUOTE_LENGTH)
         without_tags = line.replace("<", " ")  # A reason is shown as code, so it may speak of a tag.
         return "" if any(self._text_checker.find_flaws(without_tags, self._audience)) else line
+
+    def find_title_flaws(self, title: str) -> Iterator[ProposalFlaw]:
+        """Yield the flaws of a title for the plan itself."""
+        if len(title) > MAX_PROPOSED_TITLE_LENGTH:
+            yield ProposalFlaw.TOO_LONG
+        elif title:
+            yield from self._text_checker.find_flaws(title, self._audience)
 
     def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[ProposalFlaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""

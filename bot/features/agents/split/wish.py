@@ -74,7 +74,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     dependencies = tuple(ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows)
     # What the planner left to a person is among the issues by now.
     left_out = tuple(entry for entry in answer.left_out if entry.verdict is not LeftOutKind.PERSON)
-    proposal = Proposal(issues, left_out, dependencies=dependencies)
+    proposal = Proposal(issues, left_out, dependencies=dependencies, title=comment.parse_plan_title(text) or "")
     return SplitInstructions(words, proposal, tuple(issue.key for issue in unticked))
 
 

@@ -26,6 +26,7 @@ from bot.features.agents.split.coverage import PlanCoverage
 from bot.features.agents.split.left_out import render_as_code, render_left_out_sections
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.plan_header import find_awaited_plans, has_plan_ended
+from bot.features.agents.split.plan_title import has_provisional_title
 from bot.features.agents.split.summaries import list_shorter_forms, remove_flawed_lines
 from bot.features.agents.split.verify import verify_proposal
 from bot.features.agents.split.wish import get_unticked_titles
@@ -225,6 +226,7 @@ class _ProposalRenderer:
             *self._explain_missing_copies(issues),
             *self._describe_ticked_tasks(issues),
             *reasons_not_to_start,
+            *self._propose_plan_title(verified),
         )
         closing = [*self._render_left_out_lines(issues, verified, problems)]
         repeated = {
@@ -242,6 +244,17 @@ class _ProposalRenderer:
             if len(text) <= MAX_PROPOSAL_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
                 return RenderedProposal(text, DraftAuthorKind.TEMPLATE, None, cites)
         raise refusal
+
+    def _propose_plan_title(self, verified: VerifiedProposal) -> Iterator[str]:
+        """Yield the line with a new title for the plan, if it needs one."""
+        # A person may have edited the title of the proposal that is revised.
+        earlier = self._brief.wish and self._brief.wish.earlier
+        title = (earlier and earlier.title) or verified.title
+        if not (title and verified.issues and has_provisional_title(self._brief.target, self._audience)):
+            return
+        line = comment.render_plan_title(title, self._audience.language)
+        if title != self._brief.title and find_text_flaw(line) is None:
+            yield line
 
     def _describe_overwrites(self, issues: Sequence[CheckedIssue]) -> dict[str, Markdown]:
         """Say of each entry that would overwrite local changes why it is not ticked."""

@@ -205,5 +205,5 @@ def _list_texts(proposal: Proposal) -> set[str]:
         *(text for issue in proposal.issues for text in (issue.title, issue.body, *issue.skills)),
         *(entry.why for entry in proposal.left_out),
         *(dependency.why for dependency in proposal.dependencies),
-        *filter(None, [proposal.reply]),
+        *filter(None, [proposal.reply, proposal.title]),
     }
