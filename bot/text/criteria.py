@@ -76,6 +76,11 @@ def list_criteria(title: str, body: str) -> tuple[str, ...]:
         tasks = [entry.words for entry in entries if _is_task(entry)]
         is_cut_task = title.endswith("…") and any(task.startswith(title[:-1]) for task in tasks)
         own = tasks if is_cut_task else [title, *tasks]
+        # The title of a typed sentence is only its main clause.
+        sentence = body.strip().partition("\n")[0].rstrip(" .:")
+        is_main_clause = " " in title and title.removesuffix("…").casefold() in sentence.casefold()
+        if is_main_clause and sentence[:1].isalpha() and not tasks:
+            own = [sentence]
     lines = (" ".join(words.split()) for words in (*own, *shared))
     return tuple(dict.fromkeys(truncate_line(line, MAX_CRITERION_CHARS) for line in lines if line))
 

@@ -11,6 +11,9 @@ _HIDDEN_CHARACTERS = compile_lazily(
     r"[\x00-\x1f\x7f-\x9f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202f\u2060-\u206f\ufeff\U000e0000-\U000e007f]+"
 )
 _BACKTICK_RUN = compile_lazily(r"`+")
+_CODE_SPAN = compile_lazily(r"(?<!`)(`[^`]+`)(?!`)")
+_UNSAFE_IN_CODE = compile_lazily(r"[|\\]|<!|-->")
+"""Matches what could end a table's cell, or pass for one of ecos's marks, even in code."""
 _MARKDOWN_SPECIAL_CHARACTER = compile_lazily(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
 _AUTOLINK_TRIGGER = compile_lazily(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
 """Matches where GitHub would create a link or a mention even in escaped words, since it searches the rendered text."""
@@ -46,6 +49,15 @@ def escape_for_github(words: str) -> str:
     https://docs.github.com/get-started/writing-on-github/working-with-advanced-formatting/writing-mathematical-expressions
     """
     return _AUTOLINK_TRIGGER.sub(r"\1<!-- -->", escape_markdown(words)).replace("$", "<span>$</span>")
+
+
+def escape_keeping_code(words: str) -> str:
+    """Return ``words`` as :func:`escape_for_github` does, but with their code spans as code."""
+    parts = _CODE_SPAN.split(_HIDDEN_CHARACTERS.sub(" ", words))
+    return "".join(
+        part if position % 2 and not _UNSAFE_IN_CODE.search(part) else escape_for_github(part)
+        for position, part in enumerate(parts)
+    )
 
 
 def unescape_github_text(text: str) -> str:

@@ -16,7 +16,7 @@ from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
 from bot.basics.vocabulary import OPERATOR_LOGIN, Language
-from bot.text.escape import escape_for_github, format_inline_code
+from bot.text.escape import escape_for_github, escape_keeping_code, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 
 __all__ = ["Markdown", "MessageTemplates", "refuse_unknown_case"]
@@ -108,6 +108,7 @@ _ENVIRONMENT = Environment(
     autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
 )
 _ENVIRONMENT.globals["unknown_case"] = refuse_unknown_case
+_ENVIRONMENT.filters["with_code"] = lambda words: Markdown(escape_keeping_code(words))  # noqa: S704 escaped here
 _ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
 _ENVIRONMENT.filters["person"] = _name_person_in_french
 _ENVIRONMENT.filters["account"] = _name_account_in_french

@@ -82,7 +82,7 @@ def test_prompt_keeps_a_persons_text_that_only_resembles_noise(text):
 
 
 @pytest.mark.parametrize("language", Language)
-@pytest.mark.parametrize("title", ["Bake rye in all ovens", "Bake rye in…"])
+@pytest.mark.parametrize("title", ["Bake rye in all ovens", "Bake rye in…", "Bake rye in all"])
 def test_worker_reads_the_sentence_of_its_plan_once(language, title):
     sentence = "Bake rye in all ovens."
     source = PLAN_FILE_TEXTS[language].typed_source(names=Markdown("`acme/web`"), version="f31fcf2", is_outline=False)

@@ -49,3 +49,8 @@ def test_issue_for_a_story_has_the_criteria_of_its_copied_passage(language):
 
 def test_title_that_is_cut_from_a_task_is_no_second_criterion():
     assert list_criteria("Add a flag to…", "- [ ] Add a flag to the parser") == ("Add a flag to the parser",)
+
+
+def test_criterion_of_a_typed_sentence_is_the_whole_sentence_and_not_its_title():
+    sentence = "Keep a harvest diary, so that gardeners see their season"
+    assert list_criteria("Keep a harvest diary", f"{sentence}.") == (sentence,)

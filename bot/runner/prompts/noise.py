@@ -91,7 +91,8 @@ def _begins_with_title(description: str, title: str) -> bool:
     first_line = description.partition("\n")[0]
     heading = first_line.lstrip("#")
     # The title of a typed sentence lacks its full stop, and that of a long one its end.
-    if title.endswith("…") and _normalize_words(first_line).startswith(_normalize_words(title[:-1])):
+    may_be_part = title.endswith("…") or len(title.split()) > 2
+    if may_be_part and _normalize_words(first_line).startswith(_normalize_words(title.removesuffix("…"))):
         return True
     # A plan's line may begin with its repository, as in "web: Show the total".
     quoted_lines = (words for span in first_line.split("`")[1::2] for words in (span, span.partition(": ")[2]))

@@ -1,5 +1,6 @@
 """The agent that a person picks in the set-up of ``ecos up`` plans, with real processes."""
 
+import json
 import shlex
 import shutil
 import signal
@@ -62,3 +63,22 @@ async def test_proposal_names_a_repository_without_a_checkout_and_its_revision_g
 
         _, output = await laptop.run("split", "noor/core#1", "check the issues against the code")
         assert (f"Written by the agent `{AGENT}`" in output, "had no checkout" in output) == (True, False), output
+
+
+@pytest.mark.long
+async def test_agents_title_replaces_the_main_clause_of_a_long_sentence_at_the_approval(laptop):
+    sentence = "Sell gift cards in core and app, so that customers can make a present without knowing what is wanted"
+    issue = build_issue(repository="app", lines=[], passages=[])
+    answer = json.dumps({"title": "Gift cards as presents", "issues": [issue], "left_out": []})
+    laptop.install(AGENT, f"printf %s {shlex.quote(answer)} > ecos-answer.json")
+
+    async with laptop.up(answers=["", ""]) as up:
+        await up.says("minutes a day")
+        _, output = await laptop.run("split", sentence, "--yes")
+        (plan,) = laptop.store.issues.values()
+        assert "New title of the plan: `Gift cards as presents`" in output, output
+        assert plan.title == "Sell gift cards in core and app"
+
+        laptop.act(acts.Comment, "core", 1, "/ecos approve")
+        await up.until(lambda: laptop.store.issues[plan.at].title == "Gift cards as presents")
+        await up.until(lambda: len(laptop.store.issues) > 1)

@@ -75,7 +75,7 @@ class TypedSite(PlannedSite):
             "Move every old recipe of the winter collection of our grandmother",
         ),
         (
-            "Je voudrais tenir un journal des récoltes dans core et app afin que chacun note ses légumes",
+            "Je voudrais tenir un journal des récoltes dans core et app afin que chacun y note ses légumes mûrs",
             "Tenir un journal des récoltes dans core et app",
         ),
         (
