@@ -35,6 +35,8 @@ class PreflightCard(TypedDict):
     """The tests of default branches that have no problem."""
     is_testing: bool
     test_offer: ProposedCommands | None
+    without_commands: list[str]
+    """The repositories with code for which ecos neither has nor proposes a test command."""
     repositories: list[RepositoryRow]
     """The commands of each repository, if a runner has reported them."""
 
@@ -93,6 +95,7 @@ async def describe_preflight(
         "bases": [describe_base_test(test, language) for test in tests if not test.has_problem],
         "is_testing": any(test.is_running for test in tests),
         "test_offer": proposed,
+        "without_commands": [row.subject for row in obstacles if row.subject in {*untested} - {*offered}],
         "repositories": list_repository_rows(
             preflight, searches, [*filter(None, additions)], language, can_edit=can_edit
         ),
