@@ -207,7 +207,7 @@ def _runs_fewer_tests(check: EarlierTestsCheck, later: EarlierTestsCheck) -> boo
     after = SuiteCounts(passed=0) if later.had_no_test else later.after
     if check.before and after:
         still_skips = check.skips_earlier_tests and after.skipped > check.before.skipped
-        return after.passed < check.before.passed or still_skips
+        return after.passed < check.before.passed - check.own_removed_count or still_skips
     return later.had_no_test and check.outcome is EarlierTestsOutcome.PASS
 
 

@@ -81,6 +81,8 @@ class EarlierTestsCheck:
     """The earlier tests that pass, and that the commit removes although no other test takes their place."""
     failure_count: int = 0
     """How many tests fail in the failed commands of the commit's own run, which ``after`` leaves out."""
+    own_removed_count: int = 0
+    """How many of the passing tests in ``before`` a repair removes that an agent had added for the same issue."""
 
 
 @dataclass(frozen=True, slots=True)

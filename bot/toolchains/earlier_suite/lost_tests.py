@@ -32,6 +32,9 @@ _WORD_OF_FRAMEWORK = re.compile(
     r"|_|T|(?:Error|Fatal)f?|Fail|async|function|it|test|mark|parametrize|fixture"
 )
 _FUNCTION = re.compile(r"^(?P<margin>[ \t]*)(?:(?:async )?(?:def|func|function|fn) (\w+)|x(?:it|test)\()", re.MULTILINE)
+_PLACEHOLDER = re.compile(r"%[sdifjoOpc#$]|[$#]\{[^}]*\}?|\$(?:\([^)]*\)|[\w#]+(?:\.\w+)*)")
+"""Matches what jest, vitest, a shell or a template of JavaScript or Ruby fills into a test's name."""
+_PESTER_PLACEHOLDER = re.compile(rf"{_PLACEHOLDER.pattern}|<[\w.]+>")
 _SKIP_MARK = re.compile(r"\.(?:skip|todo|xfail)\b(?!if)|#\[ignore")
 
 
@@ -44,15 +47,41 @@ class WrittenTest:
     body: str
 
     @property
+    def _fixed_words(self) -> list[str]:
+        """The parts of its name around the placeholders."""
+        return (_PESTER_PLACEHOLDER if self.path.endswith(".ps1") else _PLACEHOLDER).split(self.name)
+
+    @property
+    def is_template(self) -> bool:
+        """Whether its name has placeholders, which a run fills in for each row of a table."""
+        return len(self._fixed_words) > 1
+
+    @property
     def label(self) -> str:
-        return f"{self.path}::{self.name}" if self.name else self.path
+        """The name for people, if no run gives a better one. A template names no test, so its file stands for it."""
+        return f"{self.path}::{self.name}" if self.name and not self.is_template else self.path
 
     def is_among(self, names: Iterable[str]) -> bool:
-        """Return whether one of the ``names`` in a run's report stands for this test."""
+        """Return whether one of the ``names`` in a run's report may stand for this test."""
         # A title may be a template, of which only the start is certain.
-        start = re.split(r"\$\{|%[a-z]", self.name)[0] or self.path.rpartition("/")[2].partition(".")[0]
+        start = self._fixed_words[0] or self.path.rpartition("/")[2].partition(".")[0]
         pattern = re.compile(rf"(?<!\w){re.escape(start)}" + (r"(?!\w)" if start == self.name else ""))
-        return any(map(pattern.search, names))
+        return any(pattern.search(name) or self.has_case(name) for name in names)
+
+    def has_name(self, name: str) -> bool:
+        """Return whether ``name`` is its label, or that of one of its cases."""
+        return name == self.label or (self.is_template and self.has_case(name))
+
+    def has_case(self, name: str) -> bool:
+        """Return whether ``name``, from a run's report, has all the words of this test's name in their order."""
+        if not self.is_template:
+            return bool(self.name and re.search(rf"(?<!\w){re.escape(self.name)}(?!\w)", name))
+        for words in self._fixed_words:
+            position = name.find(words)
+            if position < 0:
+                return False
+            name = name[position + len(words) :]
+        return True
 
 
 def list_kept_tests(change: Change, roles: Mapping[str, FileRole]) -> list[WrittenTest]:

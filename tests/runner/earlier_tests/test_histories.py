@@ -250,3 +250,21 @@ async def test_test_that_another_has_replaced_is_worth_a_look_until_a_repair_bri
 
     await repair(machine, write_tests(price=1, tax=2, fee=7))
     assert read_first_finding(machine) == "tests-hold"
+
+
+@pytest.mark.parametrize(
+    ("kept", "finding"),
+    [
+        pytest.param({"price": 1, "tax": 2}, "tests-hold", marks=pytest.mark.slow),
+        pytest.param({"price": 1, "fee": 7}, "fewer-tests", marks=long),
+        pytest.param({"price": 1}, "fewer-tests", marks=long),
+    ],
+)
+async def test_repair_may_remove_a_passing_test_of_its_own_issue_and_no_other(machine, kept, finding):
+    push_to_base(machine, write_project(price=1, tax=2))
+    await publish(machine, write_project(price=1, tax=2, fee=7))
+
+    check = await repair(machine, write_tests(**kept))
+
+    assert read_first_finding(machine) == finding
+    assert check.lost_tests == (() if "tax" in kept else ("test_shop.py::test_tax",))

@@ -8,6 +8,7 @@ from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.git.program import Git
 from bot.runner.testing.comparison import NewFailure, compare_runs
+from bot.runner.testing.earlier_tests.losses import OwnTests, find_losses
 from bot.runner.testing.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.plan import EarlierSuite
@@ -39,6 +40,8 @@ class EarlierTestsChecker:
     is_turned_off: bool = False
     confirms_failures: bool = True
     """Whether a failure is tried again, and on the base. That is needed only before a new warning."""
+    list_own_tests: Callable[[], Awaitable[OwnTests]] | None = None
+    """Lists the tests that agents have added for the issue under repair. Their removal is no loss."""
     suites: dict[tuple[str, str], EarlierSuite] = field(default_factory=dict)
     """What :meth:`read_suite` has read so far."""
 
@@ -87,8 +90,12 @@ class EarlierTestsChecker:
             ignored_failures=own_report.failing,
             had_no_test=own_report.had_no_test,
             adds_no_test=suite.changes_code and not suite.adds_test,
-            lost_tests=_list_lost_tests(suite, run, self.own_run) if run else (),
         )
+        if run:
+            losses = find_losses(suite, run, self.own_run)
+            if losses.has_any and self.list_own_tests:
+                losses = losses.excuse(await self.list_own_tests())
+            check = replace(check, lost_tests=losses.list_names(), own_removed_count=losses.excused_count)
         return check, run or SuiteRun()
 
     async def count_without_new_tests(self, before: str, commit: str, own_report: RunReport) -> SuiteCounts | None:
@@ -197,30 +204,6 @@ def _shows_tests(run: SuiteRun) -> bool:
     """Return whether ``run`` has counted or named any test."""
     reports = (command.report for command in run.commands)
     return any(report.passed_count or report.counts not in (None, RunCounts()) for report in reports)
-
-
-def _list_lost_tests(suite: EarlierSuite, earlier_run: SuiteRun, own_run: SuiteRun) -> tuple[str, ...]:
-    """List the tests that pass in ``earlier_run``, as far as its reports tell, and that ``own_run`` lacks."""
-    if not any(command.checks_something for command in earlier_run.commands):
-        return ()
-    passed_before, passing = _collect_passes(earlier_run), _collect_passes(own_run)
-    if passed_before is None or passing is None:
-        lost = [test for test in suite.lost_tests if not test.is_among(earlier_run.report.failing)]
-    else:
-        gone = passed_before - passing
-        # A test is still written, but no longer found, once its class or its file has a name that does not count.
-        not_found = (test for test in suite.kept_tests if test.is_among(gone) and not test.is_among(passing))
-        lost = [*(test for test in suite.lost_tests if test.is_among(gone)), *not_found]
-    return tuple(dict.fromkeys(test.label for test in lost))
-
-
-def _collect_passes(run: SuiteRun) -> set[str] | None:
-    """Return the names of the tests that have passed, or ``None`` unless ``run`` names them all."""
-    reports = [command.report for command in run.commands if command.report.passed_count]
-    # Without counts, a name may be that of a whole package.
-    if reports and all(report.counts and len(report.passing) >= report.passed_count for report in reports):
-        return {name for report in reports for name in report.passing}
-    return None
 
 
 def _has_failed_test(failure: NewFailure) -> bool:

@@ -2,6 +2,7 @@
 
 import dataclasses
 from contextlib import suppress
+from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
@@ -10,11 +11,13 @@ from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
 from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
+from bot.runner.testing.earlier_tests.losses import OwnTests
 from bot.runner.testing.earlier_tests.places import read_changed_places
 from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.results import SuiteRun
 from bot.runner_api.runs import RunnerJob
+from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from bot.toolchains.suites.conventions import RunReport
 
 
@@ -42,6 +45,7 @@ class WorkChecker:
             # Tests that were written first fail on the base on purpose, and are the ones that must pass now.
             run_base=None if parts.profile.tests_first else runs.run_base,
             is_turned_off=not parts.profile.earlier_tests,
+            list_own_tests=partial(self._list_own_tests, job) if job and job.turn else None,
         )
         self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
 
@@ -91,6 +95,22 @@ class WorkChecker:
             skips_earlier_tests=_skips_more(on_new_code, on_old_code),
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
         )
+
+    async def _list_own_tests(self, job: RunnerJob) -> OwnTests:
+        """List the tests that agents have added in earlier commits for the issues that ``job`` repairs."""
+        added: list[WrittenTest] = []
+        former_names: set[str] = set()
+        for row in job.judged_commits:
+            if row.is_foreign or not (row.issue == job.number or job.repairs_whole_pull):
+                continue
+            with suppress(GitFailed):  # After a forced push the clone may lack that commit.
+                starts = await self._starts.find_starts(row.commit)
+                # A test is new, and not renamed or moved, if taking its commit back would lose it.
+                first, *others = [await self._checker.read_suite(row.commit, start) for start in starts]
+                new_tests = [test for test in first.lost_tests if all(test in other.lost_tests for other in others)]
+                added += new_tests
+                former_names |= {test.name for test in new_tests} & {test.name for test in first.kept_tests}
+        return OwnTests(tuple(added), frozenset(former_names))
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
@@ -142,7 +162,7 @@ class WorkChecker:
             restoration = await self._single_run_checker.check(before, self._commit, self._own_report)
             if not has_passed(restoration):
                 return check
-            still_lost += [name for name in restoration.lost_tests if name in still_gone]
+            still_lost += [name for name in restoration.lost_tests if any(test.has_name(name) for test in still_gone)]
         check = replace(
             check,
             restored_commits=(*check.restored_commits, weakening),
@@ -155,11 +175,12 @@ class WorkChecker:
                 check = _excuse_weakened_tests(check, undone)
         return check
 
-    async def _list_tests_still_gone(self, start: str, weakening: str, before: str) -> set[str]:
+    async def _list_tests_still_gone(self, start: str, weakening: str, before: str) -> list[WrittenTest]:
         """Return the tests that ``weakening`` has removed, and that the commit has not brought back."""
         then = await self._checker.read_suite(start, weakening)
         now = await self._checker.read_suite(before, self._commit)
-        return {test.label for test in then.lost_tests} & {test.label for test in now.lost_tests}
+        still_lost = {(test.path, test.name) for test in now.lost_tests}
+        return [test for test in then.lost_tests if (test.path, test.name) in still_lost]
 
     async def _has_broken_tests(self, start: str, weakening: str) -> bool:
         check = await self._single_run_checker.check(start, weakening, RunReport())
