@@ -23,6 +23,7 @@ if sys.platform == "win32":
 
 else:
     from bot.system import keeper
+    from bot.system.process_ages import list_ages_below_children
 
     _GRACE_SECONDS = 4 * keeper.GRACE_SECONDS
 
@@ -62,6 +63,19 @@ class ProcessTree(ChildProcess):
             if error_number := int(answer or errno.ECHILD):
                 raise OSError(error_number, os.strerror(error_number))
         return self
+
+    def has_started_process_within(self, seconds: float) -> bool:
+        """Return whether a process runs that the program has started in the last ``seconds``. This call blocks."""
+        if self._group is None:
+            return False
+        try:
+            if sys.platform == "win32":
+                ages = self._group.list_ages_of_descendants()
+            else:
+                ages = list_ages_below_children(self._group.pid)  # The program is the child of its keeper.
+        except OSError:
+            return False
+        return any(age <= seconds for age in ages)
 
     async def terminate_all(self) -> None:
         """Ask all processes of the tree to end, and kill them after some seconds. Their output can still be read."""

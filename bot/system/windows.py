@@ -10,6 +10,7 @@ assert sys.platform == "win32"
 import asyncio
 import ctypes
 import os
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from functools import cache
@@ -155,6 +156,17 @@ class WindowsJobObject:
             win32api.GenerateConsoleCtrlEvent(win32con.CTRL_BREAK_EVENT, self._pid)
         except pywintypes.error:
             self.kill()
+
+    def list_ages_of_descendants(self) -> list[float]:
+        """List how many seconds ago each process but the first was started. Raises OSError."""
+        with _convert_to_os_error():
+            pids = win32job.QueryInformationJobObject(self._job, win32job.JobObjectBasicProcessIdList)
+        ages = []
+        for pid in {*pids} - {self._pid}:
+            with suppress(pywintypes.error):  # It has just ended.
+                process = win32api.OpenProcess(win32con.PROCESS_QUERY_LIMITED_INFORMATION, False, pid)
+                ages.append(time.time() - win32process.GetProcessTimes(process)["CreationTime"].timestamp())
+        return ages
 
     def kill(self) -> None:
         with suppress(pywintypes.error):

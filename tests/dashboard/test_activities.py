@@ -2,10 +2,13 @@
 
 import pytest
 
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import RepoId
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.activity import Activity
-from tests.dashboard.visitor import Visitor
+from tests.dashboard.visitor import Visitor, sign_in_with_key
+from tests.features.agents.runs.jobs.harness import JobHarness
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 pytestmark = pytest.mark.slow
@@ -42,3 +45,20 @@ def test_clock_moves_without_an_entry_and_the_command_needs_write_access() -> No
         shown = tom.json(f"/runs/gerivdb/WAZAA/{job.number}")["run"]["activity"]
         assert shown == {"kind": "command", "seconds": seconds, "name": ""}
     assert len([*harness.history.read()]) == entry_count
+
+
+@pytest.mark.guard
+def test_pages_show_a_job_to_those_who_see_its_repositories_and_its_command_to_operators() -> None:
+    harness = JobHarness()
+    harness.post()
+    job = harness.take_job()
+    assert job.takes_activity
+    harness.report_job(job, activity=Activity("command", 12, "make all"))
+    plan = f"/masters/{harness.plan.replace('#', '/')}"
+    operator = sign_in_with_key(harness)
+    for page in ("/", "/runs", plan):
+        assert "command running for 12 s <code>make all</code>" in operator.html(page)
+    assert [row["activity"]["name"] for row in Visitor(harness, "tom").json("/runs")["jobs"]] == [""]
+    lease = harness.board.leases[job.lease]
+    lease.job = replace(lease.job, repos=lease.job.repos | {RepoId(1)})
+    assert not Visitor(harness, "tom").json("/runs")["jobs"]

@@ -43,6 +43,8 @@ class ProgramProgress:
     """Whether the output since the last start shows a call of a tool, and so an answer of the model."""
     shows_tools: bool = False
     """Whether the agent's output has a form that shows its calls of tools."""
+    has_new_process: Callable[[], bool] = lambda: False
+    """Tells whether a process runs that the agent has started since about its last output. The call blocks."""
     outage: GatewayOutage | None = None
     """The agent's next output clears this."""
 
@@ -56,8 +58,8 @@ class ProgramProgress:
         return self.alive if self.outage else self.seconds
 
     @property
-    def may_have_worked(self) -> bool:
-        """Whether the agent may have changed files or spent money since its last start."""
+    def may_have_reached_model(self) -> bool:
+        """Whether the agent may have spent money since its last start."""
         return self.has_called_tool or not self.shows_tools
 
     def record_cost(self, own_dollars: float | None) -> None:

@@ -53,6 +53,8 @@ _DRAIN_SECONDS = 5
 """How long to wait for the remaining output of a program that has ended."""
 _CLOCK_TOLERANCE_SECONDS = 0.001
 """The correction for a sleep of the machine may round the time of the last output. That is no new output."""
+_OUTPUT_DELAY_SECONDS = 0.5
+"""How long after the start of a command the agent's line about it may be read."""
 _CLEANUP_TIMEOUT_SECONDS = 30
 _MAX_CALL_CHARS = 120
 _NO_COMMAND = ProjectCommand(())
@@ -132,6 +134,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     run.max_silence_seconds = profile.silence
     progress.most_dollars = None if job.dollars is None else progress.earlier_dollars + job.dollars
     progress.most_seconds = None if job.minutes is None else progress.earlier_seconds + 60 * job.minutes
+    progress.has_new_process = run.has_new_process
     progress.shows_tools = isinstance(reader, JsonEventReader)
     if profile.acp:
         run.session = await asyncio.to_thread(_create_acp_session, run.process.write)
@@ -303,6 +306,10 @@ class _SupervisedProgram:
             asyncio.create_task(self._read_stream(self.process.stderr, self._handle_stderr)),
         ]
         self._progress.on_start()
+
+    def has_new_process(self) -> bool:
+        silent_seconds = time.monotonic() - self._last_alive_at
+        return self.process.has_started_process_within(silent_seconds + _OUTPUT_DELAY_SECONDS)
 
     async def wait_for_exit(self, stdin: bytes = b"") -> None:
         """Send ``stdin`` to the program, close its input, and wait until it exits."""

@@ -4,6 +4,7 @@ To its caller this is one run with one allowance, so an outage uses up no attemp
 """
 
 import asyncio
+import time
 from dataclasses import replace
 
 from bot.runner.agents import supervise
@@ -11,24 +12,18 @@ from bot.runner.agents.activity import show_wait_for_gateway
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.loops.watch import list_written_files
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame.agent_errors import may_have_lost_gateway
 from bot.runner.gateway.address import find_gateway
 from bot.runner.gateway.watch import GatewayWatch
+from bot.runner.prompts.interruption import render_interruption_section
 from bot.system.tasks import cancel_and_wait
 
 MAX_RESTARTS = 12
 """After this many restarts, a failure is judged as any other. The task itself may bring the gateway down."""
 MAX_WAIT_SECONDS = 30 * 60
 """After this wait the agent is started although the probe still fails, since only the agent can refute the probe."""
-INTERRUPTION_NOTE = """
-
-## You were interrupted
-
-An outage of the model's gateway cut off an earlier run on this very task. All files that it wrote or changed are
-still here, and may be unfinished. Look at them first, in a repository with `git status`, `git diff` and `git log`.
-Then go on from there, and do not start over. Your final answer must cover that work too.
-"""
 
 
 async def run_agent_through_outages(job: LaunchJob, prompt: str, progress: ProgramProgress) -> supervise.ProgramEnding:
@@ -54,15 +49,17 @@ class _ResumedRun:
 
     async def run_to_end(self, job: LaunchJob, prompt: str) -> supervise.ProgramEnding:
         progress = self._progress
+        started_at = time.time()
         note = ""
         while True:
             outage_count = self._watch.outage_count
             ending = await self._run_once(job, prompt + note)
             if not await self._was_cut_off(ending, job, outage_count):
                 return ending
-            if progress.may_have_worked:
-                note = INTERRUPTION_NOTE
-            elif self._starts[-1].dollars is None:  # It has not reached its model.
+            written_files = await asyncio.to_thread(list_written_files, job.workspace, started_at)
+            if written_files or progress.has_called_tool:
+                note = render_interruption_section(written_files)
+            if self._starts[-1].dollars is None and not progress.may_have_reached_model:
                 self._starts[-1].dollars = 0
             silent_seconds = progress.silent_seconds
             self._book_starts()

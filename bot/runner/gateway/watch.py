@@ -29,7 +29,7 @@ async def is_answering(gateway: Gateway) -> bool:
         return str(await wait_for(_fetch_status(gateway), PROBE_TIMEOUT_SECONDS)) not in _DOWN_STATUSES
     except httpx.ProxyError as error:  # The proxy may also forbid what it allows the agent.
         return not str(error).startswith(_DOWN_STATUSES)
-    except (httpx.TransportError, SOCKSError, TimeoutError, OSError) as error:
+    except (httpx.TransportError, SOCKSError, TimeoutError, OSError, UnicodeError) as error:
         return _is_about_certificate(error)  # The agent may trust other authorities than ecos.
 
 
@@ -46,6 +46,11 @@ def _is_about_certificate(error: BaseException | None) -> bool:
     while error and not isinstance(error, ssl.SSLCertVerificationError):
         error = error.__cause__ or error.__context__
     return error is not None
+
+
+async def _is_inside_tool(progress: ProgramProgress) -> bool:
+    """Return whether an agent waits for its own tool. If its output does not show that, its processes do."""
+    return bool(progress.open_tool) if progress.shows_tools else await asyncio.to_thread(progress.has_new_process)
 
 
 class GatewayWatch:
@@ -82,7 +87,7 @@ class GatewayWatch:
         """
         while True:
             await asyncio.sleep(PROBE_INTERVAL_SECONDS)
-            if progress.open_tool or progress.silent_seconds < PROBE_INTERVAL_SECONDS:
+            if progress.silent_seconds < PROBE_INTERVAL_SECONDS or await _is_inside_tool(progress):
                 continue
             alive = progress.alive
             is_down = await self.check()

@@ -66,8 +66,8 @@ def finish(dollars: float) -> str:
 def build_job(folder: Path, gateway: FakeGateway, first: str, later: str = finish(0.25), **profile: Any) -> LaunchJob:
     """Return the job of an agent that runs the code ``first`` at its first start, and ``later`` at the others."""
     script = (
-        "import os, sys, time\nis_first = not os.path.exists('prompts')\n"
-        f"with open('prompts', 'a') as file: file.write(sys.stdin.read() + '|')\nif is_first: {first}\nelse: {later}"
+        "import os, sys, time\nis_first = not os.path.exists('../prompts')\n"
+        f"with open('../prompts', 'a') as file: file.write(sys.stdin.read() + '|')\nif is_first: {first}\nelse: {later}"
     )
     (file := folder / "agent.py").write_text(script, "utf-8")
     variables = {
@@ -75,11 +75,11 @@ def build_job(folder: Path, gateway: FakeGateway, first: str, later: str = finis
         "OPENAI_API_KEY": "secret",
     }
     command = [*build_python_command("")[:2], str(file)]
-    return build_agent_job(folder, command=command, output="claude", environment=variables, **profile)
+    return build_agent_job(folder, command=command, environment=variables, **{"output": "claude", **profile})
 
 
 def read_prompts(job: LaunchJob) -> list[str]:
-    return (job.workspace / "prompts").read_text("utf-8").split("|")[:-1]
+    return (job.workspace.parent / "prompts").read_text("utf-8").split("|")[:-1]
 
 
 async def run_with_outage(
@@ -126,10 +126,13 @@ async def test_proxy_tells_whether_the_gateway_is_down(gateway: FakeGateway, sta
 
 
 async def test_agent_that_stays_silent_after_an_outage_starts_again(tmp_path: Path, gateway: FakeGateway) -> None:
-    job = build_job(tmp_path, gateway, emit(CALL, RESULT) + HANG)
-    ending, _, told = await run_with_outage(job, gateway, (job.workspace / "prompts").exists)
+    job = build_job(tmp_path, gateway, "time.sleep(0.1); open('half.py', 'w'); " + emit(CALL, RESULT) + HANG)
+    (job.workspace / "old.py").touch()
+    ending, _, told = await run_with_outage(job, gateway, (job.workspace / "half.py").exists)
     assert ending.kind == "exited"
-    assert read_prompts(job) == ["Work.", "Work." + resuming.INTERRUPTION_NOTE]
+    first, second = read_prompts(job)
+    assert second.startswith(f"{first}\n\n## You were interrupted")
+    assert second.strip().endswith("wrote:\n\n> half.py")
     assert [sentence.partition(".0.1:")[2].split()[2] for sentence in told] == ["down.", "back."]
     assert {*gateway.requests} == {f"GET /v1/models HTTP/1.1\r\nHost: 127.0.0.1:{gateway.port}\r\n\r\n"}
 
@@ -195,6 +198,20 @@ async def test_probe_that_never_succeeds_holds_no_agent_for_ever(
     job = build_job(tmp_path, gateway, failure, failure)
     ending = await resuming.run_agent_through_outages(job, "Work.", ProgramProgress())
     assert (ending.kind, len(read_prompts(job))) == ("crashed", starts)
+
+
+@pytest.mark.parametrize(
+    ("wait", "starts"), [("subprocess.run([sys.executable, '-c', 'import time; time.sleep(3)'])", 1), (HANG, 2)]
+)
+async def test_agent_with_plain_output_is_left_alone_while_its_command_runs(
+    tmp_path: Path, gateway: FakeGateway, wait: str, starts: int
+) -> None:
+    gateway.status = 503
+    job = build_job(tmp_path, gateway, f"import subprocess; print('Working.'); {wait}", output="text")
+    task = asyncio.create_task(resuming.run_agent_through_outages(job, "Work.", ProgramProgress()))
+    await wait_until(lambda: task.done() or len(gateway.requests) > 3)
+    gateway.status = 401
+    assert ((await task).kind, len(read_prompts(job))) == ("exited", starts)
 
 
 async def test_planner_or_reviewer_answers_after_an_outage(tmp_path: Path, gateway: FakeGateway) -> None:

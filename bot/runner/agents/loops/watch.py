@@ -59,18 +59,33 @@ class LoopWatch:
     def _list_file_states(self) -> Iterator[tuple[str, int]]:
         """Yield each file with a number that changes with it. Writing the same content again changes nothing."""
         rules = _read_ignore_rules(self._workspace / ".gitignore")
-        for folder, subfolders, names in os.walk(self._workspace):
-            prefix = f"{Path(folder).relative_to(self._workspace).as_posix()}/".removeprefix("./")
-            subfolders[:] = (name for name in subfolders if _may_be_work(f"{prefix}{name}/", rules))
-            for name in names:
-                path = Path(folder, name)
-                with suppress(OSError):  # The agent is at work.
-                    status = path.lstat()
-                    if status.st_mtime < self._started_at:
-                        yield str(path), status.st_mtime_ns
-                    elif _may_be_work(prefix + name, rules):
-                        is_read = status.st_size <= _MAX_READ_BYTES and not path.is_symlink() and path.is_file()
-                        yield str(path), zlib.crc32(path.read_bytes()) if is_read else status.st_mtime_ns
+        for name, path in _walk_files(self._workspace, rules):
+            with suppress(OSError):  # The agent is at work.
+                status = path.lstat()
+                if status.st_mtime < self._started_at:
+                    yield str(path), status.st_mtime_ns
+                elif _may_be_work(name, rules):
+                    is_read = status.st_size <= _MAX_READ_BYTES and not path.is_symlink() and path.is_file()
+                    yield str(path), zlib.crc32(path.read_bytes()) if is_read else status.st_mtime_ns
+
+
+def list_written_files(workspace: Path, since: float) -> list[str]:
+    """List the files that may be an agent's work, and that were written after the time ``since``."""
+    rules = _read_ignore_rules(workspace / ".gitignore")
+    names = []
+    for name, path in _walk_files(workspace, rules):
+        with suppress(OSError):
+            if path.lstat().st_mtime >= since and _may_be_work(name, rules):
+                names.append(name)
+    return sorted(names)
+
+
+def _walk_files(workspace: Path, ignore_rules: list[str]) -> Iterator[tuple[str, Path]]:
+    """Yield the relative name and the path of each file in the folders that may hold work."""
+    for folder, subfolders, names in os.walk(workspace):
+        prefix = f"{Path(folder).relative_to(workspace).as_posix()}/".removeprefix("./")
+        subfolders[:] = (name for name in subfolders if _may_be_work(f"{prefix}{name}/", ignore_rules))
+        yield from ((prefix + name, Path(folder, name)) for name in names)
 
 
 def _read_ignore_rules(file: Path) -> list[str]:
