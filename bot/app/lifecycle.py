@@ -153,6 +153,7 @@ async def _start_dashboard(
         settings.policy_file if bot.group is None else None,
         member=bot.member,
         preflight=bot.preflight,
+        job_board=bot.runs.jobs.board,
         collect_live_facts=bot.runs.collect_live_facts,
         data_dir=settings.data_dir,
     )

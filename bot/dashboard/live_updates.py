@@ -58,7 +58,7 @@ class LiveUpdates:
         for tick in count():
             if is_check_due := tick % TICKS_PER_FORCED_CHECK == 0:
                 yield ":\n\n"  # proxies close silent connections
-            report_count = self._parts.reports.change_count + self._parts.calls.ports.job_board.activity_count
+            report_count = self._parts.reports.change_count + self._parts.job_board.activity_count
             changes = (self._parts.state.applied_index, report_count, cache.refresh_count)
             if is_check_due or changes != seen_changes:
                 seen_changes = changes

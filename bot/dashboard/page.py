@@ -19,6 +19,7 @@ from bot.features.oversight.review.issue_review import name_item
 from bot.log.history import HistoryReader
 from bot.messaging.events.feed import EventFeed
 from bot.messaging.service import MessagingService
+from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
@@ -57,6 +58,7 @@ class BotParts:
     messaging: MessagingService | None = None
     group: "GroupService | PbftService | None" = None
     reports: ReportStore = field(default_factory=ReportStore)
+    job_board: JobBoard = field(default_factory=JobBoard)
     policy_file: Path | None = None
     """The policy file whose changes the bot follows."""
     member: LaggingMember | None = None

@@ -54,7 +54,7 @@ def test_pages_show_a_job_to_those_who_see_its_repositories_and_its_command_to_o
     job = harness.take_job()
     assert job.takes_activity
     harness.report_job(job, activity=Activity("command", 12, "make all"))
-    plan = f"/masters/{harness.plan.replace('#', '/')}"
+    plan = f"/masters/gerivdb/{harness.plan.replace('#', '/')}"
     operator = sign_in_with_key(harness)
     for page in ("/", "/runs", plan):
         assert "command running for 12 s <code>make all</code>" in operator.html(page)

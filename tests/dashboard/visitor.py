@@ -29,6 +29,7 @@ def build_dashboard_parts(harness: AgentHarness) -> BotParts:
         harness.sessions,
         "https://github.com",
         reports=harness.reports,
+        job_board=harness.log_calls.ports.job_board,
         preflight=harness.preflight,
         collect_live_facts=harness.collect_live_facts,
     )

@@ -32,7 +32,7 @@ async def list_plan_rows(viewer: Viewer, parts: BotParts, plan: IssueId) -> list
 def _list_visible_programs(viewer: Viewer, parts: BotParts, item: IssueId | None) -> list[RunningProgram]:
     programs = [
         program
-        for program in list_running_programs(parts.state, parts.reports, parts.calls.ports.job_board)
+        for program in list_running_programs(parts.state, parts.reports, parts.job_board)
         if (program.repos <= viewer.sees if program.repos else viewer.operates)
         and (program.item is None or program.item in viewer.audience.state.items)
     ]
