@@ -21,7 +21,15 @@ WARMING_INTERVAL_SECONDS = 2.5
 """The pause between two requests for the home page. With the time to compute it, that is less than a result may lag."""
 MAX_UNCACHED_TITLES = 2_000
 """Up to this many new titles are left for the next search to read."""
-_REVIEW_TEMPLATES = ("review/", "base.html", "macros.html", "actions.html", "search/box.html")
+_REVIEW_TEMPLATES = (
+    "review/",
+    "base.html",
+    "macros.html",
+    "model_words.html",
+    "actions.html",
+    "activities.html",
+    "search/box.html",
+)
 
 
 class CacheWarmer:

@@ -340,8 +340,8 @@ def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(auth
         night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=pushed)
     night.settle()
     tab = Tab(night)
-    tab.remark_on_line(-1, "3 + late = 3", "Why?")
-    tab.remark_on_line(-1, "2 + old = 2", "Rename")
+    tab.remark_on_line(1, "3 + late = 3", "Why?")
+    tab.remark_on_line(1, "2 + old = 2", "Rename")
     tab.press(SEND)
 
     requests = REPAIRS.of(night.state)[night.get_item_id(night.pulls[API])].requests
@@ -372,7 +372,7 @@ def test_comment_follows_its_shifted_line_although_that_has_a_twin():
     night.act(acts.Review("anna", pull.repo, pull.number, "Raise", True, path="a.py", line=4))
     night.act(acts.Push("anna", pull.repo, pull.number, {"a.py": f"one\ntwo\n{code}"}))
     night.settle()
-    assert list_line_numbers(Tab(night), "Raise") == [4, 6]
+    assert list_line_numbers(Tab(night), "Raise") == [6, 4]
 
 
 @pytest.mark.long

@@ -19,6 +19,7 @@ from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from tests.dashboard.mornings_harness import PageText
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.agents.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
@@ -87,7 +88,7 @@ def test_review_page_lists_pull_requests_in_merge_order_with_diffs_and_missing_i
 
     shown = anna.html(path_of(harness))
     assert '<span class="is-keyword">def</span>' in shown
-    assert shown.count('class="part whole" open') == 2
+    assert all(code in PageText(shown).unfolded for code in ("def pay():", "import api"))
     assert f'href="{path_of(harness, "merge")}?reviewed=' in shown
     assert f'href="/merge/gerivdb/WAZAA/61?reviewed={head_of(harness, 61)}"' in shown
     assert "/merge/" not in Visitor(harness, "tom").html(path_of(harness))
@@ -110,7 +111,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
     assert [list_paths(commit["diff"]) for commit in pull["other_commits"]] == [["by_hand.py"]]
     assert list_paths(pull["diff"]) == ["a.py", "by_hand.py"]
     shown = tom.html(path_of(harness))
-    assert "The agent says" in shown
+    assert "model The agent: I rounded" in PageText(shown).unfolded
     assert "&lt;script&gt;" in shown
     assert MARKUP not in shown
     assert "\u202e" not in shown

@@ -264,7 +264,7 @@ def test_large_review_links_to_diffs_that_a_later_push_does_not_change(limit, mo
     (pull,) = map(parse_issue_name, night.pulls.values())
     night.act(acts.Push("anna", pull.repo, pull.number, {"a.txt": "in euros\n"}))
     night.settle()
-    assert ["in cents" in anna.html(link) for link in list_links(page, "Show the changes")] == [True, True]
+    assert {"in cents" in anna.html(link) for link in list_links(page, "Show the changes")} == {True}
 
 
 @pytest.mark.long

@@ -43,20 +43,20 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert warnings == [row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings]
     screen = read_first_screen(night)
     assert "read the warning first" in screen
-    assert "2 issues are worth a look" in screen
+    assert 'Worth a look <span class="count">2<' in screen
     assert max(screen.index("test_vat"), screen.index(STUB.text)) < screen.index("Step 1")
     assert f'ecos checkout "gerivdb/{night.plan}"' in screen
-    assert "<bdi>ecos/" in screen
     assert "15 min, $1.20" in screen
     assert "3 min, $0.30" in screen
     for_triager = read_first_screen(night, "tom")
     assert "15 min" in for_triager
     assert "$" not in for_triager
 
-    assert "no checks from CI" in screen
     night.comment_and_settle("anna", night.pulls[API], "/ecos repair Round it.")
     page = Visitor(night, "anna").html(night.path)
     assert "a merge now would go without them." in page
+    assert "<bdi>ecos/" in page
+    assert "no checks from CI" in page
     assert page.count("not of the earlier ones that fail") == 1
 
 

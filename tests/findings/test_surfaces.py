@@ -8,6 +8,7 @@ import re
 import pytest
 
 from bot.basics.vocabulary import Language
+from bot.dashboard.translation import Translations
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict, Weight
 from bot.findings.wording import TEXTS, word_finding
@@ -44,6 +45,12 @@ OMITTED_ON = {
     FindingKind.MISSING: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},
     FindingKind.MANUAL_STEP: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},
 }
+TOPICS_OF_PAGE = {
+    FindingKind.MISSING: "Still missing",
+    FindingKind.NO_CHANGE: "No change needed",
+    FindingKind.UNANSWERED: "Unanswered comments",
+}
+"""The review's page lists these under a label of their own, in place of the sentence."""
 AWAITED_BY_MERGE = {FindingKind.RERUN_LATER, FindingKind.RERUN_DUE}
 """Nobody merges despite these, so they need no second comment."""
 
@@ -118,7 +125,8 @@ def test_finding_is_on_each_surface_that_should_show_it(kind, language):
     sentence = say_what_happened(finding, night, language)
     for surface, text in shown.items():
         if surface in due:
-            assert sentence in text, surface
+            topic = TOPICS_OF_PAGE.get(kind) if surface is Surface.REVIEW_PAGE else None
+            assert (Translations(language).gettext(topic) if topic else sentence) in text, surface
             assert all(evidence in text for evidence in list_evidence(finding, surface)), surface
         elif surface in MERGE_LISTS or surface in OMITTED_ON.get(kind, ()):
             assert sentence not in text, surface

@@ -46,6 +46,7 @@ from bot.features.pulls.merging.testing.testers import MERGE_TEST_KIND
 from bot.findings.finding import HeadTestOutlook
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import _KNOWN_OUTCOMES
+from bot.findings.remark import ModelStatement
 from bot.orchestrator.say.unresolved import UnresolvedCause
 from bot.record.clients import NOT_STARTED_ENDINGS, PROFILE_FAULTS, AgentAttemptEnding
 from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftAuthorKind, DraftPurpose, RepeatPeriod
@@ -246,10 +247,11 @@ WALKS: dict[str, Iterable[str]] = {
     "review/diff.html:file_badges:file.folded": get_args(FoldReason),
     "review/diff.html:file_diff:file.omitted": get_args(Omission),
     "review/diff_page.html::diff.scope": get_args(DiffScope),
+    "review/issue.html:criteria:row.status": CriterionStatus,
     "review/pull.html:facts:wait.state": ("unknown", *_DEPENDENCY_STATES),
     "review/remarks.html:entry:row.kind": list_literals(RemarkRow, "kind"),
     "review/story.html:cause:request.reason": RepairReason,
-    "review/story.html:criteria:row.status": CriterionStatus,
+    "review/verdict.html:statement_label:statement": ModelStatement,
     "signals.html:label:rule": (*AwarenessRuleId, *without(NeedKind, *NEED_GROUPS)),
     "transcript.html::section.completeness": get_args(Completeness),
 }

@@ -95,7 +95,7 @@ async def _fetch_pull(row: PullRow, pull: IssueId, builder: DiffBuilder, viewer:
             commit_row.diff = builder.build_link(pull, branch.head, "commit", commit.sha)
             commits.append((commit_row, commit))
     row.diff = await builder.list_files(builder.build_link(pull, branch.head, "whole"), branch)
-    row.shown_by_commit = _is_shown_by_commit(row)
+    _choose_open_diffs(row)
     return _FetchedPull(row, branch, commits)
 
 
@@ -107,20 +107,17 @@ def _is_small(pulls: list[_FetchedPull]) -> bool:
 
 
 async def _add_lines(pulls: list[_FetchedPull], builder: DiffBuilder) -> None:
-    """Fill the diffs in the order of the page. Whole diffs that only repeat their commits come last."""
+    """Fill the open diffs in the order of the page, and then the folded ones."""
 
     async def fill_whole_diff(pull: _FetchedPull) -> None:
         assert pull.row.diff is not None
         pull.row.diff = await builder.add_lines(pull.row.diff, pull.branch, pull.branch.changes)
 
+    commits_first = [pull for pull in pulls if pull.row.is_read_by_issue]
     for pull in pulls:
-        await _fill_commit_diffs(pull, builder)
-        pull.row.shown_by_commit = _is_shown_by_commit(pull.row)
-        if not pull.row.shown_by_commit:
-            await fill_whole_diff(pull)
+        await (_fill_commit_diffs(pull, builder) if pull.row.is_read_by_issue else fill_whole_diff(pull))
     for pull in pulls:
-        if pull.row.shown_by_commit:
-            await fill_whole_diff(pull)
+        await (fill_whole_diff(pull) if pull in commits_first else _fill_commit_diffs(pull, builder))
 
 
 async def _fill_commit_diffs(pull: _FetchedPull, builder: DiffBuilder) -> None:
@@ -135,6 +132,14 @@ async def _fill_commit_diffs(pull: _FetchedPull, builder: DiffBuilder) -> None:
     for (row, _), changes in zip(commits, results, strict=True):
         assert row.diff is not None
         row.diff = await builder.add_lines(row.diff, pull.branch, changes) if changes else None
+    _choose_open_diffs(pull.row)
+
+
+def _choose_open_diffs(row: PullRow) -> None:
+    """Let ``row`` be read issue by issue if it has several, each with one commit, and nothing else."""
+    row.shown_by_commit = _is_shown_by_commit(row)
+    has_one_commit_each = all(len(issue.deliveries) == 1 and not issue.deliveries[0].repair for issue in row.issues)
+    row.is_read_by_issue = row.shown_by_commit and len(row.issues) > 1 and has_one_commit_each and not row.other_commits
 
 
 def _is_shown_by_commit(row: PullRow) -> bool:

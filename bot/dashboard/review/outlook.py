@@ -11,7 +11,7 @@ from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.translation import message
 from bot.features.oversight.awareness.next_step.step import MergeProspect
-from bot.features.oversight.review.data import NamedItem, ReviewWarning
+from bot.features.oversight.review.data import NamedItem, Review, ReviewWarning
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
@@ -39,6 +39,8 @@ class MergeNotice:
     """The rest of a sentence that begins with the item's name."""
     is_in_verdict: bool = False
     """Whether the review gives it as the reason for a verdict, or for the result of the plan's review."""
+    has_own_topic: bool = False
+    """Whether the review lists the same among its unanswered comments, or among the issues without a pull request."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -90,13 +92,13 @@ def describe_outlook(
     rows: Mapping[IssueId, PullRow],
     audience: Audience,
     *,
-    warnings: Sequence[ReviewWarning],
+    review: Review,
     is_incomplete: bool,
 ) -> MergeOutlook:
     """Describe ``prospect`` for a review that has ``rows``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]
-    notices = [MergeNotice(row.item, row.words, row.is_in_verdict) for row in warnings] if listed else []
+    notices = [_describe_warning(row, review) for row in review.warnings] if listed else []
     notices += (MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff)
     is_waiting = any(halted.pull in listed for halted in prediction.halted)
     outlook = MergeOutlook(
@@ -110,11 +112,21 @@ def describe_outlook(
         can_be_requested=bool(listed),
         obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
         warnings=notices,
-        missing_issues=_count_missing_issues(warnings, listed),
+        missing_issues=_count_missing_issues(review.warnings, listed),
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
     return replace(outlook, answer=_name_answer(outlook))
+
+
+def _describe_warning(warning: ReviewWarning, review: Review) -> MergeNotice:
+    listed_items = {
+        FindingKind.MISSING: [issue.item for issue in review.missing],
+        FindingKind.NO_CHANGE: [issue.item for issue in review.unchanged],
+        FindingKind.UNANSWERED: [comment.item for comment in review.conversation.unanswered],
+    }
+    has_own_topic = warning.item in listed_items.get(warning.kind, ())
+    return MergeNotice(warning.item, warning.words, warning.is_in_verdict, has_own_topic)
 
 
 def _name_answer(outlook: MergeOutlook) -> str:

@@ -62,9 +62,7 @@ async def build_overview(
     needless = {issue.item for issue in review.needed_no_change}
     work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
-        merge=describe_outlook(
-            step.merge, prediction, rows, audience, warnings=review.warnings, is_incomplete=is_incomplete
-        ),
+        merge=describe_outlook(step.merge, prediction, rows, audience, review=review, is_incomplete=is_incomplete),
         next_step=describe_step(step, audience, state.policy.language),
         may_repair=await viewer.has_permission(get_right_to_ask(step.item, state), step.item.repo),
         headline=describe_position(plan, position, audience, state.policy.language).headline if position else "",

@@ -55,6 +55,8 @@ class PullRow(PullReview):
     """Whether its head is another than at the viewer's last visit."""
     shown_by_commit: bool = False
     """Whether the diffs of its commits show all of it."""
+    is_read_by_issue: bool = False
+    """Whether the page opens the commit of each issue. Otherwise it opens the whole diff, the work as it is now."""
 
     def list_deliveries(self) -> list[DeliveryRow]:
         return [delivery for issue in self.issues for delivery in issue.deliveries]

@@ -117,13 +117,11 @@ class StoryTeller:
     def _describe_criterion(self, criterion: str, answer: CriterionAnswer | None, files_url: str) -> CriterionRow:
         if answer is None:
             return CriterionRow(criterion=self._fit_text(criterion))
-        path, _, line = answer.place.rpartition(":")
-        is_in_repository = path and ".." not in path.split("/")
         return CriterionRow(
             criterion=self._fit_text(criterion),
             status=answer.status,
             place=self._fit_text(answer.place),
-            url=f"{files_url}/{quote(path)}#L{quote(line)}" if is_in_repository else "",
+            url=build_place_url(files_url, answer.place),
             reason=self._fit_text(answer.reason),
         )
 
@@ -206,6 +204,13 @@ class StoryTeller:
         fitted = reveal_hidden_characters(text[: self._max_chars]) + ending
         self._used_chars += len(fitted)
         return fitted
+
+
+def build_place_url(files_url: str, place: str) -> str:
+    """Return the address of ``place``, which is ``PATH:LINE``, or nothing if it leads out of the repository."""
+    path, _, line = place.rpartition(":")
+    is_in_repository = path and ".." not in path.split("/")
+    return f"{files_url}/{quote(path)}#L{quote(line)}" if is_in_repository else ""
 
 
 def _find_repair_token(delivery: Delivery, issue: IssueId, state: State) -> int:

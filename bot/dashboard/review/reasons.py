@@ -1,0 +1,26 @@
+"""Tells the templates where the reasons of a verdict belong, and where their places lead. They pass plain data."""
+
+import re
+
+from bot.dashboard.page import PageData
+from bot.dashboard.review.story import build_place_url
+from bot.findings.kinds import FindingKind, Verdict
+
+_NOTES = frozenset(kind.value for kind in FindingKind if kind.weight.verdict is Verdict.NOTHING_FOUND)
+_PLACE = re.compile(r".+:\d+(-\d+)?")
+
+
+def is_note(reason: PageData) -> bool:
+    """Tell whether a ``WordedFinding`` lowers no verdict. A note is folded, and any other is on the first screen."""
+    return reason["cause"] in _NOTES
+
+
+def locate_places(row: PageData) -> dict[str, str]:
+    """Return the address on GitHub of each line that a model has named in the verdict of a ``VerdictRow``."""
+    repository_url = row["pull_request"]["url"].rsplit("/", 2)[0]
+    return {
+        remark["names"][-1]: build_place_url(f"{repository_url}/blob/{reason['commit']}", remark["names"][-1])
+        for reason in row["verdict"]["reasons"]
+        for remark in reason["details"]
+        if reason["commit"] and remark["statement"] and remark["names"] and _PLACE.fullmatch(remark["names"][-1])
+    }

@@ -1,0 +1,114 @@
+"""A review says each fact once, folds what passed, and opens the work as it is now."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import Language
+from bot.dashboard.review.long_texts import split_long_text
+from bot.lab.sandbox import acts
+from tests.dashboard.mornings_harness import (
+    FAILED_TEST,
+    FEATURE,
+    MANUAL,
+    MENDED,
+    OBJECTION,
+    REMARK,
+    play_failing_test,
+    play_morning,
+    play_objection,
+    play_repair,
+    read_review,
+)
+from tests.dashboard.night_harness import NightHarness, Work
+from tests.features.agents.runs.joint_harness import API, WEB
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.findings.surfaces import normalize
+
+SUMMARY, _, DECISION = FEATURE.summary.partition("\nDECISION: ")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("language", "verdict"), [(Language.ENGLISH, "worth a look"), (Language.FRENCH, "à regarder")])
+def test_task_objection_and_verdict_stand_once_even_with_all_folds_open(language, verdict):
+    page = read_review(play_objection(policy=replace(MERGE_ENABLED_POLICY, language=language)))
+
+    facts = [FEATURE.title, OBJECTION.text, OBJECTION.place, verdict, SUMMARY, DECISION, "npx tsc", "slug.slice("]
+    for text in (page.whole, page.unfolded):
+        assert {fact: text.lower().count(normalize(fact).lower()) for fact in facts} == dict.fromkeys(facts, 1)
+
+
+@pytest.mark.slow
+def test_what_passed_is_one_line_that_opens():
+    page = read_review(play_morning([FEATURE]))
+
+    assert "✓ Tests passed: npm test npx tsc --noEmit model 2 of 2 criteria met, the reviewer has no" in page.unfolded
+    for detail in ("no weakened test", "Without the option, nothing changes", "41 passed in 0.52s", "Long titles"):
+        assert (detail in page.whole, detail in page.unfolded) == (True, False), detail
+
+
+@pytest.mark.slow
+def test_one_mark_precedes_the_words_of_each_model():
+    page = read_review(play_objection())
+
+    for words in (f"Objection: {OBJECTION.text}", f"The agent: {SUMMARY}", DECISION):
+        assert f"model {normalize(words)}" in page.unfolded
+    assert [words for words in ("opinion", "not verified", "model’s words") if words in page.whole] == []
+
+
+@pytest.mark.slow
+def test_failing_test_is_named_once_and_earlier_results_lose_their_green_mark():
+    page = read_review(play_failing_test())
+
+    assert [page.whole.count(fact) for fact in (f"Failing: {FAILED_TEST}", "fails its tests")] == [1, 1]
+    assert "Before the latest commits: Tests passed" in page.unfolded
+    assert "✓ Tests passed" not in page.whole
+
+
+@pytest.mark.slow
+def test_repair_opens_the_work_as_it_is_now_and_folds_what_it_discarded():
+    page = read_review(play_repair())
+
+    assert all(normalize(fact) in page.unfolded for fact in ("slug.substring(", MENDED.summary, REMARK))
+    for discarded in map(normalize, ("slug.slice(", SUMMARY, OBJECTION.text)):
+        assert (discarded in page.whole, discarded in page.unfolded) == (True, False), discarded
+
+
+@pytest.mark.slow
+def test_issues_of_one_pull_request_each_have_their_diff_until_another_commit_comes():
+    night = play_morning([FEATURE, replace(MANUAL, repo=API)])
+    text = read_review(night).unfolded
+    assert text.index("slug.slice(") < text.index(MANUAL.summary) < text.index("## Short slugs")
+
+    night.act_and_settle(acts.Push, "anna", night.pulls[API], MENDED.files)
+
+    text = read_review(night).unfolded
+    assert ("slug.slice(" in text, text.count("slug.substring(")) == (False, 1)
+
+
+@pytest.mark.slow
+def test_missing_issue_and_unanswered_comment_stand_once_and_not_also_as_warnings():
+    night = NightHarness([Work("Store"), Work("Draw", WEB)])
+    night.do_next_issue()
+    night.comment_and_settle("anna", night.pulls[API], "Is this rounded?")
+
+    text = read_review(night).unfolded
+
+    assert f"Still missing {night.issues[1]} Draw" in text
+    assert f"Unanswered comments @anna on {night.pulls[API]} Is this rounded?" in text
+    assert "Warning" not in text
+
+
+@pytest.mark.parametrize(
+    ("lead", "rest"),
+    [
+        ("", ""),
+        ("a\n" * 7 + "b", ""),
+        ("a\n" * 5 + "b", "c\nd\ne"),
+        ("word " * 200 + "end", "c\nd\ne"),
+        ("a\n```\n" + "code\n" * 9 + "```", "c\nd\ne"),
+    ],
+    ids=["empty", "short end", "many lines", "long first line", "block of code"],
+)
+def test_long_text_is_split_after_a_line_outside_code(lead, rest):
+    assert split_long_text(f"{lead}\n{rest}".strip()) == (lead, rest)
