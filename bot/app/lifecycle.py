@@ -150,7 +150,7 @@ async def _start_dashboard(
         messaging,
         bot.group,
         bot.runs.reports,
-        settings.policy_file if bot.group is None else None,
+        policy_file=settings.policy_file if bot.group is None else None,
         member=bot.member,
         preflight=bot.preflight,
         job_board=bot.runs.jobs.board,
