@@ -3,11 +3,12 @@
 Only what lasts until a person acts is considered. The limits and faults of one runner are left to the turns.
 """
 
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, ItemState
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
-from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
 from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import (
     MAX_FAILED_REPAIRS,
     find_issue_for_repair,
@@ -17,10 +18,10 @@ from bot.state.feature_tables.repairs import (
     is_repair_running,
     is_taken_by_person,
 )
-from bot.state.feature_tables.run_requests import find_script, is_meant_for_runner
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, is_meant_for_runner
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
-from bot.work.status import WorkModel
+from bot.work.status import WorkModel, is_open_issue_in_served_repo
 
 
 def find_issue_open_to_repair(pull: IssueId, work: WorkModel) -> IssueId | None:
@@ -58,6 +59,17 @@ def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
     lasting = (reason for reason in reasons if issue.repo != pull.repo or not _is_lifted_by_request(reason))
     is_held = any(STATUS_BY_REASON[reason.why] not in TAKEN_STATUSES for reason in lasting)
     return not is_held and (issue == pull or _may_agent_take(issue, pull, state))
+
+
+def takes_early_remarks(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is an open issue without a pull request, on which a runner's agent works or will work."""
+    if not is_open_issue_in_served_repo(item, state) or find_script(item, state) or is_taken_by_person(item, state):
+        return False
+    if any(
+        pull.repo == item.repo and has_state(pull, ItemState.OPEN, state) for pull in find_closing_items(item, state)
+    ):
+        return False
+    return item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
 
 
 def is_by_script(pull: IssueId, state: State) -> bool:

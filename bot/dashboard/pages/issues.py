@@ -41,6 +41,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
+from bot.work.repairs import takes_early_remarks
 from bot.work.runnable import is_plan, list_issues_to_request
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
@@ -80,6 +81,10 @@ class IssuePage(ShownText):
     requested: bool
     has_profiles: bool
     may_stop: bool
+    may_remark: bool
+    """Whether the viewer can send a remark to the agent at work, although there is no pull request yet."""
+    longest: int
+    """The most characters of a remark."""
     question: QuestionRow | None
     pull_request: ClosingPullRow | None
     run: RunRow | None
@@ -125,6 +130,10 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "requested": is_requested and not is_withdrawn,
         "has_profiles": may_triage and bool(PROFILE_ACCOUNTS.of(parts.state)),
         "may_stop": is_requested and may_triage,
+        "may_remark": may_triage
+        and standing.status is WorkStatus.IN_PROGRESS
+        and takes_early_remarks(item, audience.state),
+        "longest": MAX_ANSWER_LENGTH,
         "question": await describe_open_question(viewer, item),
         "pull_request": await _describe_pull(viewer, item),
         "run": details.run if details else None,

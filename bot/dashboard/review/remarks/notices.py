@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from bot.dashboard.page import Viewer
 from bot.dashboard.translation import Translations, message
 from bot.features.agents.claims.messages import PlanStillStopped
-from bot.features.agents.repairs.commands import RepairStopsMerge, RepairWaits
+from bot.features.agents.repairs.commands import RemarkNoted, RepairStopsMerge, RepairWaits
 from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.oversight.review.issue_review import name_item
 from bot.record.message import Message
@@ -15,6 +15,9 @@ _SENT = message("Your remarks are sent. The agents get them with their next atte
 _SOME_REFUSED = message("Not all remarks were sent. The others are still here, each with the reason.")
 _NOTICES: dict[type[Message], str] = {
     WishAccepted: message("Your remarks are sent. This page will show what becomes of the one on the plan."),
+    RemarkNoted: message(
+        "Your remarks are sent. An agent at work finishes first, and the next one gets its work and your remarks."
+    ),
     RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
     RepairWaits: message(
         "The remarks that were sent must wait: an issue has used up its time or money. Answer its question to go on."

@@ -57,7 +57,7 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.holds import QuestionAnswer
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
+from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
@@ -67,11 +67,10 @@ from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     get_repair_state,
     is_persons_pull,
-    is_taken_by_person,
     list_postponed_requests,
     takes_remarks,
 )
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage
 from bot.state.keys import make_item_key
@@ -79,6 +78,7 @@ from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.text.templates import MessageTemplates
 from bot.work.graph import find_reachable
+from bot.work.repairs import takes_early_remarks
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.stops import find_stopped_plan, has_own_stop
 from bot.work.wishes import takes_wishes
@@ -212,7 +212,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if can_rerun_script(item, state) and not by_agent:
             rerun = rerun_script(item, speaker.provenance.login, state, situation.now)
             return CommandAnswer(_announce_script(item, speaker, state), (rerun,))
-        if _takes_early_remarks(item, state) and not by_agent:
+        if takes_early_remarks(item, state) and not by_agent:
             return _handle_early_remark(command, item, speaker, situation)
         return CommandAnswer(RepairRefused(item))
     origin = speaker.origin
@@ -311,15 +311,6 @@ def _build_wish(instruction: RepairInstruction, speaker: Speaker, situation: Sit
     )
 
 
-def _takes_early_remarks(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` is an open issue without a pull request, on which a runner's agent works or will work."""
-    if not is_open_issue_in_served_repo(item, state) or find_script(item, state) or is_taken_by_person(item, state):
-        return False
-    if any(has_state(pull, ItemState.OPEN, state) for pull in _list_candidate_pulls(item, state)[1:]):
-        return False
-    return item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
-
-
 def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Keep a remark on ``issue`` as a wish: its next agent reads it, and it becomes a repair if it comes too late."""
     instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
@@ -331,7 +322,8 @@ def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situ
     reply = RemarkNoted(issue, is_at_work=_is_agent_at_work(issue, situation.known))
     answer = _end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
     run = AGENT_RUNS.of(situation.known).get(issue)
-    if speaker.origin and speaker.origin.item == issue and not (run and run.pull):
+    is_typed = situation.observed.details.get(WishTyped) is not None
+    if not is_typed and speaker.origin and speaker.origin.item == issue and not (run and run.pull):
         return answer  # The agent reads it in the thread, with any later edit.
     wish = _build_wish(instruction, speaker, situation)
     wish = replace(wish, stage=WishStage.ANSWERED, recipients=(issue,), pending=(issue,))

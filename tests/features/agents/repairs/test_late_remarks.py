@@ -8,6 +8,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import list_repair_causes
+from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.pulls.merging.talk_harness import TalkHarness
@@ -36,6 +37,10 @@ def make_remark(harness, way, job):
         harness.comment_and_settle("anna", harness.issue, f"/ecos repair {WORDS}")
     elif way == "command elsewhere":
         harness.comment_and_settle("anna", harness.plan, f"/ecos repair {job.item} {WORDS}")
+    elif way == "dashboard":
+        visitor = Visitor(harness, "anna")
+        page = visitor.html(f"/issues/{job.item.replace('#', '/')}")
+        visitor.post("/actions/changes", **parse_form_fields(page, "/actions/changes"), text=WORDS)
     elif way == "wish for the plan":
         harness.comment_and_settle("anna", harness.plan, f"/ecos repair {WORDS}")
     elif way == "comment on the pull request":
@@ -45,7 +50,7 @@ def make_remark(harness, way, job):
         harness.act(acts.Review("tom", pull.repo, pull.number, WORDS, at_line=True))
 
 
-WAYS = ("comment", "command", "command elsewhere", "wish for the plan")
+WAYS = ("comment", "command", "command elsewhere", "dashboard", "wish for the plan")
 
 
 @pytest.mark.parametrize(
