@@ -64,13 +64,15 @@ class PassedTests(Struct, frozen=True, kw_only=True):
 
 
 class FailedCommand(Struct, frozen=True):
-    """The set-up command that holds up a repository."""
+    """The set-up command, or the test command without its program, that holds up a repository."""
 
     command: CommandText
     unreadable: RepositoryName = ""
     """The git dependency that the command had no access to, if that is the cause."""
     is_link: bool = False
     """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
+    missing_program: CommandText = ""
+    """The program that the command lacks, if that is the cause."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.system.places import find_command, list_programs
@@ -24,7 +25,7 @@ def find_missing_program(job: LaunchJob, output: str) -> str:
 
 def name_missing_program(job: LaunchJob, error: CannotStart) -> str:
     """Return the program for whose lack a command cannot start, without its folder, since GitHub may show it."""
-    return job.secrets.mask(Path(error.program).name)
+    return job.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
 
 
 def digest_installed_programs(environment: Mapping[str, str]) -> str:

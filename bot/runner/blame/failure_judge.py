@@ -100,9 +100,13 @@ class FailureJudge:
         base = self.get_base(workspace)
         if base_run.set_up_failure:
             return _blame_set_up(base, base_run.set_up_failure)
-        cause = "" if base_run.failed_commands[0].missing_program else ", and names no test to compare"
+        first = base_run.failed_commands[0]
+        cause = "" if first.missing_program else ", and names no test to compare"
         detail = f"{explain_failed_run(base_run)} on {base.branch} too{cause}, so this uses up no attempt"
-        return AttemptResult(AgentAttemptEnding.BASE_FAILED, detail, base=base)
+        command = FailedCommand(first.label[:MAX_COMMAND_CHARS], missing_program=first.missing_program)
+        return AttemptResult(
+            AgentAttemptEnding.BASE_FAILED, detail, base=base, failed_command=command if first.missing_program else None
+        )
 
     def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
@@ -112,5 +116,7 @@ class FailureJudge:
 
 def _blame_set_up(base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
     detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
-    failed_command = FailedCommand(failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200], failure.is_link)
+    failed_command = FailedCommand(
+        failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200], failure.is_link, failure.missing_program
+    )
     return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

@@ -120,13 +120,15 @@ class JobBooking:
 
 @dataclass(frozen=True, slots=True)
 class SetUpFault:
-    """The set-up command that fails even without an agent's work."""
+    """The set-up command, or the test command without its program, that fails even without an agent's work."""
 
     command: TextId
     unreadable: TextId | None = None
     """The name of the git dependency that the command had no access to, if that is the cause."""
     is_link: bool = False
     """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
+    missing_program: TextId | None = None
+    """The name of the program that the command lacks, if that is the cause."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -88,3 +88,15 @@ async def test_newly_installed_program_lets_the_command_run_again(machine, tmp_p
     assert await machine.run_once(agent, []) == ["pull-request"]
 
     assert "absent-builder" not in machine.lab.pulls()[issue][0].body
+
+
+@long
+async def test_brief_and_issue_name_the_program_for_which_a_repository_waits(machine, tmp_path):
+    add_build(machine, tmp_path, "absent-builder", is_proposed=False)
+
+    assert await machine.run_once("echo '# work' > shop.py", []) == ["base-failed"]
+
+    async with machine.lab.command("brief") as running:
+        _, brief = await running
+    assert "needs the program `absent-builder`" in " ".join(brief.split())
+    assert "need the program `absent-builder`" in machine.lab.comments("shop/api#1")[-1]

@@ -255,6 +255,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         fault = attempt.set_up_fault if attempt and audience.where is None else None
         values["command"] = (fault and audience.words(fault.command)) or ""
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
+        values["program"] = (fault and fault.missing_program and audience.words(fault.missing_program)) or ""
         values["is_link"] = bool(attempt and attempt.set_up_fault and attempt.set_up_fault.is_link)
         values["name"] = str(audience.render_short_name(shown_by))
         values["repository"] = str(audience.state.repositories[shown_by.repo].snapshot.name)

@@ -67,6 +67,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
         return None
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
     has_base_fault = run.attempts[-1].ending in BASE_FAULTS
+    fault = run.attempts[-1].set_up_fault
     return str(
         TEXTS[audience.language].run(
             rows=[_render_attempt_row(attempt, audience, is_script=run.is_scripted) for attempt in run.attempts],
@@ -77,6 +78,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             is_script=run.is_scripted,
             is_pull=run.pull == item or is_persons_pull(item, audience.state),
             waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
+            program=(fault and fault.missing_program and audience.words(fault.missing_program)) or "",
         )
     )
 

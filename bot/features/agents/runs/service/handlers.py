@@ -436,6 +436,9 @@ class RunService:
         if failed is None:
             return call, []
         command = self._calls.build_text(failed.command, call.item)
+        if failed.missing_program and not failed.unreadable:
+            program = self._calls.build_text(failed.missing_program, call.item)
+            return replace(call, set_up_fault=SetUpFault(command.id, missing_program=program.id)), [command, program]
         if not failed.unreadable:
             return replace(call, set_up_fault=SetUpFault(command.id, is_link=failed.is_link)), [command]
         unreadable = self._calls.build_text(failed.unreadable, call.item)
