@@ -58,7 +58,6 @@ class BotParts:
     messaging: MessagingService | None = None
     group: "GroupService | PbftService | None" = None
     reports: ReportStore = field(default_factory=ReportStore)
-    job_board: JobBoard = field(default_factory=JobBoard)
     policy_file: Path | None = None
     """The policy file whose changes the bot follows."""
     member: LaggingMember | None = None
@@ -67,6 +66,7 @@ class BotParts:
     collect_live_facts: Callable[[], LiveFacts] = LiveFacts
     data_dir: Path | None = None
     """The data folder. Without one, what viewers note lasts only as long as the process."""
+    job_board: JobBoard = field(default_factory=JobBoard)
     _shared_objects: dict[object, object] = field(default_factory=dict)
 
     @property
