@@ -106,9 +106,15 @@ def read_agent_report(text: str) -> AgentReport:
 
 def find_reason_for_changed_tests(summary: str) -> str:
     """Return the paragraphs of ``summary`` that follow the mark or heading "CHANGED TESTS", as one line."""
+    return split_off_changed_tests(read_agent_report(summary).summary)[0]
+
+
+def split_off_changed_tests(summary: str) -> tuple[str, str]:
+    """Return the reason for changed tests in ``summary``, which has no decisions, as one line, and the rest."""
     reasons: list[list[str]] = []
+    other_lines = []
     is_in_reason = False
-    for line in read_agent_report(summary).summary.splitlines():
+    for line in summary.splitlines():
         if mark := _CHANGED_TESTS_MARK.match(line):
             reasons.append(line[mark.end() :].split())
             is_in_reason = True
@@ -116,7 +122,9 @@ def find_reason_for_changed_tests(summary: str) -> str:
             is_in_reason = not line.startswith("#") if line.strip() else not reasons[-1]
             if is_in_reason:
                 reasons[-1] += line.split()
-    return " ".join(word for reason in reasons for word in reason)
+        if not is_in_reason:
+            other_lines.append(line)
+    return " ".join(word for reason in reasons for word in reason), "\n".join(other_lines).strip()
 
 
 def split_off_objection(summary: str) -> tuple[str, str]:

@@ -20,7 +20,7 @@ from tests.dashboard.mornings_harness import (
     play_repair,
     read_review,
 )
-from tests.dashboard.night_harness import NightHarness, Work
+from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
 from tests.features.agents.runs.joint_harness import API, WEB
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
 from tests.findings.surfaces import normalize
@@ -36,6 +36,17 @@ def test_task_objection_and_verdict_stand_once_even_with_all_folds_open(language
     facts = [FEATURE.title, OBJECTION.text, OBJECTION.place, verdict, SUMMARY, DECISION, "npx tsc", "slug.slice("]
     for text in (page.whole, page.unfolded):
         assert {fact: text.lower().count(normalize(fact).lower()) for fact in facts} == dict.fromkeys(facts, 1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("quoted", ["The old limit was wrong.", ""])
+def test_reason_for_changed_tests_stands_once_whether_or_not_the_verdict_quotes_it(quoted):
+    summary = "Cut it.\n\nCHANGED TESTS: The old limit\nwas wrong.\n\nThat is all."
+    work = replace(FEATURE, summary=summary, check=replace(WEAKENED, agent_reason=quoted))
+
+    text = read_review(play_morning([work])).unfolded
+
+    assert [text.count(words) for words in ("Cut it.", "The old limit was wrong.", "That is all.")] == [1, 1, 1]
 
 
 @pytest.mark.slow

@@ -5,6 +5,7 @@ import re
 from bot.dashboard.page import PageData
 from bot.dashboard.review.story import build_place_url
 from bot.findings.kinds import FindingKind, Verdict
+from bot.text.agent_reports import split_off_changed_tests
 
 _NOTES = frozenset(kind.value for kind in FindingKind if kind.weight.verdict is Verdict.NOTHING_FOUND)
 _PLACE = re.compile(r".+:\d+(-\d+)?")
@@ -13,6 +14,13 @@ _PLACE = re.compile(r".+:\d+(-\d+)?")
 def is_note(reason: PageData) -> bool:
     """Tell whether a ``WordedFinding`` lowers no verdict. A note is folded, and any other is on the first screen."""
     return reason["cause"] in _NOTES
+
+
+def drop_quoted_reason(summary: str, verdict: PageData) -> str:
+    """Return an agent's ``summary`` without its reason for changed tests, if ``verdict`` quotes all of that."""
+    reason, rest = split_off_changed_tests(summary)
+    quotes = (remark["quote"] for finding in verdict["reasons"] for remark in finding["details"])
+    return rest if reason and reason in quotes else summary
 
 
 def locate_places(row: PageData) -> dict[str, str]:
