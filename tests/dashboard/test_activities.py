@@ -50,6 +50,7 @@ def test_clock_moves_without_an_entry_and_the_command_needs_write_access() -> No
 @pytest.mark.guard
 def test_pages_show_a_job_to_those_who_see_its_repositories_and_its_command_to_operators() -> None:
     harness = JobHarness()
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
     harness.post()
     job = harness.take_job()
     assert job.takes_activity
