@@ -6,9 +6,12 @@ from collections.abc import Mapping
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, Language
 from bot.cli.client.ledger import open_ledger_view
+from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans.running_programs import read_running_programs
 from bot.features.plans.drafts.table import AGENT_STAGES, OPEN_DRAFTS, Draft, compute_draft_progress
 from bot.features.plans.drafts.texts import describe_activity
+from bot.record.readings import PLANNING_KIND
 
 NO_PROGRESS_TIMEOUT_SECONDS = 600
 """The waiting fails if a draft makes no progress for this long."""
@@ -27,6 +30,7 @@ class DraftProgress:
         self._started_at = time.monotonic()
         self._seconds_since_check = 0.0
         self._last_draft: Draft | None = None
+        self._last_outage = ""
         self.has_ended = False
         self.seconds_without_change = 0.0
         """The waiting time since the draft last changed. A model's answer that is still arriving counts as a change."""
@@ -52,10 +56,19 @@ class DraftProgress:
             return
         is_by_agent = compute_draft_progress(draft).stage in AGENT_STAGES
         is_due_again = is_by_agent and self.seconds_without_change >= REPEAT_INTERVAL_SECONDS
-        if draft == self._last_draft and not is_due_again:
+        outage = self._describe_outage(draft) if is_by_agent else ""
+        if (draft, outage) == (self._last_draft, self._last_outage) and not is_due_again:
             return
+        self._last_outage = outage
         self._last_draft = draft
         self.seconds_without_change = 0
-        if draft.body is None and (activity := describe_activity(draft, Language.ENGLISH)):
+        if draft.body is None and (activity := outage or describe_activity(draft, Language.ENGLISH)):
             minutes, remaining_seconds = divmod(round(time.monotonic() - self._started_at), 60)
             print_safe_text(f"{minutes}:{remaining_seconds:02}  {activity}", err=True)
+
+    def _describe_outage(self, draft: Draft) -> str:
+        """Return a sentence if the gateway of the agent that writes ``draft`` is down."""
+        for program in read_running_programs(fetch_bot_report(self._environment)):
+            if (program.job_kind, program.item, program.activity.kind) == (PLANNING_KIND, draft.item, "outage"):
+                return f"The agent's gateway at {program.activity.name} is down. It goes on when that is back."
+        return ""
