@@ -76,8 +76,9 @@ def check_starts(day):
             assert (attempt.ending == "looped") == (start.deed == "loop")
             remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
             assert remarks or not attempt.repairs, f"Nobody has asked for the repair that ended with {start.word}."
-            # Words are no reply while the workspace has the diff of a failed attempt.
-            asks_about_diff = attempt.ending == "asked" and "## The last attempt" in start.prompt
+            # Words are no reply while the workspace has the diff of an earlier attempt.
+            has_diff = "## The last attempt" in start.prompt or "## Work that is here already" in start.prompt
+            asks_about_diff = attempt.ending == "asked" and has_diff
             is_unfinished = start.deed == "reply" and (start.finds_failing_tests or asks_about_diff)
             deed = "leave a failure" if is_unfinished else start.deed
             if attempt.ending == "stopped":
