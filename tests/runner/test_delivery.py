@@ -166,7 +166,7 @@ async def test_agents_final_messages_are_quoted_in_the_pull_request_and_trigger_
             await lab.until(lambda: sum(bool(event["ending"]) for event in runner.events) == 2, runner)
 
         (pull,) = lab.pulls()[item]
-        assert "> Rounded." in (pull.body or "")
+        assert "> Tested." in (pull.body or "")
         assert "> - It rounds" in (pull.body or "")
         assert sum("> Tested." in comment for comment in lab.comments("shop/api#2")) == 1
         assert len(lab.scripts.starts(item)) == 2
