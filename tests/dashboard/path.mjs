@@ -56,6 +56,10 @@ try {
   await page.goto(start);
   await look("sign-in");
   await press("link", "gerivdb");
+  while (await page.getByText("No agent is running").count()) { // The demo's runner connects a moment later.
+    await page.waitForTimeout(1000);
+    await page.reload();
+  }
   await look("approve", "1. Approve the proposed issues");
   await press("button", "Approve");
   await look("approved");
