@@ -71,6 +71,7 @@ class NeedKind(StrEnum):
     BRANCH_UNTESTED = "branch-untested"
     HALF_MERGED = "half-merged"
     PAUSED = "paused"
+    GATEWAY_DOWN = "gateway-down"
     STOPPED = "stopped"
     MANUAL_STEP = "manual-step"
     STALLED = "stalled"
@@ -155,6 +156,7 @@ def collect_needs(
         if is_standing_back(state):
             entries.insert(0, Entry(NeedKind.STANDS_BACK.value, NeedKind.STANDS_BACK))
         entries += _find_paused_profiles(work)
+        entries += _find_long_outage(audience, live)
         entries += _find_troubled_orders(audience)
         open_items = work.model.open_items_including_hidden
         pulls = {item.id for item in open_items if item.is_open_pull}
@@ -241,6 +243,13 @@ def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterat
             turn = Turn(pull, TurnCause.UNTAKEN_JOB, pull, wait.profile)
             key = _build_entry_key(NeedKind.STALLED, turn.cause, pull)
             yield Entry(key, NeedKind.STALLED, pull, wait.since, turns=(turn,))
+
+
+def _find_long_outage(audience: Audience, live: LiveFacts) -> Iterator[Entry]:
+    """Yield one entry if agents have long been waiting for a gateway, however many they are."""
+    waiting = [item for item in live.cut_off_items if item in audience.state.items and audience.can_see_item(item)]
+    if waiting:
+        yield Entry(NeedKind.GATEWAY_DOWN.value, NeedKind.GATEWAY_DOWN, min(waiting))
 
 
 def _find_troubled_orders(audience: Audience) -> Iterator[Entry]:
@@ -339,6 +348,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
         text = describe_equal_turns(entry.turns, audience, language)
     elif entry.rule is NeedKind.ORDER:
         text = describe_trouble(entry.item, audience, language)
+    elif entry.rule is NeedKind.GATEWAY_DOWN:
+        text = texts.gateway_down(item=item)
     elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
     elif entry.rule is NeedKind.PROPOSAL and entry.page_url:

@@ -19,6 +19,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner_api import runs
+from bot.runner_api.activity import Activity
 from bot.state.feature_tables.ci_runs import MAX_WAIT_FOR_CHECKS
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
@@ -114,6 +115,21 @@ def test_runner_with_little_disk_space_gets_no_work_and_the_person_is_told():
     assert harness.next(lacks_disk_space=True).reason == "disk"
     assert list_causes(harness) == [TurnCause.DISK]
     assert harness.next().job is not None
+
+
+def test_gateway_that_stays_down_for_ten_minutes_needs_a_person_until_it_is_back():
+    harness = RunHarness()
+    job = harness.job()
+
+    def list_outages(activity):
+        harness.ask(runs.Beat(PROFILE, job.token, 1, activity=activity))
+        return [entry for entry in read_needs(harness) if entry.rule is NeedKind.GATEWAY_DOWN]
+
+    assert list_outages(Activity("outage", 599, "localhost:4000")) == []
+    (entry,) = list_outages(Activity("outage", 600, "localhost:4000"))
+    assert "Start the gateway" in describe_entry(entry, view(harness))
+    assert "Start the gateway" in Visitor(harness, "anna").html("/")
+    assert list_outages(Activity("silence", 700)) == []
 
 
 def test_work_can_go_on_after_a_fault_but_not_during_a_persons_pause():

@@ -13,6 +13,9 @@ from bot.work.plan import find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel
 
+LONG_OUTAGE_SECONDS = 600
+"""After so long, a gateway that is down needs a person."""
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunningProgram:
@@ -39,6 +42,15 @@ def list_running_programs(state: State, reports: ReportStore, board: JobBoard) -
             repos = job.repos | {job.item.repo} if job.item else job.repos
             programs.append(RunningProgram(job_kind=job.kind, item=job.item, repos=repos, activity=lease.activity))
     return programs
+
+
+def select_cut_off_items(programs: Iterable[RunningProgram]) -> frozenset[IssueId]:
+    """Select the items of those ``programs`` that have long been waiting for their gateway."""
+    return frozenset(
+        program.item
+        for program in programs
+        if program.item and program.activity.kind == "outage" and program.activity.seconds >= LONG_OUTAGE_SECONDS
+    )
 
 
 def select_programs_for(item: IssueId, programs: Iterable[RunningProgram], work: WorkModel) -> list[RunningProgram]:

@@ -20,6 +20,7 @@ from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.pin_facts import PushAnnounced
 from bot.features.agents.runs.push_facts import PushCalled
 from bot.features.agents.runs.service import drops, listing, requesting, reviews, workflows
+from bot.features.agents.runs.service.activities import list_running_programs, select_cut_off_items
 from bot.features.agents.runs.service.agent_callers import (
     build_agent_caller,
     build_agent_caller_for_dry_run,
@@ -131,6 +132,7 @@ class RunService:
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,
             coming_trials=self._rehearsals.list_pulls(view),
+            cut_off_items=select_cut_off_items(list_running_programs(view.state, self.reports, self.jobs.board)),
         )
 
     async def drop_issue(self, caller: Caller, params: drop_types.DropIssue) -> drop_types.DropPreview:

@@ -75,6 +75,8 @@ class LiveFacts:
     dashboard_url: str = ""
     coming_trials: frozenset[IssueId] = frozenset()
     """The pull requests whose pins a connected runner tries now or soon."""
+    cut_off_items: frozenset[IssueId] = frozenset()
+    """The items whose agents have waited for a gateway so long that it may not come back by itself."""
 
 
 NO_LIVE_FACTS = LiveFacts()
