@@ -14,7 +14,7 @@ FILE_NAME = f"{PROGRAM}.cmd" if WINDOWS else PROGRAM
 
 @pytest.mark.slow
 def test_message_of_the_shell_names_the_missing_program():
-    ended = subprocess.run(f"{PROGRAM} --minify", shell=True, capture_output=True, check=False)  # noqa: S602 it is under test
+    ended = subprocess.run(f"{PROGRAM} --minify", shell=True, capture_output=True, check=False)
     output = (ended.stdout + ended.stderr).decode(errors="replace")
     if WINDOWS and not output.startswith(f"'{PROGRAM}'"):
         pytest.skip("the cmd.exe of Wine has words of its own")

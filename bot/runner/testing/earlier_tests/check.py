@@ -167,8 +167,11 @@ class EarlierTestsChecker:
         if on_base is None or not on_base.is_complete:
             return check
         failures = compare_runs(on_base, run).new_failures
-        # Earlier commits of the branch may have mended the base.
-        if not failures and (on_parent := await self.run_suite(before)):
+        commands_of_base = {row.command for row in on_base.commands}
+        # Earlier commits of the branch may have mended the base, or have added a project that it lacks.
+        if not any(row.run.command in commands_of_base for row in failures) and (
+            on_parent := await self.run_suite(before)
+        ):
             failures = compare_runs(on_parent, run).new_failures
         return describe_failures(failures) if failures else replace(check, outcome=EarlierTestsOutcome.FAILED_BEFORE)
 
