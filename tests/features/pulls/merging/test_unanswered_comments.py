@@ -210,7 +210,7 @@ def test_plain_thanks_is_no_warning_but_a_remark_that_begins_with_thanks_is():
 
 
 @pytest.mark.slow
-def test_story_has_the_sent_comment_at_its_repair_and_an_earlier_reply_above_that():
+def test_story_has_the_sent_comment_at_its_repair_and_the_earlier_exchange_after_that():
     harness = TalkHarness()
     harness.do_issue()
     harness.comment("anna", harness.issue, "/ecos repair Why?")
@@ -224,4 +224,4 @@ def test_story_has_the_sent_comment_at_its_repair_and_an_earlier_reply_above_tha
     harness.settle()
 
     page = Visitor(harness, "anna").html(harness.review_path)
-    assert re.findall("Why[?]|By habit|use kilos", page) == ["Why?", "By habit", "use kilos"]
+    assert re.findall("Why[?]|By habit|use kilos", page) == ["use kilos", "Why?", "By habit"]

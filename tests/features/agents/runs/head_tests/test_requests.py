@@ -257,7 +257,7 @@ def test_verdict_on_a_pull_request_without_an_issue_is_on_the_terminal_and_on_it
         assert "test_vat" in text
     for surface in (Surface.PLAN_SUMMARY, Surface.MERGE_LIST):
         assert "ecos repair" in terminal[surface]
-    assert "It is worth a look." in pages[0]
+    assert "Not ready to merge" in pages[0]
     assert "0 of 1 pull request can merge" in terminal[Surface.PLAN_SUMMARY]
     assert count_doubtful_issues([harness.get_item_id(PULL)], view(harness)) == 1
 
