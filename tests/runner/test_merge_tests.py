@@ -131,7 +131,8 @@ async def test_commit_that_moves_a_pin_is_tested_with_a_base_that_has_moved_mean
         assert morning.is_merged(LIBRARY_PULL), "nothing had moved"
         await morning.push("web", {"whole": ""})
 
-        assert await morning.finish_merge() == ["merged", "checks-failed"]
+        # The base is taken in before the pin moves, so it is the move that fails.
+        assert await morning.finish_merge() == ["merged", "dependency"]
 
 
 @pytest.mark.long
@@ -288,7 +289,8 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
 
         assert await morning.merge() == ["merged", "merged"]
 
-        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith("Merge branch")
+        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith("Update the required")
+        assert morning.run_git("web", "rev-list", "main^2..main^1").strip() == ""
         await morning.check_fresh_clone("web")
 
 
