@@ -95,9 +95,13 @@ def play_failing_test(**more):
     night.act_and_settle(acts.Push, "anna", night.pulls[API], {"src/slug.ts": CODE.replace('"-"', '"_"')})
     take_job(night)
     assert night.ask(AskForHeadTest(night.pulls[API]))
+    fail_test(night)
+    return night
+
+
+def fail_test(night):
     report(night, take_job(night), replace(SOUND, new_failures=NewFailures(tests=(FAILED_TEST,), count=1)))
     night.settle()
-    return night
 
 
 class PageText(HTMLParser):

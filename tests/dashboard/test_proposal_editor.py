@@ -13,6 +13,7 @@ from bot.features.plans.drafts.proposal_editing import ProposalEditSubmitted
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
+from tests.dashboard.mornings_harness import PageText
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.agents.split.split_harness import FIRST, HERE, PLAN
 from tests.replica.harness import build_test_policy
@@ -333,3 +334,13 @@ def test_planners_question_is_shown_as_prose_with_the_words_that_it_is_about():
     (question,) = site.visit("anna").json(site.page())["editor"]["questions"]
 
     assert (question["words"], question["about"]) == ("Mail or pager?", "Alerts on slow agents")
+
+
+@pytest.mark.slow
+def test_warning_of_ecos_precedes_the_models_mark_and_the_author_is_named_without_a_click():
+    site = PlannedSite()
+
+    text = PageText(site.visit("anna").html(site.page())).unfolded
+
+    facts = ("could see neither the code", "Proposal model", "Written by", "agents will take it as their task")
+    assert sorted(facts, key=text.index) == [*facts]

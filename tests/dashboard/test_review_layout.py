@@ -1,5 +1,6 @@
 """A review says each fact once, folds what passed, and opens the work as it is now."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -14,6 +15,7 @@ from tests.dashboard.mornings_harness import (
     MENDED,
     OBJECTION,
     REMARK,
+    fail_test,
     play_failing_test,
     play_morning,
     play_objection,
@@ -21,9 +23,11 @@ from tests.dashboard.mornings_harness import (
     read_review,
 )
 from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
+from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import API, WEB
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
 from tests.findings.surfaces import normalize
+from tests.replica.harness import parse_issue_name
 
 SUMMARY, _, DECISION = FEATURE.summary.partition("\nDECISION: ")
 
@@ -62,9 +66,65 @@ def test_what_passed_is_one_line_that_opens():
 def test_one_mark_precedes_the_words_of_each_model():
     page = read_review(play_objection())
 
-    for words in (f"Objection: {OBJECTION.text}", f"The agent: {SUMMARY}", DECISION):
+    for words in (OBJECTION.text, f"The agent: {SUMMARY}", DECISION):
         assert f"model {normalize(words)}" in page.unfolded
-    assert [words for words in ("opinion", "not verified", "model’s words") if words in page.whole] == []
+    assert [words for words in ("opinion", "Objection:", "model’s words") if words in page.whole] == []
+    assert [page.unfolded.count(words) for words in ("not verified", "and objects")] == [1, 1]
+
+
+@pytest.mark.slow
+def test_sound_plan_marks_the_models_verdict_and_has_one_name_for_its_merge():
+    page = read_review(play_morning([FEATURE, MANUAL]))
+
+    assert "model A model (coder) compared" in page.unfolded
+    assert page.whole.lower().count("nothing found") == 2
+    assert "Merge in this order" not in page.whole
+    assert "List the 2 changed files" in page.unfolded
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("play", "row"), [(play_objection, "worth-a-look"), (play_failing_test, "obstacles")])
+def test_only_issue_links_to_the_row_that_has_its_finding(play, row):
+    night = play()
+
+    html = Visitor(night, "anna").html(night.path)
+
+    assert re.findall(r'class="to-finding" href="#(.*?)"', html) == [row]
+    assert f'id="{row}"' in html
+
+
+@pytest.mark.slow
+def test_command_in_a_sentence_of_ecos_is_code_on_the_page_and_plain_in_its_json():
+    night = play_objection()
+
+    for visitor in (Visitor(night, "anna"), Visitor(night, "rita")):  # rita's review comes from the cache.
+        assert "start <code>ecos run</code> before" in visitor.html(night.path)
+        assert "start ecos run before" in visitor.json(night.path)["pull_requests"][0]["merge_test"]
+
+
+@pytest.mark.slow
+def test_title_of_a_pull_request_stands_once_if_neither_plan_nor_issue_has_it():
+    night = play_morning([FEATURE])
+    pull = parse_issue_name(night.pulls[API])
+    night.act(acts.EditIssue("anna", pull.repo, pull.number, title="Shorten the addresses"))
+    night.settle()
+
+    assert read_review(night).unfolded.count("Shorten the addresses") == 1
+
+
+@pytest.mark.slow
+def test_line_comment_is_listed_apart_only_once_its_line_is_gone():
+    night = play_morning([FEATURE])
+    pull = parse_issue_name(night.pulls[API])
+    night.act(acts.Review("rita", pull.repo, pull.number, "Why slice?", True, path="src/slug.ts", line=4))
+    night.settle()
+    text = read_review(night).unfolded
+    assert (text.count("Why slice?"), "Open comments" in text) == (1, False)
+
+    night.act_and_settle(acts.Push, "anna", night.pulls[API], MENDED.files)
+
+    text = read_review(night).unfolded
+    assert (text.count("Why slice?"), "Open comments" in text) == (1, True)
 
 
 @pytest.mark.slow
@@ -74,6 +134,32 @@ def test_failing_test_is_named_once_and_earlier_results_lose_their_green_mark():
     assert [page.whole.count(fact) for fact in (f"Failing: {FAILED_TEST}", "fails its tests")] == [1, 1]
     assert "Before the latest commits: Tests passed" in page.unfolded
     assert "✓ Tests passed" not in page.whole
+    assert "2 acceptance criteria" in page.unfolded
+    assert [words for words in ("Worth a look", "goes back to an agent") if words in page.whole] == []
+    assert "Not checked The last review holds" in page.unfolded
+
+
+@pytest.mark.slow
+def test_failure_names_the_person_who_pushed_and_links_to_the_diff_of_that_commit():
+    night = play_failing_test()
+
+    html = Visitor(night, "anna").html(night.path)
+
+    (anchor,) = re.findall(r'by <bdi>anna</bdi>, not by the agent. <a href="#(\w+)"', html)
+    assert "Other commits" in html.partition(f'id="{anchor}"')[0].rpartition("<summary>")[2]
+
+
+@pytest.mark.slow
+def test_failure_that_has_stopped_a_merge_still_stands_once():
+    night = play_failing_test(policy=MERGE_ENABLED_POLICY)
+    for _ in range(2):  # The first reply warns.
+        night.comment_and_settle("anna", night.plan, "/ecos merge")
+    fail_test(night)
+
+    text = read_review(night).whole
+
+    assert "At the last request" in text
+    assert [text.count(fact) for fact in (f"ailing: {FAILED_TEST}", "fails its tests")] == [1, 1]
 
 
 @pytest.mark.slow

@@ -19,7 +19,9 @@ from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import explain_omission
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.findings.kinds import FindingKind
+from bot.findings.wording import WordedFinding
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.merges import MergeCause
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
 
@@ -41,6 +43,8 @@ class MergeNotice:
     """Whether the review gives it as the reason for a verdict, or for the result of the plan's review."""
     has_own_topic: bool = False
     """Whether the review lists the same among its unanswered comments, or among the issues without a pull request."""
+    failure: WordedFinding | None = None
+    """The finding that names the failing tests, if these stop the merge. The page shows it in place of ``words``."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -94,10 +98,11 @@ def describe_outlook(
     *,
     review: Review,
     is_incomplete: bool,
+    keeps_backticks: bool,
 ) -> MergeOutlook:
     """Describe ``prospect`` for a review that has ``rows``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
-    stops = [MergeNotice(row.item, row.left_out or "") for pull, row in listed.items() if prediction.will_stop(pull)]
+    stops = [_describe_stop(pull, row, prediction) for pull, row in listed.items() if prediction.will_stop(pull)]
     notices = [_describe_warning(row, review) for row in review.warnings] if listed else []
     notices += (MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff)
     is_waiting = any(halted.pull in listed for halted in prediction.halted)
@@ -110,13 +115,28 @@ def describe_outlook(
         awaits_checks=is_waiting or any(map(_awaits_checks, listed.values())),
         taken=[row.item for pull, row in listed.items() if pull in prospect.mergeable],
         can_be_requested=bool(listed),
-        obstacles=[*stops, *(_describe_omission(row, audience) for row in prediction.left_out)],
+        obstacles=[
+            *stops,
+            *(_describe_omission(row, audience, keeps_backticks=keeps_backticks) for row in prediction.left_out),
+        ],
         warnings=notices,
         missing_issues=_count_missing_issues(review.warnings, listed),
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
     return replace(outlook, answer=_name_answer(outlook))
+
+
+def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction) -> MergeNotice:
+    causes = (halted.note.cause for halted in prediction.halted if halted.pull == pull and halted.note)
+    failures = (
+        reason
+        for verdict in row.list_verdicts()
+        for reason in verdict.reasons
+        if reason.cause is FindingKind.NEW_FAILURES and reason.commit == row.head
+    )
+    failure = next(failures, None) if MergeCause.TEST_FAILED in causes else None
+    return MergeNotice(row.item, row.left_out or "", failure=failure)
 
 
 def _describe_warning(warning: ReviewWarning, review: Review) -> MergeNotice:
@@ -163,8 +183,8 @@ def _awaits_checks(row: PullRow) -> bool:
     return row.checks.judged_head is None or bool(row.checks.skipped or row.checks.missing)
 
 
-def _describe_omission(omission: LeftOut, audience: Audience) -> MergeNotice:
+def _describe_omission(omission: LeftOut, audience: Audience, *, keeps_backticks: bool) -> MergeNotice:
     item = name_item(omission.pull, audience)
     language = audience.state.policy.language
     words = explain_omission(omission, audience, language, f'ecos plan "{item.name}"')
-    return MergeNotice(item, strip_markdown(words))
+    return MergeNotice(item, strip_markdown(words, keeps_backticks=keeps_backticks))

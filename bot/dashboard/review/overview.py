@@ -44,7 +44,13 @@ class Overview:
 
 
 async def build_overview(
-    plan: IssueId, review: Review, rows: Mapping[IssueId, PullRow], judged: JudgedListing | None, viewer: Viewer
+    plan: IssueId,
+    review: Review,
+    rows: Mapping[IssueId, PullRow],
+    judged: JudgedListing | None,
+    viewer: Viewer,
+    *,
+    keeps_backticks: bool,
 ) -> Overview:
     audience = viewer.audience
     state = audience.state
@@ -62,7 +68,15 @@ async def build_overview(
     needless = {issue.item for issue in review.needed_no_change}
     work_usage, review_usage = await _describe_usage(plan, viewer)
     return Overview(
-        merge=describe_outlook(step.merge, prediction, rows, audience, review=review, is_incomplete=is_incomplete),
+        merge=describe_outlook(
+            step.merge,
+            prediction,
+            rows,
+            audience,
+            review=review,
+            is_incomplete=is_incomplete,
+            keeps_backticks=keeps_backticks,
+        ),
         next_step=describe_step(step, audience, state.policy.language),
         may_repair=await viewer.has_permission(get_right_to_ask(step.item, state), step.item.repo),
         headline=describe_position(plan, position, audience, state.policy.language).headline if position else "",

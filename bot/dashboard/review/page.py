@@ -52,14 +52,15 @@ class ReviewPage(Review):
     """The most characters of a request for changes."""
 
 
-async def load_review(plan: IssueId, viewer: Viewer, parts: BotParts) -> Review:
+async def load_review(plan: IssueId, viewer: Viewer, parts: BotParts, *, keeps_backticks: bool = False) -> Review:
     """Return what ecos itself knows of the review of ``plan``."""
 
     def compute(reader: Viewer) -> object:
         language = reader.audience.state.policy.language
-        return to_plain(describe_review(plan, reader.audience, language, reader.live))
+        return to_plain(describe_review(plan, reader.audience, language, reader.live, keeps_backticks=keeps_backticks))
 
-    cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "review")
+    variant = "review with code" if keeps_backticks else "review"
+    cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, variant)
     return from_plain(Review, cached)  # A copy, which the caller may change.
 
 
@@ -77,6 +78,7 @@ def _is_served(repo: RepoId, viewer: Viewer) -> bool:
 async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     plan = viewer.find_item(**request.path)
     parts = request.parts
+    keeps_backticks = not request.twin  # The JSON has plain text.
     judged = await try_fetch_listing(plan, viewer, parts)
     audience = viewer.audience
     if judged:
@@ -85,10 +87,18 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
         pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
         scope = MergeScope(pulls, listing.observed, listing.comments)
-        review = describe_review(plan, audience, audience.state.policy.language, viewer.live, prediction, scope=scope)
+        review = describe_review(
+            plan,
+            audience,
+            audience.state.policy.language,
+            viewer.live,
+            prediction,
+            scope=scope,
+            keeps_backticks=keeps_backticks,
+        )
     else:
         scope = foresee_scope(plan, predict_from_state(plan, audience), audience)
-        review = await load_review(plan, viewer, parts)
+        review = await load_review(plan, viewer, parts, keeps_backticks=keeps_backticks)
     review.warnings = await fit_warnings(plan, list_warnings(scope, audience), viewer)
     rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
     stored_heads = _list_heads(review)
@@ -104,7 +114,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     fetches = []
     for pull, row in rows.items():
         await _prepare_row(row, pull, viewer)
-        await _fit_pins(row, pull, plan, viewer)
+        await _fit_pins(row, pull, plan, viewer, keeps_backticks=keeps_backticks)
         if row.may_read_code:
             fetches.append((row, pull))
     _, remarking = await asyncio.gather(
@@ -119,7 +129,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     review.equal_diffs = name_equal_diffs(heads, viewer.audience)
     review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
-    overview = await build_overview(plan, review, rows, judged, viewer)
+    overview = await build_overview(plan, review, rows, judged, viewer, keeps_backticks=keeps_backticks)
     return ReviewPage(
         **vars(review),
         overview=overview,
@@ -133,7 +143,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
 
 async def _report_heads(viewer: Viewer, request: Request) -> str:
     """Return the heads that ecos has read, by which an open review notices new commits. GitHub is not asked."""
-    review = await load_review(viewer.find_item(**request.path), viewer, request.parts)
+    review = await load_review(viewer.find_item(**request.path), viewer, request.parts, keeps_backticks=True)
     return ",".join(_list_heads(review))
 
 
@@ -146,14 +156,16 @@ async def _add_question(issue: UnchangedIssue, viewer: Viewer) -> UnchangedRow:
     return UnchangedRow(issue.item, reveal_hidden_characters(issue.agent_reason), question)
 
 
-async def _fit_pins(row: PullRow, pull: IssueId, plan: IssueId, viewer: Viewer) -> None:
+async def _fit_pins(row: PullRow, pull: IssueId, plan: IssueId, viewer: Viewer, *, keeps_backticks: bool) -> None:
     """Take the names of packages and files out of ``row``, unless the viewer may read the code that they are from."""
     if row.pins is None:
         return
     audience = viewer.audience
     reader = PinReader(audience, audience.state.policy.language, await list_readable_pin_repos([pull], viewer))
     if not reader.may_see_names(pull):
-        row.pins = describe_pins(pull, predict_from_state(plan, audience).listed, reader)
+        row.pins = describe_pins(
+            pull, predict_from_state(plan, audience).listed, reader, keeps_backticks=keeps_backticks
+        )
 
 
 async def _prepare_row(row: PullRow, pull: IssueId, viewer: Viewer) -> None:

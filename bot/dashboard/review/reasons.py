@@ -1,19 +1,34 @@
 """Tells the templates where the reasons of a verdict belong, and where their places lead. They pass plain data."""
 
 import re
+from collections.abc import Iterable, Sequence
 
 from bot.dashboard.page import PageData
 from bot.dashboard.review.story import build_place_url
 from bot.findings.kinds import FindingKind, Verdict
 from bot.text.agent_reports import split_off_changed_tests
 
-_NOTES = frozenset(kind.value for kind in FindingKind if kind.weight.verdict is Verdict.NOTHING_FOUND)
+_VERDICT_BY_CAUSE = {kind.value: kind.weight.verdict for kind in FindingKind}
 _PLACE = re.compile(r".+:\d+(-\d+)?")
 
 
 def is_note(reason: PageData) -> bool:
     """Tell whether a ``WordedFinding`` lowers no verdict. A note is folded, and any other is on the first screen."""
-    return reason["cause"] in _NOTES
+    return _VERDICT_BY_CAUSE[reason["cause"]] is Verdict.NOTHING_FOUND
+
+
+def select_doubts(groups: Iterable[PageData], result: str, failures: Sequence[PageData]) -> list[PageData]:
+    """Return the ``issues`` and ``reasons`` of each ``VerdictGroup`` that has ``result`` apart from ``failures``.
+
+    Those stop a merge, and so stand among its obstacles.
+    """
+    selected = []
+    for group in groups:
+        reasons = [reason for reason in group["verdict"]["reasons"] if not is_note(reason) and reason not in failures]
+        verdicts = (_VERDICT_BY_CAUSE[reason["cause"]] for reason in reasons)
+        if min(verdicts, key=lambda verdict: verdict.rank, default=None) == result:
+            selected.append({"issues": group["issues"], "reasons": reasons})
+    return selected
 
 
 def drop_quoted_reason(summary: str, verdict: PageData) -> str:

@@ -1,6 +1,6 @@
 """Finds the rows of a diff at which remarks and comments stand. Templates call it with their plain data."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from bot.dashboard.page import PageData
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
@@ -39,3 +39,16 @@ def place_remarks(rows: Iterable[PageData], diff: PageData, file: PageData) -> d
             if index is not None:
                 placed.setdefault(index, []).append(row)
     return placed
+
+
+def list_unplaced_remarks(rows: Sequence[PageData], diffs: Iterable[PageData]) -> list[PageData]:
+    """Return the ``RemarkRow``s that stand at no line of an open file of ``diffs``."""
+    placed = [
+        row
+        for diff in diffs
+        for file in diff["files"]
+        if not (file["folded"] or file["viewed"])
+        for on_line in place_remarks(rows, diff, file).values()
+        for row in on_line
+    ]
+    return [row for row in rows if row not in placed]

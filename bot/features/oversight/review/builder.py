@@ -4,6 +4,7 @@ The dashboard and ``ecos plan`` both show it. The functions are pure.
 """
 
 from collections.abc import Collection, Sequence
+from functools import partial
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.agents.batches.left_out import describe_left_out_repositories
@@ -96,16 +97,21 @@ def describe_review(
     prediction: MergePrediction | None = None,
     *,
     scope: MergeScope | None = None,
+    keeps_backticks: bool = False,
 ) -> Review:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
 
     Without a ``prediction`` and a ``scope`` from GitHub, the merge is judged from what ecos has read.
+    The sentences of ecos are plain text. With ``keeps_backticks``, a page can show the commands in them as code.
     """
     prediction = prediction or predict_from_state(plan, audience)
     scope = scope or foresee_scope(plan, prediction, audience)
     explained = explain_sequence(plan, prediction, audience, language)
     steps = (*explained.merged, *explained.sequence.free, *explained.sequence.stopped)
-    pulls = [_describe_pull(step, explained, prediction.listed, audience, language) for step in steps]
+    pulls = [
+        _describe_pull(step, explained, prediction.listed, audience, language, keeps_backticks=keeps_backticks)
+        for step in steps
+    ]
     for step, row in zip(steps, pulls, strict=True):
         row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
     heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
@@ -139,9 +145,9 @@ def describe_review(
         equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls),
         warnings=describe_warnings(plan, warnings, audience, language),
-        wishes=describe_wishes(plan, audience, language),
-        plan_review=describe_plan_review(plan, audience, language),
-        harmed_branches=describe_harmful_landings(plan, audience, language),
+        wishes=describe_wishes(plan, audience, language, keeps_backticks=keeps_backticks),
+        plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
+        harmed_branches=describe_harmful_landings(plan, audience, language, keeps_backticks=keeps_backticks),
         outside_users=_list_outside_users(warnings, audience, language),
         conversation=describe_conversation(plan, scope.comments, audience),
         decisions=_list_decisions(pulls),
@@ -151,7 +157,7 @@ def describe_review(
         ],
         needed_no_change=[*needless.values()],
         missing=[
-            _describe_issue_without_pull(issue, audience, language, finder)
+            _describe_issue_without_pull(issue, audience, language, finder, keeps_backticks=keeps_backticks)
             for issue in missing
             if issue not in unchanged
         ],
@@ -160,7 +166,10 @@ def describe_review(
             for issue in find_contained_work(plan, work)
             if _is_given_up(issue, audience.state)
         ],
-        left_out_repositories=[*map(strip_markdown, describe_left_out_repositories(plan, audience, language))],
+        left_out_repositories=[
+            strip_markdown(phrase, keeps_backticks=keeps_backticks)
+            for phrase in describe_left_out_repositories(plan, audience, language)
+        ],
         lines_without_issue=[
             words
             for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()
@@ -231,7 +240,13 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
 
 
 def _describe_pull(
-    step: MergeStep, explained: ExplainedSequence, listed: Sequence[IssueId], audience: Audience, language: Language
+    step: MergeStep,
+    explained: ExplainedSequence,
+    listed: Sequence[IssueId],
+    audience: Audience,
+    language: Language,
+    *,
+    keeps_backticks: bool,
 ) -> PullReview:
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
@@ -244,6 +259,7 @@ def _describe_pull(
     is_stopped = step in explained.sequence.stopped
     stop = explain_stop(pull, explained, audience, language) if is_stopped else None
     issues = _list_issues_of_pull(pull, audience)
+    strip_markup = partial(strip_markdown, keeps_backticks=keeps_backticks)
     return PullReview(
         item=name_item(pull, audience),
         by=name_pull_maker(pull, state),
@@ -251,17 +267,17 @@ def _describe_pull(
         has_untested_commits=is_untested,
         head_tested=describe_test_result(find_commit_result(pull, head, state), audience),
         has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
-        merge=_describe_merge_request(pull, audience, language),
-        merge_test=strip_markdown(announce_test(preview_merge_test(pull, head, state), audience, language)),
-        test_gap=strip_markdown(announce_gap(find_last_gap(pull, head, state), audience, language)),
-        pins=describe_pins(pull, listed, PinReader(audience, language)),
+        merge=_describe_merge_request(pull, audience, language, keeps_backticks=keeps_backticks),
+        merge_test=strip_markup(announce_test(preview_merge_test(pull, head, state), audience, language)),
+        test_gap=strip_markup(announce_gap(find_last_gap(pull, head, state), audience, language)),
+        pins=describe_pins(pull, listed, PinReader(audience, language), keeps_backticks=keeps_backticks),
         pin_commits=[
             _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins
         ],
         side_branch=bool(branches and branches.base),
         checks=summarize_stored_checks(pull, audience),
         stopped=is_stopped,
-        left_out=strip_markdown(stop) if stop else None,
+        left_out=strip_markup(stop) if stop else None,
         waits_for=[_describe_dependency(wait, audience) for wait in step.waits],
         unknown_dependencies=step.unread,
         changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
@@ -274,13 +290,15 @@ def _describe_pull(
     )
 
 
-def _describe_merge_request(pull: IssueId, audience: Audience, language: Language) -> MergeProgress | None:
+def _describe_merge_request(
+    pull: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool
+) -> MergeProgress | None:
     """Return who asked to merge ``pull`` and how far that has got, or ``None`` if no request is to be shown."""
     merge = find_request_to_show(pull, audience.state)
     if merge is None:
         return None
     request, pinned = merge
-    words = strip_markdown(describe_stage(pinned, audience, language))
+    words = strip_markdown(describe_stage(pinned, audience, language), keeps_backticks=keeps_backticks)
     return MergeProgress(by=request.by.login, stage=pinned.stage, words=words)
 
 
@@ -315,11 +333,12 @@ def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
 
 
 def _describe_issue_without_pull(
-    issue: IssueId, audience: Audience, language: Language, finder: TurnFinder
+    issue: IssueId, audience: Audience, language: Language, finder: TurnFinder, *, keeps_backticks: bool
 ) -> MissingIssue:
     standing = audience.work.explain_status(issue)
     reasons = [
-        strip_markdown(render_reason(reason, audience.render_short_name, language)) for reason in standing.reasons
+        strip_markdown(render_reason(reason, audience.render_short_name, language), keeps_backticks=keeps_backticks)
+        for reason in standing.reasons
     ]
     if not reasons and find_approved_workflows(issue, audience.state):
         reasons = [describe_awaited_push(language)]

@@ -15,7 +15,9 @@ from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.text.markdown.strip import strip_markdown
 
 
-def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -> PinProgress | None:
+def describe_pins(
+    pull: IssueId, listed: Sequence[IssueId], reader: PinReader, *, keeps_backticks: bool = False
+) -> PinProgress | None:
     """Say what must still happen to the pins of ``pull`` in a merge of ``listed``, or None if it needs no stand-in."""
     audience = reader.audience
     head = find_head_commit(pull, audience.state)
@@ -30,8 +32,11 @@ def describe_pins(pull: IssueId, listed: Sequence[IssueId], reader: PinReader) -
     side_effects = list_pin_side_effects(pinned, reader, in_full=True)
     return PinProgress(
         stage=stage,
-        words=strip_markdown(sentences),
-        findings=tuple(replace(side_effect, words=strip_markdown(side_effect.words)) for side_effect in side_effects),
+        words=strip_markdown(sentences, keeps_backticks=keeps_backticks),
+        findings=tuple(
+            replace(side_effect, words=strip_markdown(side_effect.words, keeps_backticks=keeps_backticks))
+            for side_effect in side_effects
+        ),
         changes=pinned.rehearsal.changes if pinned.rehearsal and reader.may_see_names(pull) else (),
     )
 

@@ -19,10 +19,12 @@ def find_harmful_landings(audience: Audience, within: Collection[IssueId] | None
             yield pull, landing
 
 
-def describe_harmful_landings(item: IssueId, audience: Audience, language: Language) -> list[str]:
+def describe_harmful_landings(
+    item: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool = False
+) -> list[str]:
     """Say in plain text what harm the merges of ``item`` have left on default branches."""
     return [
-        f"{audience.render_short_name(pull)} {strip_markdown(harm)}"
+        f"{audience.render_short_name(pull)} {strip_markdown(harm, keeps_backticks=keeps_backticks)}"
         for pull, _ in find_harmful_landings(audience, {item})
         if (harm := describe_harm(pull, audience, language))
     ]

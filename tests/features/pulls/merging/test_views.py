@@ -31,7 +31,7 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
     assert "waits for your review" in brief
     assert "Checks: none known (GitHub was not asked)" in plan
     assert "checks are running" in shown
-    assert "Merge in this order" in shown
+    assert "asks before anything is merged" in shown
 
     desk.merge()
     key, brief, plan, shown = read_views()
@@ -41,7 +41,7 @@ def test_brief_plan_and_review_page_show_pending_and_stopped_merges(capsys):
     assert plan.count("asked to merge it") == len(PULLS)
     assert "merge requested" in shown
     assert "Show the merge" in shown
-    assert "Merge in this order" not in shown
+    assert "asks before anything is merged" not in shown
 
     desk.end_status(FIRST, state="failure")
     desk.settle()

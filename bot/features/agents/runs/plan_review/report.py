@@ -47,7 +47,9 @@ class PlanReviewReport:
     """Their cost, if any was reported or assumed."""
 
 
-def describe_plan_review(plan: IssueId, audience: Audience, language: Language) -> PlanReviewReport | None:
+def describe_plan_review(
+    plan: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool = False
+) -> PlanReviewReport | None:
     """Describe the newest review of ``plan``, or return None if it has none that the audience may see."""
     state = audience.state
     review = PLAN_REVIEWS.of(state).get(plan)
@@ -74,7 +76,7 @@ def describe_plan_review(plan: IssueId, audience: Audience, language: Language) 
         profile=review.profile,
         status=_get_status(review),
         is_outdated=has_changed,
-        words=strip_markdown(words),
+        words=strip_markdown(words, keeps_backticks=keeps_backticks),
         findings=objections,
         heads=tuple(
             ReviewedHead(str(get_issue_ref(state, pull)), head)

@@ -48,14 +48,16 @@ class WishRow:
     """A model's words."""
 
 
-def describe_wishes(plan: IssueId, audience: Audience, language: Language) -> list[WishRow]:
+def describe_wishes(
+    plan: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool = False
+) -> list[WishRow]:
     """List the wishes for ``plan`` whose words are not erased, oldest first."""
     return [
         WishRow(
             by=DASHBOARD_OPERATOR.login if wish.by.id == OPERATOR else wish.by.login,
             text=words,
             stage=wish.stage.value,
-            outcome=strip_markdown(_render_outcome(wish, audience, language)),
+            outcome=strip_markdown(_render_outcome(wish, audience, language), keeps_backticks=keeps_backticks),
             planner_reply=read_planner_reply(wish, plan.repo, audience.state, audience.words),
         )
         for wish in list_wishes(plan, audience.state)
