@@ -36,6 +36,7 @@ PIECES = (
         ("a\u202eb", "<p>a&lt;U+202E&gt;b</p>"),
         ("```sh <then> push\na\n```", "<pre><small>sh &lt;then&gt; push</small><code>a\n</code></pre>"),
         ("1. a\n9. b", '<ol>\n<li value="1">a</li>\n<li value="9">b</li>\n</ol>'),
+        ("a|b\n-|-\nc|d|ⓟⓤⓢⓗ", "<pre>a|b\n-|-\nc|d|ⓟⓤⓢⓗ</pre>"),
         ("a|b\n-|-\nc|d|<push>", "<pre>a|b\n-|-\nc|d|&lt;push&gt;</pre>"),
     ],
 )

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from functools import cache
 from html import escape
+from string import punctuation
 
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
@@ -19,7 +20,7 @@ def render_document(text: str) -> str:
     parser = _get_markdown_parser()
     tokens = parser.parse(text)
     # Markdown drops some words, such as the cells that a table's head does not have.
-    if _keep_letters_and_digits(_join_shown_words(tokens)) != _keep_letters_and_digits(text):
+    if _drop_marks(_join_shown_words(tokens)) != _drop_marks(text):
         return f"<pre>{escape(text)}</pre>"
     for token in tokens:
         token.attrs.pop("style", None)  # a column's alignment
@@ -51,5 +52,6 @@ def _join_shown_words(tokens: Iterable[Token]) -> str:
     )
 
 
-def _keep_letters_and_digits(text: str) -> str:
-    return "".join(filter(str.isalnum, text))
+def _drop_marks(text: str) -> str:
+    """Return ``text`` without the spaces and the punctuation of which Markdown's marks are made."""
+    return "".join(character for character in text if not (character.isspace() or character in punctuation))
