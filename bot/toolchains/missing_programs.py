@@ -14,7 +14,7 @@ _PATTERNS = tuple(
     for pattern in (
         # Shells, and make when it needs none
         rf"(?:^|: ){_NAME}\s?: (?:[Cc]ommand not found|[Cc]ommande introuvable)\s*$",
-        rf"(?:{_SHELL}|{_LINE_NUMBER})(?:exec: )?{_NAME}: not found\s*$",
+        rf"(?:{_SHELL}|{_LINE_NUMBER})(?:\S+: )?{_NAME}: not found\s*$",
         rf"(?:command not found|commande introuvable)\s?: {_NAME}\s*$",
         rf"(?:^g?make(?:\[\d+\])?|(?:^|/)env|^xargs)\s?: {_NAME}\s?: {_NO_FILE}\s*$(?!\n.*(?:No rule to|Aucune règle))",
         rf"^process_begin: CreateProcess\(NULL, {_NAME}(?: .*)?, \.\.\.\) failed",

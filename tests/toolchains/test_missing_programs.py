@@ -19,6 +19,7 @@ FileNotFoundError: [Errno 2] No such file or directory: 'hugo'"""
         "/bin/sh: 1: hugo: not found\nnpm error code 127",
         "sh: hugo: not found",
         "./build.sh: 3: exec: hugo: not found",
+        "./build.sh: 3: ../tools/steps.sh: hugo: not found",
         "./build.sh: line 3: hugo: command not found",
         "./build.sh: ligne 3: hugo\N{NO-BREAK SPACE}: commande introuvable",
         "zsh:1: command not found: hugo",
