@@ -5,6 +5,7 @@ import subprocess
 import pytest
 
 from bot.runner.agents.installed_programs import digest_installed_programs, is_installed_in
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.terminal import WINDOWS
 from bot.toolchains.missing_programs import read_missing_program
 
@@ -26,10 +27,11 @@ def test_new_program_is_noticed_on_the_path_and_in_a_workspace(tmp_path):
     folder = tmp_path / "node_modules/.bin"
     folder.mkdir(parents=True)
     environment = {"PATH": str(folder)}
-    before = digest_installed_programs(environment)
+    profile = AgentLaunchProfile("coder")
+    before = digest_installed_programs(environment, profile)
     assert not is_installed_in(tmp_path, PROGRAM)
 
     (folder / FILE_NAME).touch(0o755)
 
-    assert digest_installed_programs(environment) != before
+    assert digest_installed_programs(environment, profile) != before
     assert is_installed_in(tmp_path, PROGRAM)

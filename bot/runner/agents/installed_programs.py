@@ -9,6 +9,7 @@ from pathlib import Path
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.places import find_command, list_programs
 from bot.toolchains.missing_programs import read_missing_program
 
@@ -28,12 +29,14 @@ def name_missing_program(job: LaunchJob, error: CannotStart) -> str:
     return job.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
 
 
-def digest_installed_programs(environment: Mapping[str, str]) -> str:
-    """Return a digest that changes when a program is added to the PATH of ``environment``, or removed from it."""
+def digest_installed_programs(environment: Mapping[str, str], profile: AgentLaunchProfile) -> str:
+    """Return a digest that changes when a program comes or goes on the PATH of ``environment`` or of ``profile``."""
+    own_folders = filter(None, profile.environment.get("PATH", "").split(os.pathsep))
     programs: list[str] = []
-    for folder in os.get_exec_path(select_base_variables(environment)):
-        with suppress(OSError):
-            programs += list_programs(Path(folder.strip('"')))
+    for folder in (*os.get_exec_path(select_base_variables(environment)), *own_folders):
+        with suppress(OSError, RuntimeError):  # The latter means that `~` names no home folder.
+            path = Path(folder.strip('"')).expanduser()
+            programs += list_programs(path) if path.is_absolute() else []
     return hashlib.sha256(ascii(programs).encode()).hexdigest()
 
 

@@ -112,7 +112,7 @@ class BaseBranchWatcher:
         # The default branch may have another name by now.
         remote = await self._fetch_remote(name) if is_due else watched.base.remote
         base = await self._fetch_newest_base(replace(watched.base, remote=remote))
-        programs = await asyncio.to_thread(digest_installed_programs, self._parts.environment)
+        programs = await asyncio.to_thread(digest_installed_programs, self._parts.environment, profile)
         watched.programs = watched.programs or programs
         if base == watched.base and programs == watched.programs and not is_due:
             return False

@@ -49,7 +49,7 @@ async def digest_conditions(parts: RunnerParts, repository: str, commit: str) ->
     """Return a digest of ``commit``, the profile and the installed programs, without other repositories' commands."""
     profile = parts.profile
     accepted = profile.accepted.get(repository.casefold())
-    programs = await asyncio.to_thread(digest_installed_programs, parts.environment)
+    programs = await asyncio.to_thread(digest_installed_programs, parts.environment, profile)
     conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), programs
     return sha256(ascii(conditions).encode()).hexdigest()
 

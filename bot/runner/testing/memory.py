@@ -119,7 +119,10 @@ class ResultMemory:
     """The set-up, link and test commands of a run."""
 
     async def note_start(self) -> RunStart:
-        return RunStart(time.time(), await asyncio.to_thread(digest_installed_programs, self.parts.environment))
+        parts = self.parts
+        return RunStart(
+            time.time(), await asyncio.to_thread(digest_installed_programs, parts.environment, parts.profile)
+        )
 
     async def recall(self, surroundings: Surroundings) -> RememberedRun | None:
         """Return the result that holds for the target in ``surroundings``."""

@@ -125,3 +125,15 @@ async def test_no_result_holds_once_a_program_is_installed(tmp_path):
     (tmp_path / "bin/hugo.exe").touch(0o755)
 
     assert await tester.recall(*conditions) is None
+
+
+@pytest.mark.anyio
+async def test_no_result_holds_once_a_program_is_installed_on_the_profiles_own_path(tmp_path):
+    (tmp_path / "own").mkdir()
+    tester, *conditions = prepare_test(tmp_path, environment={"PATH": str(tmp_path / "own")})
+    await remember(tester, *conditions, build_run(test="! missing"))
+    assert await tester.recall(*conditions)
+
+    (tmp_path / "own/hugo.exe").touch(0o755)
+
+    assert await tester.recall(*conditions) is None
