@@ -60,7 +60,7 @@ class Baseline:
             await memory.remember(self.surroundings, run, start)
             # A failure that was only taken over must not seem to have just happened.
             if target.commit == target.base.commit and not (settled.failures or self.has_former_siblings):
-                await memory.remember_base(run, start)
+                await memory.remember_base(self.surroundings, run, start)
             return run
 
     async def run_for_work(self, work_files: ProjectFiles, not_before: float) -> SuiteRun:

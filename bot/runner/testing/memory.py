@@ -8,8 +8,9 @@ import hashlib
 import os
 import time
 import zlib
+from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 import msgspec
@@ -21,7 +22,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.results import CommandRun, SuiteRun
-from bot.runner.testing.settled_failures import select_settled_failures
+from bot.runner.testing.settled_failures import Change, select_settled_failures
 from bot.system.files import remove_file, remove_oldest_files, replace_file
 
 MAX_REMEMBERED_RESULTS = 1_000
@@ -50,6 +51,8 @@ class RememberedRun:
     commit: str = ""
     is_confirmed: bool = True
     """Whether a second try or the base has confirmed its failures."""
+    sibling_commits: Mapping[str, str] = field(default_factory=dict)
+    """The commit of each sibling beside the last base. For any other result they are part of its file's name."""
 
     def is_newer_than(self, moment: float) -> bool:
         # A result from the future was made before the clock was set back.
@@ -145,9 +148,11 @@ class ResultMemory:
         for file in (await self._locate(surroundings), await self._locate(None)):
             await asyncio.to_thread(file.write, known if is_lasting else None)
 
-    async def remember_base(self, run: SuiteRun, start: RunStart) -> None:
+    async def remember_base(self, surroundings: Surroundings, run: SuiteRun, start: RunStart) -> None:
         """Make the target, whose failures in ``run`` are confirmed, the last base."""
-        await asyncio.to_thread(self._locate_last_base().write, RememberedRun(run, start, self.target.commit))
+        commits = {sibling.name: sibling.commit for sibling in surroundings.list_copies()}
+        known = RememberedRun(run, start, self.target.commit, sibling_commits=commits)
+        await asyncio.to_thread(self._locate_last_base().write, known)
 
     async def recall_last_base(self) -> RememberedRun | None:
         known = await self._read_if_valid(self._locate_last_base())
@@ -162,10 +167,13 @@ class ResultMemory:
             return SettledFailures()  # A link changes the set-up.
         target = self.target
         settled = await select_settled_failures(
-            self._clone.git,
             known.run,
-            known.commit,
-            target.commit,
+            Change(self._clone.git, known.commit, target.commit),
+            [
+                Change(sibling.clone.git, known.sibling_commits.get(sibling.name, ""), sibling.commit)
+                for sibling in surroundings.list_copies()
+                if known.sibling_commits.get(sibling.name) != sibling.commit
+            ],
             # A stand-in brings other code. The base's own run may have to excuse a change of code.
             may_skip_proposals=not surroundings.stand_ins and target.commit != target.base.commit,
             # Nothing shows when a program is installed in a container.

@@ -4,11 +4,15 @@ import os
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_unproven_commands
 from bot.toolchains.project_command import place_in_root
 from tests.runner.earlier_tests.harness import push_to_base, read_last_proof
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 long = pytest.mark.long
@@ -100,3 +104,23 @@ async def test_brief_and_issue_name_the_program_for_which_a_repository_waits(mac
         _, brief = await running
     assert "needs the program `absent-builder`" in " ".join(brief.split())
     assert "need the program `absent-builder`" in machine.lab.comments("shop/api#1")[-1]
+
+
+@long
+@pytest.mark.parametrize(("path", "runs_again"), [("steps", True), ("other.py", False)])
+async def test_sibling_that_ends_the_use_of_a_missing_program_lets_the_command_run_again(tmp_path, path, runs_again):
+    async with open_machine(tmp_path, shop("api", "web", policy=CODE_SHARING_POLICY)) as machine:
+        web = RepoName("shop", "web")
+        machine.lab.act(acts.WriteFile(USER, web, "steps", "absent-builder\n"))
+        machine.lab.open("api", "Add a page")
+        machine.configure(siblings=("shop/web",))
+        count_runs = add_build(machine, tmp_path, ". ../web/steps")
+        agent = 'echo "# work" > "page${ECOS_ITEM#*#}.py"'
+        assert await machine.run_once(agent, []) == ["pull-request"]
+        machine.lab.act(acts.WriteFile(USER, web, path, "true\n"))
+        issue = machine.lab.open("api", "Add an index")
+
+        assert await machine.run_once(agent, []) == ["pull-request"]
+
+        is_named = "absent-builder" in machine.lab.pulls()[issue][0].body
+        assert (count_runs() > 1, is_named) == (runs_again, not runs_again)
