@@ -68,6 +68,7 @@ class CommitTester:
         start = await memory.note_start()
         settled = await self.recall_settled_failures(target, surroundings)
         run = await self.run(target, surroundings, settled.failures)
+        await memory.forget_refuted_base(run)
         await memory.remember(surroundings, run, start, is_confirmed=run.is_settled)
         return RememberedRun(run, start, target.commit, is_confirmed=run.is_settled)
 

@@ -154,6 +154,13 @@ class ResultMemory:
         known = RememberedRun(run, start, self.target.commit, sibling_commits=commits)
         await asyncio.to_thread(self._locate_last_base().write, known)
 
+    async def forget_refuted_base(self, run: SuiteRun) -> None:
+        """Forget the last base if it lacked a program that ``run`` does not. That may be installed beside the PATH."""
+        file = self._locate_last_base()
+        known = await asyncio.to_thread(file.read)
+        if known and run.commands and not {*known.run.missing_programs} <= {*run.missing_programs}:
+            await asyncio.to_thread(file.write, None)
+
     async def recall_last_base(self) -> RememberedRun | None:
         known = await self._read_if_valid(self._locate_last_base())
         return known if known and known.is_recent else None

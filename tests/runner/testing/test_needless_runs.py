@@ -1,6 +1,7 @@
 """Commands that could tell nothing new are not run, with real git and a real shell."""
 
 import os
+from dataclasses import replace
 
 import pytest
 
@@ -10,8 +11,11 @@ from bot.lab.sandbox import acts
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_unproven_commands
+from bot.runner.testing.base_results import fetch_default_branch
+from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.judging import CommitJudge
 from bot.toolchains.project_command import place_in_root
-from tests.runner.earlier_tests.harness import push_to_base, read_last_proof
+from tests.runner.earlier_tests.harness import list_deliveries, push_to_base, read_last_proof
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -124,3 +128,17 @@ async def test_sibling_that_ends_the_use_of_a_missing_program_lets_the_command_r
 
         is_named = "absent-builder" in machine.lab.pulls()[issue][0].body
         assert (count_runs() > 1, is_named) == (runs_again, not runs_again)
+
+
+@long
+async def test_base_that_lacked_a_program_excuses_no_failure_of_a_run_that_has_found_it(machine, tmp_path):
+    (tmp_path / "tools").mkdir()
+    add_build(machine, tmp_path, f"PATH={tmp_path}/tools:$PATH; absent-builder && test ! -e wrong.py")
+    assert await machine.run_once("echo '# work' > wrong.py", []) == ["pull-request"]
+    (tmp_path / "tools/absent-builder").symlink_to("/bin/true")
+    base = await prepare_base(machine.parts, await fetch_default_branch(machine.parts, "shop/api"), tmp_path / "log")
+    work = replace(base.target, commit=list_deliveries(machine)[-1].commit)
+
+    judgement = await CommitJudge(replace(base.tester, is_asked=True), work, base.surroundings, is_merge=True).judge()
+
+    assert judgement.name_new_failures() == ["sh build.sh"]
