@@ -132,6 +132,9 @@ class CommitJudge:
         judgement = await self._compare(run, not_before=began if self.is_merge else began - RESULT_LIFETIME_SECONDS)
         if not judgement.comparison.is_acceptable:
             # Nobody is blamed for a failure that happens only once, or on the word of an old run of the base.
+            is_blamed_for_lack = any(failure.run.missing_program for failure in judgement.comparison.new_failures)
+            if is_blamed_for_lack and not first.is_newer_than(began):  # The base may have found the program since.
+                run = await self.tester.run(self.target, self.surroundings)
             run = await try_again(run)
             if not first.is_newer_than(began):  # A person may have mended the machine since, which is not unsteady.
                 run = replace(run, unsteady=first.run.unsteady)
