@@ -10,11 +10,12 @@ _KEPT_WHOLE = re.compile(r"(`+).+?\1|\"[^\"]*\"|“[^”]*”|«[^»]*»|(?<=\()
 """Matches code, quotations and the words in brackets, in which no title ends."""
 _OPENING = re.compile(
     r"(?:please|I(?: want|(?: would|['’]d) like)(?: you)? to|(?:can|could) you|we (?:need to|should)"
+    r"|.*?, (?:so please|donc merci de)"
     r"|je (?:veux|voudrais)(?! qu)|j['’]aimerais(?! qu)|il faut(?! qu)|peux-tu|merci de"
     r"|(?:when|whenever|if|since|because|after|before|once|quand|lorsqu|si|comme|puisqu|après|avant)(?:e?\b)[^,.]*,) +",
     re.IGNORECASE,
 )
-"""Matches what comes before the request itself: a courtesy, or a condition."""
+"""Matches what comes before the request itself: a courtesy, a condition, or the reason for a courteous request."""
 _SENTENCE_END = re.compile(r"(?<!\.\w)(?<!\betc)(?<!\bvs) ?[.!?;:] | [—–-] |[。！？；：]")
 _CLAUSE_ENDS = (
     re.compile(r",? (?:so|because|since|in order to|such that|afin|pour qu|parce qu|de sorte)e?\b|, car | \("),
@@ -31,7 +32,7 @@ def make_title(line: str) -> str:
     line = line.rstrip(" .:")
     if len(line) <= MAX_TITLE_CHARS:
         return line
-    request = _drop_opening(line)
+    request = _drop_opening(_drop_opening(line))  # A courtesy may follow a condition.
     prose = _mask_quotations(request)
     sentence_end = _SENTENCE_END.search(prose, _MIN_TITLE_CHARS)
     length = sentence_end.start() if sentence_end else len(prose)

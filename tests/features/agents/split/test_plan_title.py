@@ -86,6 +86,14 @@ class TypedSite(PlannedSite):
             "If `load(path, strict)` fails, offer to rent a car or a bike from the nearest station, with its price",
             "Offer to rent a car or a bike from the nearest station, with its price",
         ),
+        (
+            "Our staff keep getting the member price wrong at the till, so please add a discount module to the shop",
+            "Add a discount module to the shop",
+        ),
+        (
+            "When a customer has been a member for a year, I would like to take 10 percent off the total of the cart",
+            "Take 10 percent off the total of the cart",
+        ),
         ("word " * 30, "word " * 15 + "word…"),
     ],
 )
