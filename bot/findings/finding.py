@@ -47,6 +47,8 @@ class Finding:
     """Whether the work that lacks a test is a copy, which equals its source."""
     lacks_library: bool = False
     """Whether one of the commands that it names cannot see an unmerged library."""
+    holds_up_merge: bool = False
+    """Whether a description still closes the issue whose work was taken out."""
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands have checked nothing."""
     unpublished: tuple[UnpublishedChange, ...] = ()

@@ -127,6 +127,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         login=finding.login,
         lacks_library=finding.lacks_library,
         programs=finding.missing_programs,
+        holds_up_merge=finding.holds_up_merge,
     )
     details = [*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language)]
     is_unexplained = check and check.outcome is EarlierTestsOutcome.FAIL and not check.agent_reason

@@ -37,6 +37,12 @@ class BranchCommit:
         return [*dict.fromkeys(map(int, re.findall(pattern, self.body, re.MULTILINE)))]
 
 
+def has_closing_words(message: str, issue: int) -> bool:
+    """Return whether GitHub may close the issue with this number once a commit with ``message`` is merged."""
+    pattern = rf"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?\s+\S{{0,200}}(?:#|GH-|/issues/){issue}\b"
+    return re.search(pattern, message, re.IGNORECASE) is not None
+
+
 def find_issue_commits(commits: Sequence[BranchCommit], removed: Collection[str] = ()) -> dict[int, list[str]]:
     """Map each issue that has work among ``commits`` to its commits that are in effect. All is oldest first.
 

@@ -100,6 +100,18 @@ async def test_work_that_a_person_deleted_is_done_again_only_after_a_release(tmp
         assert "Closes #2" in morning.pull.body
 
 
+@pytest.mark.parametrize("together", [True, pytest.param(False, marks=pytest.mark.long)])
+async def test_repair_that_moves_the_work_to_other_files_keeps_the_issue_in(tmp_path, together):
+    async with open_morning(tmp_path, together=together) as morning:
+        morning.lab.comment(INDEX, "/ecos repair do it another way")
+
+        await morning.machine.run_once("rm issue-2.txt; echo 'keep the names' > cache.txt")
+
+        await morning.git("pull", "--ff-only")
+        assert not (morning.checkout / "issue-2.txt").exists()
+        assert await morning.list_removed() == []
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("together", [True, False])
 async def test_only_rewrites_that_lose_the_work_take_the_issue_out(tmp_path, together):

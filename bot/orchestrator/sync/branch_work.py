@@ -2,6 +2,7 @@
 
 Messages say what was meant, and files what was done. A commit that is in effect by the messages has lost its
 work only if nothing of it is left. One that is reverted or gone has kept it if most of its lines are there.
+If an issue's own repairs have replaced its commit, the same holds for the lines that they have put in its place.
 """
 
 from collections.abc import Iterable, Sequence
@@ -38,6 +39,7 @@ from bot.state.feature_tables.branch_inspections import (
     list_delivered_work,
 )
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.repairs import is_repair_running
 from bot.state.model import State
 from bot.text.issue_commits import (
     DROP_TRAILER,
@@ -45,6 +47,7 @@ from bot.text.issue_commits import (
     BranchCommit,
     find_cancelling_commits,
     find_issue_commits,
+    has_closing_words,
     list_commits_in_effect,
 )
 
@@ -80,6 +83,7 @@ class _Head(CommitId):
 class _Pull(GitHubShape):
     base: CommitId
     head: _Head
+    title: str = ""
     merged_at: str | None = None
 
 
@@ -102,7 +106,7 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
         inspection = replace(inspection, reach=find_comparison_reach(None if branches and branches.base else whole))
     if whole is None:
         return BranchWork(inspection, delivered)
-    branch = _Branch(history, whole, inspection.head, delivered)
+    branch = _Branch(history, whole, inspection.head, delivered, is_in_repair=is_repair_running(pull, state))
     has_work = {work.issue: await branch.has_work(work) for work in delivered}
     kept = tuple(issue for issue in has_work if has_work[issue])
     lost = tuple(LostWork(issue, branch.list_named_commits(issue)) for issue in has_work if has_work[issue] is False)
@@ -113,7 +117,11 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
             raise Outage("GitHub does not show the pull request's newest commit yet")
     present = [work for work in delivered if has_work[work.issue] is not False]
     strays = tuple(IssueId(pull.repo, number) for number in await branch.find_strays(present))
-    inspection = replace(inspection, strays=strays, unreported=branch.list_unreported(present))
+    messages = "\n".join((shown.title, *(commit.commit.message for commit in whole.commits)))
+    closed = tuple(work.issue for work in delivered if has_closing_words(messages, work.issue.number))
+    inspection = replace(
+        inspection, strays=strays, unreported=branch.list_unreported(present), closed_by_messages=closed
+    )
     if parent := await _find_head_before_clean_merge(history, whole, shown):
         inspection = replace(inspection, base_merges=(*earlier.base_merges, (inspection.head, parent)))
     return BranchWork(inspection, delivered, kept, lost)
@@ -207,12 +215,19 @@ class _Branch:
     """Judges the work of each issue on a branch, whose commits and changes are in ``whole``."""
 
     def __init__(
-        self, history: _History, whole: CommitComparison, head: str, delivered: Sequence[DeliveredWork]
+        self,
+        history: _History,
+        whole: CommitComparison,
+        head: str,
+        delivered: Sequence[DeliveredWork],
+        *,
+        is_in_repair: bool,
     ) -> None:
         self._history = history
         self._whole = whole
         self._whole_change = count_changed_lines(whole.files)
         self._head = head
+        self._is_in_repair = is_in_repair
         self._first_commits = {work.commit for work in delivered}
         self._issue_by_commit = {sha: work.issue for work in delivered for sha in (work.commit, *work.repairs)}
         self._commits = {commit.sha: self._name_issue(commit) for commit in whole.commits}
@@ -245,9 +260,9 @@ class _Branch:
             if standing or work.commit in self._commits:
                 return standing is not None
             return None
-        if standing and await self._has_trace(work, standing):
+        if standing and await self._has_trace(work, standing, await self._fetch_own_change(work, standing)):
             return True
-        if await self._has_most_lines(work, change):
+        if await self._has_most_lines(work, change) or await self._has_replacement(work, change, standing):
             return True
         # The base may have got the same change, which the pull request then no longer shows.
         since_then = await self._history.fetch_difference(original.parents[0].sha, self._head)
@@ -327,12 +342,16 @@ class _Branch:
         )
         return self._whole_change - await self._history.sum_changes(present)
 
-    async def _has_trace(self, work: DeliveredWork, sha: str) -> bool:
-        """Return whether anything is left of the commit ``sha``, or later work has taken its place."""
-        history = self._history
-        change = await history.fetch_change(sha)
+    async def _fetch_own_change(self, work: DeliveredWork, sha: str) -> Change:
+        """Fetch what the commit ``sha``, which stands for ``work``, changes for that issue."""
+        change = await self._history.fetch_change(sha)
         if sha != work.commit:  # A squash may have given it the work of others.
-            change -= await history.sum_changes(self._list_commits_of_others(work))
+            change -= await self._history.sum_changes(self._list_commits_of_others(work))
+        return change
+
+    async def _has_trace(self, work: DeliveredWork, sha: str, change: Change) -> bool:
+        """Return whether anything is left of ``change``, or work after the commit ``sha`` has taken its place."""
+        history = self._history
         unexplained = await self._subtract_others(work)
         if change & unexplained:
             return True
@@ -346,8 +365,50 @@ class _Branch:
                 if change and change <= invert_change(later_change):
                     return True
             elif is_rewritten_by(change, later_change):
-                change += later_change
+                change = change + later_change
         return bool(change & unexplained)
+
+    async def _has_replacement(self, work: DeliveredWork, change: Change, standing: str | None) -> bool:
+        """Return whether the branch has what the repairs of ``work`` have put in the place of its ``change``."""
+        replacement = await self._fetch_replacement(work, change)
+        if not replacement:
+            return False
+        if standing:
+            return await self._has_trace(work, standing, replacement)
+        is_reverted = work.commit in self._commits
+        return (
+            not is_reverted and measure_share(replacement, await self._subtract_others(work), set()) >= MIN_KEPT_SHARE
+        )
+
+    async def _fetch_replacement(self, work: DeliveredWork, change: Change) -> Change:
+        """Fetch the lines that the repairs of ``work`` have brought, if they have taken out most of its ``change``."""
+        history = self._history
+        of_others = await history.sum_changes(self._list_commits_of_others(work))
+        undone = Change()
+        repaired = Change()
+        for sha in self._list_repairs(work):
+            commit = await history.fetch_commit(sha)
+            if commit is None or not commit.parents:
+                continue
+            undone += await history.fetch_difference(commit.parents[0].sha, sha)
+            # A repair of the whole pull request may be about another issue in that issue's files.
+            is_for_all = BranchCommit(sha, commit.commit.message).repairs_whole_pull
+            foreign_paths = collect_paths(of_others) if is_for_all else set()
+            lines = await history.fetch_change(sha)
+            repaired += Change({line: lines[line] for line in lines if line.path not in foreign_paths})
+        expected = change - invert_change(of_others)
+        if (expected & invert_change(undone)).total() <= expected.total() * MIN_KEPT_SHARE:
+            return Change()
+        return repaired - invert_change(change + repaired)
+
+    def _list_repairs(self, work: DeliveredWork) -> list[str]:
+        """List the commits that repair ``work``. A runner reports one only after it has pushed it."""
+        head = self._commits.get(self._head)
+        if head is None or not self._is_in_repair or head.sha in self._issue_by_commit:
+            return [*work.repairs]
+        # Only a plan's branch has trailers.
+        issues = head.list_issues() or [issue.number for issue in self._issue_by_commit.values()]
+        return [*work.repairs, head.sha] if {*issues} == {work.issue.number} else [*work.repairs]
 
     async def _has_most_lines(self, work: DeliveredWork, change: Change) -> bool:
         """Return whether the branch has most of the lines of ``change`` that no runner's commit has replaced."""
@@ -355,7 +416,8 @@ class _Branch:
         repairs = await self._history.sum_changes(work.repairs)
         expected = change - invert_change(of_others + repairs)
         if not expected:
-            replacements = (of_others + repairs) & self._whole_change
+            replacing = (later for later in (of_others, repairs) if change & invert_change(later))
+            replacements = sum(replacing, Change()) & self._whole_change
             is_replaced = not collect_paths(change).isdisjoint(collect_paths(replacements))
             return is_replaced and work.commit not in self._commits
         unexplained = await self._subtract_others(work)

@@ -35,6 +35,8 @@ class BranchInspection:
     """The merges of the base that left the pull request's diff as it was, each with the head before it."""
     reach: ChangeReach = ChangeReach.ALL_USERS
     """Whom the files that it changes at ``head`` can reach through the default branch."""
+    closed_by_messages: tuple[IssueId, ...] = ()
+    """The issues that its title or a commit's message closes at the merge, whatever the description says."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,6 +20,7 @@ from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.merges import MergeRequest, PinnedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
+from bot.text.issue_commits import WHOLE_REPAIR_LINE
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, view
@@ -181,6 +182,61 @@ def test_repair_that_undoes_its_issue_takes_it_out():
     assert morning.list_removed() == [morning.index]
 
 
+def repair(morning, files):
+    """Have a repair push ``files``. ecos reads the branch before the runner has reported the push."""
+    morning.comment_and_settle("anna", morning.index, "/ecos repair do it another way")
+    job = morning.job()
+    morning.push(files, f"Take another way\n\nEcos-Issue: {job.number}")
+    morning.settle()
+    morning.report(job)
+
+
+@pytest.mark.guard
+def test_repair_that_replaces_its_issues_work_in_other_files_is_that_work():
+    morning = Morning()
+    repair(morning, {"db": TABLE, "cache": "keep the names\nin memory\n"})
+    assert morning.list_removed() == []
+    assert "taken out" not in str(morning.ask(ListMerge(morning.plan)).warnings)
+
+    morning.push({"db": TABLE, "cache": "keep the names\nin memory\n"}, "Squash", morning.branch.base)
+    assert morning.list_removed() == []
+    morning.push({"db": TABLE, "other": "mine"}, "Reset", morning.table_commit)
+    assert morning.list_removed() == [morning.index]
+
+
+def test_two_repairs_can_replace_the_work_and_a_person_can_take_that_out():
+    morning = Morning()
+    repair(morning, {"cache": "keep the names\n"})
+    repair(morning, {"db": TABLE})
+    assert morning.list_removed() == []
+    morning.push({"cache": None, "other": "mine"})
+    assert morning.list_removed() == [morning.index]
+
+
+@pytest.mark.guard
+def test_repair_does_not_stand_for_the_work_that_a_person_takes_out():
+    morning = Morning()
+    repair(morning, {"notes": "about the index\n"})
+    morning.push({"db": TABLE})
+    assert morning.list_removed() == [morning.index]
+
+
+@pytest.mark.guard
+def test_repair_of_the_whole_pull_request_replaces_no_work_by_changing_that_of_another_issue():
+    morning = Morning(index_text=TABLE)
+    view = morning.add(API)
+    morning.settle()
+    job = morning.job()
+    morning.push({"view": "a view\n"}, f"View\n\nEcos-Issue: {job.number}")
+    morning.edit_body("anna", PULL, f"{morning.body}\nCloses #{job.number}")
+    morning.report(job)
+    morning.comment_and_settle("anna", view, "/ecos repair")
+    job = morning.job()
+    morning.push({"view": None, "db": TABLE + "a column\n"}, f"Mend\n\nEcos-Issue: {job.number}\n{WHOLE_REPAIR_LINE}")
+    morning.report(job)
+    assert morning.list_removed() == [view]
+
+
 def test_head_that_github_shows_late_is_no_loss_of_work():
     morning = Morning()
     morning.push({"other": "mine"})
@@ -278,6 +334,18 @@ def test_merge_waits_while_ecos_has_not_read_the_head():
     assert collect_pull_facts(MergeCandidate(request, pinned, view(morning), morning.now)).is_head_unread
 
 
+def test_warning_says_that_the_merge_waits_only_while_the_description_closes_the_issue():
+    morning = Morning()
+    morning.revert()
+    morning.settle()
+    assert "The merge waits" in str(morning.ask(ListMerge(morning.plan)).warnings)
+    morning.edit_body("anna", PULL, morning.body)
+    morning.settle()
+    warnings = str(morning.ask(ListMerge(morning.plan)).warnings)
+    assert "taken out" in warnings
+    assert "The merge waits" not in warnings
+
+
 def test_merge_by_hand_right_after_a_revert_closes_only_the_issue_with_work():
     morning = Morning(polls=True)
     morning.revert()
@@ -309,7 +377,7 @@ def test_issue_that_github_closes_without_its_work_is_reopened_once():
     assert not morning.is_open(morning.index)
 
 
-@pytest.mark.parametrize("when", ["before the merge", "later", "at once as not planned"])
+@pytest.mark.parametrize("when", ["before the merge", "later", "at once", "at once as not planned"])
 def test_issue_without_work_that_a_person_closes_stays_closed(when):
     morning = Morning()
     morning.revert()
@@ -320,7 +388,7 @@ def test_issue_without_work_that_a_person_closes_stays_closed(when):
         morning.edit_body("anna", PULL, morning.body)
         morning.act(acts.MergePull("anna", WAZAA, 200))
         morning.wait(120_000 if when == "later" else 1_000)
-        morning.act_and_settle(acts.CloseIssue, "anna", morning.index, when == "later")
+        morning.act_and_settle(acts.CloseIssue, "anna", morning.index, "not planned" not in when)
     assert not morning.is_open(PULL)
     assert morning.list_reply_texts(morning.index) == []
     assert not morning.is_open(morning.index)

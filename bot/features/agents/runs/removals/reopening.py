@@ -18,12 +18,14 @@ from bot.record.action import Action, Reply
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.claims import CLOSED_BY_MERGE_WINDOW, find_merged_closing_pull
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
+from bot.work.closing import is_closed_by_github
 from bot.work.endings import is_done
 
 TEXTS = MessageTemplates(__file__)
@@ -63,6 +65,9 @@ def _is_closed_without_work(issue: IssueId, state: State) -> bool:
     removed = REMOVED_WORK.of(state).get(issue)
     if removed is None or not has_state(removed.pull, ItemState.MERGED, state):
         return False
+    is_closed_by_message = issue in get_branch_inspection(removed.pull, state).closed_by_messages
+    if not (is_closed_by_message or is_closed_by_github(removed.pull, issue, state)):
+        return False  # A person has closed it, however soon after the merge.
     delay = state.in_state_since.get(issue, 0) - get_merge_time(removed.pull, state)
     return (
         is_done(issue, state)

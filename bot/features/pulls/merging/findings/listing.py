@@ -35,6 +35,7 @@ from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import WishStage
 from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
+from bot.work.closing import is_closed_by_github
 from bot.work.pulls import list_issues_worked_on
 from bot.work.repairs import will_be_repaired
 from bot.work.status import build_work_for_readers
@@ -229,7 +230,10 @@ def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
         if observed.why not in OBSERVED_KINDS:
             continue
         if (cited := observed.comment) is None:
-            yield Finding(observed.why, observed.item)
+            holds_up_merge = observed.why is FindingKind.WORK_REMOVED and any(
+                is_closed_by_github(pinned.pull, observed.item, audience.state) for pinned in scope.pulls
+            )
+            yield Finding(observed.why, observed.item, holds_up_merge=holds_up_merge)
             continue
         words = fresh_words.get(cited.id) or (audience.words(cited.text) if cited.text else None)
         yield Finding(
