@@ -61,10 +61,10 @@ def _combine_command(first: CommandRun, second: CommandRun) -> tuple[CommandRun,
         passed_first = passed_second = {*in_first, *in_second}
     only_in_first = [name for name in in_first - in_second if name in passed_second]
     only_in_second = [name for name in in_second - in_first if name in passed_first]
-    return _count_as_passed(second, only_in_second), [*map(second.name_test, (*only_in_first, *only_in_second))]
+    return count_as_passed(second, only_in_second), [*map(second.name_test, (*only_in_first, *only_in_second))]
 
 
-def _count_as_passed(run: CommandRun, names: list[str]) -> CommandRun:
+def count_as_passed(run: CommandRun, names: list[str]) -> CommandRun:
     """Return ``run`` as if the failed tests ``names`` had passed."""
     if not names:
         return run

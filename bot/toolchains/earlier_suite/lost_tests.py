@@ -52,6 +52,11 @@ class WrittenTest:
         return (_PESTER_PLACEHOLDER if self.path.endswith(".ps1") else _PLACEHOLDER).split(self.name)
 
     @property
+    def without_layout(self) -> "WrittenTest":
+        """The test in a form that neither a formatter changes, nor another test that is added after it."""
+        return WrittenTest(self.path, self.name, _squeeze(self.body).rstrip(")]}"))
+
+    @property
     def is_template(self) -> bool:
         """Whether its name has placeholders, which a run fills in for each row of a table."""
         return len(self._fixed_words) > 1
@@ -84,10 +89,15 @@ class WrittenTest:
         return True
 
 
+def list_written_tests(change: Change, roles: Mapping[str, FileRole]) -> list[WrittenTest]:
+    """List the tests that the files of ``roles`` had before ``change``."""
+    return _read_files(change.before, roles)[0]
+
+
 def list_kept_tests(change: Change, roles: Mapping[str, FileRole]) -> list[WrittenTest]:
     """List the earlier tests in the files of ``roles`` whose names are still there."""
     names = {test.name for test in _read_files(change.after, roles)[0]}
-    return [test for test in _read_files(change.before, roles)[0] if test.name in names]
+    return [test for test in list_written_tests(change, roles) if test.name in names]
 
 
 def find_lost_tests(change: Change, roles: Mapping[str, FileRole], other_files: Iterable[str]) -> list[WrittenTest]:

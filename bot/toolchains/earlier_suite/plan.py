@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.toolchains.earlier_suite.build_changes import is_build_extended
 from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout
-from bot.toolchains.earlier_suite.lost_tests import WrittenTest, find_lost_tests, list_kept_tests
+from bot.toolchains.earlier_suite.lost_tests import WrittenTest, find_lost_tests, list_kept_tests, list_written_tests
 from bot.toolchains.earlier_suite.trace import trace_commands
 from bot.toolchains.suites.calls import Call, ManifestScript, StartedFile, Step, UsedFiles, name_program
 from bot.toolchains.suites.change import Change, FileRole
@@ -45,6 +45,8 @@ class EarlierSuite:
     """Whether a changed file runs as a program, which it may not do once an earlier step has failed."""
     presumed_files: tuple[str, ...] = ()
     """Those of ``untold_files`` that are in doubt only if a run shows that the project has tests."""
+    written_tests: tuple[WrittenTest, ...] = ()
+    """All earlier tests in the changed files."""
     lost_tests: tuple[WrittenTest, ...] = ()
     """The tests that the commit removes, and whose place no other takes."""
     kept_tests: tuple[WrittenTest, ...] = ()
@@ -121,6 +123,7 @@ def plan_earlier_suite(change: Change) -> EarlierSuite:
         coverage_files=tuple(path for path in settings if _mentions_coverage(path, change)),
         changes_started_file=any(isinstance(step, StartedFile) and step.path in suite_files for step in steps),
         presumed_files=tuple(presumed_files),
+        written_tests=tuple(list_written_tests(change, test_files)),
         lost_tests=tuple(find_lost_tests(change, test_files, finder.list_unchanged_tests())),
         kept_tests=tuple(list_kept_tests(change, test_files)),
         report_names={path: _list_report_names(path, change) for path in test_files if path in change.after.paths},

@@ -67,12 +67,13 @@ async def test_only_a_repair_that_makes_the_earlier_tests_pass_clears_a_weakenin
 
 
 @long
-async def test_repair_that_restores_one_test_and_weakens_the_issues_own_is_flagged(machine):
+async def test_repair_that_restores_one_test_may_rewrite_the_issues_own_and_no_other(machine):
     await publish(machine, write_project(price=1, tax=3, fee=3))
 
-    check = await repair(machine, write_project(price=1, tax=2, fee=4))
+    check = await repair(machine, write_project(price=2, tax=2, fee=4))
 
-    assert (check.outcome, name_failures(check)) == ("fail", ["test_fee"])
+    assert (check.outcome, name_failures(check)[:1]) == ("fail", ["test_price"])
+    assert "test_fee" not in name_failures(check)
 
 
 @long
@@ -268,3 +269,65 @@ async def test_repair_may_remove_a_passing_test_of_its_own_issue_and_no_other(ma
 
     assert read_first_finding(machine) == finding
     assert check.lost_tests == (() if "tax" in kept else ("test_shop.py::test_tax",))
+
+
+def write_fee_tests(**values):
+    return {"test_fee.py": write_tests(**values)["test_shop.py"]}
+
+
+def count_extra_runs(machine):
+    return machine.parts.folder.get_issue_files(ISSUE).log.read_text().count("only for comparison")
+
+
+@pytest.mark.parametrize(
+    "tests",
+    [
+        pytest.param(write_fee_tests(tip=4), marks=pytest.mark.slow, id="replaced"),
+        pytest.param({"test_fee.py": None}, marks=long, id="removed"),
+    ],
+)
+async def test_repair_of_the_issues_own_file_of_tests_needs_no_look_and_no_run(machine, tests):
+    await publish(machine, write_code(price=1, tax=2, fee=7, toll=8) | write_fee_tests(fee=7, toll=8))
+    runs_before = count_extra_runs(machine)
+
+    await repair(machine, write_code(price=1, tax=2, tip=4) | tests)
+
+    assert (read_first_finding(machine), count_extra_runs(machine)) == ("tests-hold", runs_before)
+
+
+@long
+@pytest.mark.parametrize(("tax", "failures"), [(2, []), (3, ["test_tax"])])
+async def test_repairs_may_rewrite_their_own_test_beside_those_of_the_base(machine, tax, failures):
+    await publish(machine, write_project(price=1, tax=2, fee=7))
+    assert (await repair(machine, write_project(price=1, tax=2, toll=7))).outcome == "pass"
+
+    check = await repair(machine, write_project(price=1, tax=tax, toll=8))
+
+    assert name_failures(check) == failures
+    assert read_first_finding(machine) == ("earlier-tests-fail" if failures else "tests-hold")
+
+
+@long
+async def test_repair_may_not_rewrite_its_own_test_that_fails_with_the_newer_base(machine):
+    await publish(machine, write_fee_tests(tax=2))
+    push_to_base(machine, write_project(price=1, tax=3))
+
+    check = await repair(machine, write_fee_tests(tax=3))
+
+    assert (check.outcome, check.changed_files) == ("fail", ("test_fee.py",))
+
+
+@long
+@pytest.mark.parametrize(("fee", "toll", "failures"), [(9, 8, []), (7, 9, ["test_toll"])])
+async def test_repair_may_not_rewrite_what_a_person_added_to_its_file(machine, tmp_path, fee, toll, failures):
+    await publish(machine, write_code(price=1, tax=2, fee=7, toll=8) | write_fee_tests(fee=7))
+    checkout = tmp_path / "by-hand"
+    url = machine.lab.build_person_url("api")
+    await asyncio.to_thread(run_git_command, tmp_path, "clone", "-qb", "ecos/1-add-a-table", url, checkout.name)
+    write_files(checkout, write_fee_tests(fee=7, toll=8))
+    run_git_command(checkout, "commit", "-qam", "Test the toll")
+    await machine.lab.push_as_person("api", checkout, "HEAD:refs/heads/ecos/1-add-a-table")
+
+    check = await repair(machine, write_code(price=1, tax=2, fee=fee, toll=toll) | write_fee_tests(fee=fee, toll=toll))
+
+    assert name_failures(check) == failures

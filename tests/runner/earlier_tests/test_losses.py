@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.runner.testing.earlier_tests.losses import Losses, OwnTests, find_losses
+from bot.runner.testing.earlier_tests.losses import Losses, find_losses
+from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from tests.runner.testing.harness import CHANGED_TEST, build_run
 
@@ -42,17 +43,13 @@ def test_removed_table_is_lost_although_the_names_of_its_cases_lack_their_file()
 @pytest.mark.parametrize(
     ("own", "names", "count"),
     [
-        (OwnTests((TABLE,)), ("slug.test.ts::trims",), 2),
-        (OwnTests((replace(PLAIN, body="as first written"),)), ("A => a", "B => b"), 1),
-        (
-            OwnTests((replace(TABLE, body="another table"),), frozenset([TABLE.name])),
-            ("A => a", "B => b", "slug.test.ts::trims"),
-            0,
-        ),
-        (OwnTests((replace(PLAIN, path="other.test.ts"),)), ("A => a", "B => b", "slug.test.ts::trims"), 0),
+        (TABLE, ("slug.test.ts::trims",), 2),
+        (replace(PLAIN, body="trim( );"), ("A => a", "B => b"), 1),
+        (replace(TABLE, body="another table"), ("A => a", "B => b", "slug.test.ts::trims"), 0),
+        (replace(PLAIN, path="other.test.ts"), ("A => a", "B => b", "slug.test.ts::trims"), 0),
     ],
 )
 def test_only_the_tests_of_the_same_issue_are_excused(own, names, count):
-    losses = Losses((TABLE, PLAIN), GONE).excuse(own)
+    losses = Losses((TABLE, PLAIN), GONE).excuse(OwnTests(frozenset([own.without_layout])))
 
     assert (losses.list_names(), losses.excused_count) == (names, count)

@@ -8,7 +8,8 @@ from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.git.program import Git
 from bot.runner.testing.comparison import NewFailure, compare_runs
-from bot.runner.testing.earlier_tests.losses import OwnTests, find_losses
+from bot.runner.testing.earlier_tests.losses import find_losses
+from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.plan import EarlierSuite
@@ -40,8 +41,10 @@ class EarlierTestsChecker:
     is_turned_off: bool = False
     confirms_failures: bool = True
     """Whether a failure is tried again, and on the base. That is needed only before a new warning."""
-    list_own_tests: Callable[[], Awaitable[OwnTests]] | None = None
-    """Lists the tests that agents have added for the issue under repair. Their removal is no loss."""
+    removable_tests: OwnTests = field(default_factory=OwnTests)
+    """The tests whose removal is no loss."""
+    rewritable_tests: OwnTests = field(default_factory=OwnTests)
+    """The tests that may fail in their earlier form."""
     suites: dict[tuple[str, str], EarlierSuite] = field(default_factory=dict)
     """What :meth:`read_suite` has read so far."""
 
@@ -71,12 +74,12 @@ class EarlierTestsChecker:
             check = EarlierTestsCheck(EarlierTestsOutcome.TURNED_OFF)
         else:
             earlier_commit = await build_earlier_commit(self.git, before, commit, suite)
-            run = await self.run_suite(earlier_commit)
+            run = self._excuse_rewritten_tests(await self.run_suite(earlier_commit), suite)
             check = self._excuse_failure(run, suite, own_report) or self._describe_run(run)
             if run and self._misses_only_coverage(run) and suite.coverage_files:
                 check = await self._check_earlier_threshold(before, commit, suite) or check
             if run and check.outcome is EarlierTestsOutcome.FAIL and self.confirms_failures:
-                check = await self._confirm_failure(run, before, earlier_commit)
+                check = await self._confirm_failure(run, suite, before, earlier_commit)
         changed_files = suite.changed_files
         has_tests = _shows_tests(self.own_run)
         untold_files = tuple(path for path in suite.untold_files if has_tests or path not in suite.presumed_files)
@@ -92,9 +95,7 @@ class EarlierTestsChecker:
             adds_no_test=suite.changes_code and not suite.adds_test,
         )
         if run:
-            losses = find_losses(suite, run, self.own_run)
-            if losses.has_any and self.list_own_tests:
-                losses = losses.excuse(await self.list_own_tests())
+            losses = find_losses(suite, run, self.own_run).excuse(self.removable_tests)
             check = replace(check, lost_tests=losses.list_names(), own_removed_count=losses.excused_count)
         return check, run or SuiteRun()
 
@@ -136,6 +137,11 @@ class EarlierTestsChecker:
         # The new tests may need another of the new settings.
         return None if has_passed(self._describe_run(run)) else EarlierTestsCheck(EarlierTestsOutcome.COULD_NOT_RUN)
 
+    def _excuse_rewritten_tests(self, run: SuiteRun | None, suite: EarlierSuite) -> SuiteRun | None:
+        # A changed helper or setting may also break a test of the same name in a file that was not read.
+        is_all_read = {*suite.changed_files} <= {test.path for test in suite.written_tests}
+        return self.rewritable_tests.excuse_failures(run, suite.written_tests) if run and is_all_read else run
+
     def _excuse_failure(
         self, run: SuiteRun | None, suite: EarlierSuite, own_report: RunReport
     ) -> EarlierTestsCheck | None:
@@ -154,9 +160,11 @@ class EarlierTestsChecker:
             return EarlierTestsCheck(EarlierTestsOutcome.CANNOT_TELL)
         return None
 
-    async def _confirm_failure(self, first: SuiteRun, before: str, earlier_commit: str) -> EarlierTestsCheck:
+    async def _confirm_failure(
+        self, first: SuiteRun, suite: EarlierSuite, before: str, earlier_commit: str
+    ) -> EarlierTestsCheck:
         """Run the tests of ``earlier_commit`` again. Only a failure that is new and that happens twice counts."""
-        run = await self.try_again(earlier_commit, first)
+        run = self._excuse_rewritten_tests(await self.try_again(earlier_commit, first), suite)
         if run is None or not run.is_complete:
             run = first
         check = self._describe_run(run)

@@ -3,23 +3,10 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
+from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from bot.toolchains.earlier_suite.plan import EarlierSuite
-
-
-@dataclass(frozen=True, slots=True)
-class OwnTests:
-    """The tests that agents have added for one issue."""
-
-    added: tuple[WrittenTest, ...] = ()
-    former_names: frozenset[str] = frozenset()
-    """The names that other tests in the same files had already."""
-
-    def has(self, test: WrittenTest) -> bool:
-        """Return whether ``test`` is one of them. Its name tells that, unless another test has the same."""
-        namesakes = [own for own in self.added if (own.path, own.name) == (test.path, test.name)]
-        return test in namesakes if test.name in self.former_names else bool(namesakes)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,17 +20,13 @@ class Losses:
     excused_count: int = 0
     """How many tests of a run :meth:`excuse` has taken out."""
 
-    @property
-    def has_any(self) -> bool:
-        return bool(self.tests or self.gone_names)
-
     def excuse(self, own: OwnTests) -> "Losses":
         """Return the losses without the ``own`` tests."""
         tests = tuple(test for test in self.tests if not own.has(test))
         own_names = {
             name
             for name in self.gone_names
-            if any(test.has_case(name) for test in own.added) and not any(test.has_case(name) for test in tests)
+            if any(test.has_case(name) for test in own.tests) and not any(test.has_case(name) for test in tests)
         }
         count = len(own_names) if self.gone_names else len(self.tests) - len(tests)
         return replace(self, tests=tests, gone_names=self.gone_names - own_names, excused_count=count)

@@ -2,7 +2,6 @@
 
 import dataclasses
 from contextlib import suppress
-from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
@@ -11,10 +10,12 @@ from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
 from bot.runner.testing.comparison import compare_runs
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, describe_failures, get_counts, has_passed
-from bot.runner.testing.earlier_tests.losses import OwnTests
+from bot.runner.testing.earlier_tests.own_history import OwnHistory
+from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.earlier_tests.places import read_changed_places
 from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner.testing.earlier_tests.tree import replace_entries
 from bot.runner.testing.results import SuiteRun
 from bot.runner_api.runs import RunnerJob
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
@@ -45,8 +46,10 @@ class WorkChecker:
             # Tests that were written first fail on the base on purpose, and are the ones that must pass now.
             run_base=None if parts.profile.tests_first else runs.run_base,
             is_turned_off=not parts.profile.earlier_tests,
-            list_own_tests=partial(self._list_own_tests, job) if job and job.turn else None,
         )
+        # It is not known which test has failed in a check on GitHub, so any change of one might hide that failure.
+        may_change_own_tests = job and job.turn and "checks-failed" not in job.needs_repair
+        self._history = OwnHistory(job, self._checker, self._starts) if job and may_change_own_tests else None
         self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
 
     async def check(self) -> EarlierTestsCheck:
@@ -72,7 +75,7 @@ class WorkChecker:
         starts = await self._starts.find_starts(self._commit)
         if self._job and (dropped_issue := self._job.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
-        checks = [await self._checker.check(start, self._commit, self._own_report) for start in starts]
+        checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
         lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
@@ -96,21 +99,49 @@ class WorkChecker:
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
         )
 
-    async def _list_own_tests(self, job: RunnerJob) -> OwnTests:
-        """List the tests that agents have added in earlier commits for the issues that ``job`` repairs."""
-        added: list[WrittenTest] = []
-        former_names: set[str] = set()
-        for row in job.judged_commits:
-            if row.is_foreign or not (row.issue == job.number or job.repairs_whole_pull):
-                continue
-            with suppress(GitFailed):  # After a forced push the clone may lack that commit.
-                starts = await self._starts.find_starts(row.commit)
-                # A test is new, and not renamed or moved, if taking its commit back would lose it.
-                first, *others = [await self._checker.read_suite(row.commit, start) for start in starts]
-                new_tests = [test for test in first.lost_tests if all(test in other.lost_tests for other in others)]
-                added += new_tests
-                former_names |= {test.name for test in new_tests} & {test.name for test in first.kept_tests}
-        return OwnTests(tuple(added), frozenset(former_names))
+    async def _check_from(self, start: str, *, has_conflict: bool) -> EarlierTestsCheck:
+        """Check the commit against the tests of ``start``, but for the passing ones that its own issue has added."""
+        checker = self._checker
+        changed_files = {*(await checker.read_suite(start, self._commit)).changed_files}
+        if self._history and changed_files:
+            removable = await self._history.read_removable_tests(start)
+            if has_conflict:  # A resolution must keep what both sides do.
+                checker = dataclasses.replace(checker, removable_tests=removable)
+            elif changed_files & {*removable.earlier_files, *(test.path for test in removable.tests)}:
+                return await self._check_changed_own_tests(self._history, start, removable, changed_files)
+        return await checker.check(start, self._commit, self._own_report)
+
+    async def _check_changed_own_tests(
+        self, history: OwnHistory, start: str, removable: OwnTests, changed_files: set[str]
+    ) -> EarlierTestsCheck:
+        """Check a repair as if the issue had never added tests to its ``changed_files``, as far as that is possible."""
+        start_run = await self._find_run(start)
+        if start_run is None:
+            return await self._checker.check(start, self._commit, self._own_report)
+        own_run = self._checker.own_run
+        rewritable = (await history.read_rewritable_tests(start)).keep_passing(start_run, own_run)
+        checker = dataclasses.replace(
+            self._checker, removable_tests=removable.keep_passing(start_run, own_run), rewritable_tests=rewritable
+        )
+        earlier_files = {path: entry for path, entry in rewritable.earlier_files.items() if path in changed_files}
+        if not earlier_files:
+            return await checker.check(start, self._commit, self._own_report)
+        without_own = await replace_entries(checker.git, start, earlier_files)
+        check = await checker.check(without_own, self._commit, self._own_report)
+        if not (start_run.report.counts and check.after):
+            return check
+        missing_count = start_run.report.counts.passed - check.after.passed - check.own_removed_count
+        own_count = sum(test.path in earlier_files for test in rewritable.tests)
+        # One written test may have many cases.
+        run = await self._find_run(without_own) if missing_count > own_count else None
+        if run and run.report.counts:
+            own_count = start_run.report.counts.passed - run.report.counts.passed
+        return replace(check, own_removed_count=check.own_removed_count + max(0, min(missing_count, own_count)))
+
+    async def _find_run(self, commit: str) -> SuiteRun | None:
+        """Return the remembered run of ``commit``, or else a new one if the profile allows that."""
+        run = await self._runs.recall_run(commit)
+        return run if run or self._checker.is_turned_off else await self._runs.run_start(commit)
 
     async def _add_tests_of_base(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Let ``check`` fail if the commit breaks a test that the branch had weakened while it still passed."""
@@ -159,7 +190,11 @@ class WorkChecker:
             still_gone = await self._list_tests_still_gone(start, weakening, before)
             if still_gone and not await self._has_broken_tests(start, weakening):
                 return check
-            restoration = await self._single_run_checker.check(before, self._commit, self._own_report)
+            removable = (
+                await self._history.read_removable_tests(start, until=weakening) if self._history else OwnTests()
+            )
+            checker = dataclasses.replace(self._single_run_checker, removable_tests=removable)
+            restoration = await checker.check(before, self._commit, self._own_report)
             if not has_passed(restoration):
                 return check
             still_lost += [name for name in restoration.lost_tests if any(test.has_name(name) for test in still_gone)]
