@@ -121,6 +121,7 @@ class ScriptedRepository:
             has_wrapper=False,
             list_sibling_commits=lambda: rows,
             list_test_conditions=lambda: rows,
+            list_copies=list,
             find_unreadable_dependency=lambda _: "",
             describe_for_agent=list,
             add_to_job=lambda job: job,
