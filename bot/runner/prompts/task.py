@@ -84,7 +84,8 @@ clear mistakes. If there are none, or a check has failed only for a reason outsi
 _SCOPE_OF_NEW_WORK = "Cover the whole change, also what earlier attempts did. It is quoted on the pull request."
 _SCOPE_OF_REPAIR = """\
 If you changed files, it replaces the earlier summary on the pull request. So cover all the work on this issue as it is
-now, leave out what no longer holds, and end with what this repair changed."""
+now, leave out what no longer holds, and end with what this repair changed. Its decisions replace the earlier ones too:
+repeat each decision on this issue that still holds, on a line of its own as above, and none that you have reversed."""
 _SCOPE_OF_PERSONS_PULL = "Cover only this repair, with all its attempts. It is quoted on the pull request."
 _ALL_MUST_PASS_RULE = "Your work counts only if all of that passes."
 _NO_NEW_FAILURE_RULE = """\
@@ -127,7 +128,7 @@ _OWN_WORK_SECTION = """\
 ## What was said and decided before
 
 Agents wrote this about the work that is in the pull request, the oldest first. Keep to their decisions unless this
-repair calls for another. If you change one, report that as a new decision.
+repair calls for another. A later summary counts before an earlier one.
 """
 _FAILED_TESTS_REMARK = """\
 If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask, unless the rules let you correct it.

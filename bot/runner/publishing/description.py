@@ -24,7 +24,7 @@ from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
-from bot.runner.publishing.renewed_parts import RenewedPart, insert_above_part, replace_part
+from bot.runner.publishing.renewed_parts import RenewedPart, replace_decisions, replace_part
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.runner_api.pins import PinTarget
 from bot.runner_api.runs import RunnerJob
@@ -115,30 +115,21 @@ def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
 
 def renew_description(job: RunnerJob, report: Report, description: str) -> str:
     """Return ``description`` with the verdicts, the decisions, the summary, the tests and the review after the push."""
-    description = _add_decisions(job, report, update_verdicts(job, report, description))
+    description = update_verdicts(job, report, description)
     forms = [_replace_parts(job, report, description, length) for length in _PART_LENGTHS]
     spare_chars = MAX_SOURCE_CHARS - len(forms[-1])
     max_chars = len(forms[-1]) + spare_chars // (_SECTION_ROOM_DIVISOR if job.joint else 1)
     return next((form for form in forms if len(form) <= max_chars and _can_replace(form, description)), description)
 
 
-def _add_decisions(job: RunnerJob, report: Report, description: str) -> str:
-    """Return ``description`` with the decisions that it lacks. Earlier ones stay, since agents report only new ones."""
-    decisions = read_agent_report(report.summary).decisions
-    quotes = (truncate_line(quote_disarmed(f"- {decision}"), _MAX_LIST_ENTRY_LENGTH) for decision in decisions)
-    new_quotes = "\n".join(quote for quote in quotes if quote.removesuffix("…") not in description)
-    if not new_quotes:
-        return description
-    text = _join_blocks(_get_texts(job).later_decisions(), new_quotes)
-    extended = insert_above_part(description, RenewedPart.EVIDENCE, job.number, text)
-    return extended if _can_replace(extended, description) else description
-
-
 def _replace_parts(job: RunnerJob, report: Report, description: str, length: int) -> str:
     note = _get_texts(job).edited_part(commit=report.commit[:7])
-    if read_agent_report(report.summary).summary:  # A mere merge of the base has none, and leaves the work as it was.
+    said = read_agent_report(report.summary)
+    if said.summary:  # A mere merge of the base has none, and leaves the work as it was.
         summary = _render_summary(job, report, length)
         description = replace_part(description, RenewedPart.SUMMARY, job.number, summary, note)
+    if said.summary or said.decisions:
+        description = replace_decisions(description, job.number, _render_decisions(job, report, length), note)
     return replace_part(description, RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length), note)
 
 
@@ -316,14 +307,14 @@ def _is_ending_readable(ending: str, description: str) -> bool:
 
 
 def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MAX_PART_LENGTH) -> str:
-    decisions = "\n".join(f"- {decision}" for decision in read_agent_report(report.summary).decisions)
+    decisions = _render_decisions(job, report, length)
     verdict = _judge_commits(job, job.number, _list_commits(job, report))
     return _join_blocks(
         enclose_part(RenewedPart.SUMMARY, job.number, _render_summary(job, report, length)),
         byline,
         render_report_marker(job, report),
         render_verdict_block(job.number, verdict, Language(job.language), length, covers_pull=job.is_persons_pull),
-        _render_quote(_get_texts(job).decisions(), decisions, length),
+        decisions and enclose_part(RenewedPart.DECISIONS, job.number, decisions),
         enclose_part(RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length)),
     )
 
@@ -335,14 +326,24 @@ def _render_summary(job: RunnerJob, report: Report, length: int) -> str:
     return _render_quote(texts.summary(), read_agent_report(report.summary).summary, length) or texts.no_summary()
 
 
+def _render_decisions(job: RunnerJob, report: Report, length: int) -> str:
+    decisions = "\n".join(f"- {decision}" for decision in read_agent_report(report.summary).decisions)
+    return _render_quote(_get_texts(job).decisions(), decisions, length)
+
+
 def _render_evidence(job: RunnerJob, report: Report, length: int) -> str:
-    """Return the tests of the pushed commit, and the newest review. A mere merge of the base gets no review."""
+    """Return the tests of the pushed commit, and what the verdict does not say of the newest review.
+
+    A mere merge of the base gets no review.
+    """
     texts = _get_texts(job)
     language = Language(job.language)
     commits = [row for row in _list_commits(job, report) if row.issue == job.number]
     results = word_command_results(report.tests, commits, language)
     reviewed = next((row for row in reversed(commits) if row.review), commits[-1])
-    review = render_remarks(word_review(reviewed.review, language), language, length)
+    in_verdict = [remark for reason in _judge_commits(job, job.number, commits).reasons for remark in reason.details]
+    remarks = (remark for remark in word_review(reviewed.review, language) if remark not in in_verdict)
+    review = render_remarks(remarks, language, length)
     return _join_blocks(
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),

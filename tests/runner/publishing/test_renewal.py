@@ -30,12 +30,12 @@ DESCRIPTION = render_pull_description(JOB, FIRST)
 
 
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])
-def test_repair_replaces_the_summary_the_tests_and_the_objections_and_adds_its_decisions(line_end):
+def test_repair_replaces_the_summary_the_decisions_the_tests_and_the_objections(line_end):
     renewed = renew_description(REPAIR, MENDED, DESCRIPTION.replace("\n", line_end))
 
-    outdated = ("Only soup", "No cake", "this remains", "`old`", "opinion of commit aaaaaaa")
+    outdated = ("Only soup", "Leeks", "No cake", "this remains", "`old`", "opinion of commit aaaaaaa")
     assert [words for words in outdated if words in DESCRIPTION and words not in renewed] == [*outdated]
-    assert all(words in renewed for words in ("> Soup and cake.", "`new`", "> - Leeks.", "> - Plums.", "Closes #1"))
+    assert all(words in renewed for words in ("> Soup and cake.", "`new`", "> - Plums.", "Closes #1"))
     assert renew_description(REPAIR, MENDED, renewed) == renewed
 
 
@@ -43,7 +43,20 @@ def test_mere_merge_of_the_base_keeps_the_summary_and_the_review():
     renewed = renew_description(REPAIR, Report(profile="a", commit="b" * 40, tests=["old"]), DESCRIPTION)
 
     assert "> Only soup." in renewed
-    assert "No cake." in renewed.partition("opinion of commit aaaaaaa")[2]
+    assert "> - Leeks." in renewed
+    assert "opinion of commit aaaaaaa" in renewed
+    assert renewed.count("No cake.") == 1
+
+
+def test_description_has_an_objection_once():
+    assert DESCRIPTION.count("No cake.") == DESCRIPTION.count("this remains") == 1
+
+
+def test_decisions_go_with_a_repair_that_has_none_and_return_with_the_next():
+    without = renew_description(REPAIR, Report(profile="a", summary="Cake.", commit="b" * 40), DESCRIPTION)
+
+    assert "Decisions to review" not in without
+    assert renew_description(REPAIR, MENDED, without) == renew_description(REPAIR, MENDED, DESCRIPTION)
 
 
 def test_what_a_person_wrote_around_and_inside_a_part_outlasts_two_repairs():

@@ -35,6 +35,7 @@ from bot.features.oversight.review.issue_review import (
     describe_test_result,
     judge_pull_without_issue,
     list_verdicts,
+    map_standing_decisions,
     name_item,
     read_text,
 )
@@ -225,17 +226,15 @@ def _list_outside_users(warnings: Sequence[Finding], audience: Audience, languag
 
 
 def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
-    """List the agents' decisions for each issue. One that a repair repeats is listed once, with its first commit."""
+    """List the agents' decisions that hold for each issue."""
     rows: dict[tuple[str, str], AgentDecision] = {}
     issues = (issue for pull in pulls for issue in pull.issues)
     for issue in issues:
-        item = issue.item
-        for delivery in issue.deliveries:
-            for decision in delivery.agent_decisions:
-                row = AgentDecision(
-                    item=item, commit=delivery.commit, agent_decision=decision, is_from_repair=delivery.repair
-                )
-                rows.setdefault((item.url, decision), row)
+        for decision, delivery in map_standing_decisions(issue).items():
+            row = AgentDecision(
+                item=issue.item, commit=delivery.commit, agent_decision=decision, is_from_repair=delivery.repair
+            )
+            rows.setdefault((issue.item.url, decision), row)
     return list(rows.values())
 
 

@@ -70,6 +70,8 @@ class DeliveryReview:
     """Whether the issue was done again later."""
     has_outdated_summary: bool = False
     """Whether a later commit has a summary, which describes the work as it is now."""
+    has_outdated_decisions: bool = False
+    """Whether a later commit has a summary or decisions, among which are all that still hold."""
     has_outdated_review: bool = False
     """Whether a later commit was reviewed, so that the objections to this one no longer count."""
     proof: CommitProof | None

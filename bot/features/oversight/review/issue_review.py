@@ -56,14 +56,23 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
 
 
 def _mark_outdated(rows: Sequence[DeliveryReview], *, is_persons: bool) -> None:
-    """Mark the summaries and reviews in ``rows``, which has the oldest first, that a later one has replaced."""
+    """Mark what later commits have replaced in ``rows``, which has the oldest first."""
     # In a person's pull request, each summary is only about its own repair.
     with_summary = [row for row in rows if row.agent_summary and not is_persons]
     for row in with_summary[:-1]:
         row.has_outdated_summary = True
+    with_words = [row for row in rows if (row.agent_summary or row.agent_decisions) and not is_persons]
+    for row in with_words[:-1]:
+        row.has_outdated_decisions = True
     reviewed = [row for row in rows if row.proof and row.proof.review and row.proof.review.failure is None]
     for row in reviewed[:-1]:
         row.has_outdated_review = True
+
+
+def map_standing_decisions(issue: IssueReview) -> dict[str, DeliveryReview]:
+    """Map each decision that holds for the work as it is now to the first commit that has reported it."""
+    standing = (words for row in issue.deliveries if not row.has_outdated_decisions for words in row.agent_decisions)
+    return {words: next(row for row in issue.deliveries if words in row.agent_decisions) for words in standing}
 
 
 def judge_pull_without_issue(

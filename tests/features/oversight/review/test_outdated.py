@@ -28,3 +28,16 @@ def test_repair_outdates_the_summary_and_the_objections_before_it(capsys):
     assert "Soup and cake." in printed
     assert "Only soup." not in printed
     assert OBJECTION.text not in printed
+
+
+def test_only_the_decisions_of_the_newest_summary_stand():
+    night = Night()
+    night.push(review_with(), summary="DECISION: Leeks.\nDECISION: Salt.\n\nSoup.")
+    night.repair(review_with(), summary="DECISION: Salt.\nDECISION: Onions.\n\nAnother soup.")
+    night.repair(review_with(), summary="")
+
+    audience = LedgerView(night.history, night.state).build_audience()
+    review = describe_review(night.get_item_id(night.plan), audience, Language.ENGLISH, LiveFacts())
+
+    decisions = [(row.agent_decision, row.is_from_repair) for row in review.decisions]
+    assert decisions == [("Salt.", False), ("Onions.", True)]

@@ -16,6 +16,7 @@ from bot.features.oversight.review.issue_review import (
     describe_issue,
     describe_needless_issues,
     judge_pull_without_issue,
+    map_standing_decisions,
     name_item,
     read_text,
 )
@@ -190,9 +191,9 @@ class PlanEvidence:
     def _list_decisions(self) -> Iterator[str]:
         for work in self._works:
             name = self._audience.render_item_link(work.issue)
-            decisions = [words for delivery in work.review.deliveries for words in delivery.agent_decisions]
+            decisions = map_standing_decisions(work.review)
             if self._may_show_code(work.issue, work.pull):
-                yield from (f"{name}\n{_quote(words)}" for words in dict.fromkeys(decisions))
+                yield from (f"{name}\n{_quote(words)}" for words in decisions)
             elif decisions:
                 yield f"{name} · {self._say.see_pull()}"
 
