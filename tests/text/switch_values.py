@@ -116,7 +116,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/proposals:repositories_left_out:left_out_reason": LeftOutReason,
     "features/agents/repairs:push_refused:obstacle": PushObstacle,
     "features/agents/runs:question:need": without(InterventionReason, InterventionReason.STOPPED),
-    "features/agents/runs/comment:result:ending": ("", *AgentAttemptEnding),
+    "features/agents/runs/comment:result:ending": ("", "overtaken", *AgentAttemptEnding),
     "features/agents/runs/comment:run:need": ("", *InterventionReason),
     "features/agents/runs/drops:order_goes_on:period": RepeatPeriod,
     "features/agents/runs/drops:refused:why": DropRefusal,

@@ -4,6 +4,7 @@ from typing import TypedDict
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
+from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.pages import describe_run
@@ -28,6 +29,7 @@ from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
+from bot.record.text import read_span
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
 from bot.state.feature_tables.repairs import (
@@ -37,6 +39,7 @@ from bot.state.feature_tables.repairs import (
     list_open_repair_requests,
 )
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.wishes import list_early_remarks
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.work.plan import is_finished_plan
@@ -83,6 +86,8 @@ class IssuePage(ShownText):
     may_stop: bool
     may_remark: bool
     """Whether the viewer can send a remark to the agent at work, although there is no pull request yet."""
+    remarks: list[str]
+    """What people have asked of its agent before there was a pull request, oldest first."""
     longest: int
     """The most characters of a remark."""
     question: QuestionRow | None
@@ -133,12 +138,20 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "may_remark": may_triage
         and standing.status is WorkStatus.IN_PROGRESS
         and takes_early_remarks(item, audience.state),
+        # A remark may come from the terminal, or from a thread that the issue's readers cannot see.
+        "remarks": _read_early_remarks(viewer, item) if may_triage else [],
         "longest": MAX_ANSWER_LENGTH,
         "question": await describe_open_question(viewer, item),
         "pull_request": await _describe_pull(viewer, item),
         "run": details.run if details else None,
         "attempts": details.attempts if details else [],
     }
+
+
+def _read_early_remarks(viewer: Viewer, item: IssueId) -> list[str]:
+    audience = viewer.audience
+    texts = (read_span(wish.words, audience.words) for wish in list_early_remarks(item, audience.state))
+    return [reveal_hidden_characters(text) for text in texts if text]
 
 
 def _describe_turn(viewer: Viewer, item: IssueId) -> TurnDescription | None:

@@ -19,7 +19,7 @@ from bot.dashboard.runs.usage import add_live_usage, apply_latest_report, descri
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.agents.claims.rules import identify_wait_for_person
-from bot.features.agents.runs.comment.feature import TEXTS
+from bot.features.agents.runs.comment.feature import TEXTS, name_attempt_ending
 from bot.features.agents.runs.limits import build_budget, list_running_bookings
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
@@ -108,7 +108,7 @@ async def _build_run_row(viewer: Viewer, parts: BotParts, item: IssueId) -> RunR
         url=f"/runs/{format_item_path(viewer, item)}",
         state=run_state,
         status=viewer.audience.work.get_status(item).value,
-        result=_describe_attempt_result(viewer, last_attempt) if last_attempt else "",
+        result=_describe_attempt_result(viewer, item, last_attempt) if last_attempt else "",
         profile=last_attempt.profile if last_attempt else "",
         attempts=last_attempt.number if last_attempt else 0,
         seconds=total.time // 1000,
@@ -134,10 +134,11 @@ def _will_continue(viewer: Viewer, item: IssueId) -> bool:
     )
 
 
-def _describe_attempt_result(viewer: Viewer, attempt: AgentAttempt) -> str:
+def _describe_attempt_result(viewer: Viewer, item: IssueId, attempt: AgentAttempt) -> str:
     """Say how ``attempt`` ended, in the same words as the run's comment on GitHub."""
     texts = TEXTS[viewer.audience.state.policy.language]
-    return str(texts.result(ending=attempt.ending or "", turn=bool(attempt.repairs)))
+    ending = name_attempt_ending(item, attempt, viewer.audience.state)
+    return str(texts.result(ending=ending, turn=bool(attempt.repairs)))
 
 
 def _describe_run_pull(viewer: Viewer, run: Run) -> NamedItem | None:
@@ -240,11 +241,11 @@ async def describe_run(viewer: Viewer, parts: BotParts, item: IssueId) -> RunDet
     with_cost = await may_see_cost(viewer, item)
     return RunDetails(
         run=await _build_run_row(viewer, parts, item),
-        attempts=[_build_attempt_row(viewer, attempt, with_cost=with_cost) for attempt in attempts],
+        attempts=[_build_attempt_row(viewer, item, attempt, with_cost=with_cost) for attempt in attempts],
     )
 
 
-def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> AttemptRow:
+def _build_attempt_row(viewer: Viewer, item: IssueId, attempt: AgentAttempt, *, with_cost: bool) -> AttemptRow:
     return AttemptRow(
         number=attempt.number,
         repair=bool(attempt.repairs),
@@ -255,7 +256,7 @@ def _build_attempt_row(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool
         estimated=with_cost and attempt.estimated,
         reviews=describe_reviews(sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost),
         ending=attempt.ending.value if attempt.ending else None,
-        result=_describe_attempt_result(viewer, attempt),
+        result=_describe_attempt_result(viewer, item, attempt),
     )
 
 

@@ -159,7 +159,8 @@ The reviewer gets these too, so do not repeat them. If you change one, report th
 _NEW_COMMENTS_SECTION = """\
 ## New comments
 
-Maintainers wrote these, and no work has answered them yet. Act on each: it counts before the issue's text.
+Maintainers wrote these, in this order, and no work has answered them yet.
+Act on each: it counts before the issue's text.
 If one is a question, needs no change, or is about other work of the plan, say so in your summary.
 """
 _JOINED_BLOCKERS_REMARK = """\
@@ -391,7 +392,8 @@ def _render_request_sections(context: ContextReport, *, has_remarks: bool) -> It
     comments = (*context.get("comments", ()), *context.get("plan_comments", ()))
     if new_comments := [entry for entry in comments if entry.get("unanswered")]:
         yield _NEW_COMMENTS_SECTION
-        for entry in new_comments:
+        new_comments.reverse()  # Those of one second keep their order too.
+        for entry in sorted(new_comments, key=lambda entry: entry.get("at") or ""):
             yield from _render_entry(entry)
     yield from _render_section("Failed checks", [*enumerate(context.get("failed_checks", ()), 1)], _render_failed_check)
     reviews = context.get("reviews", ())

@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, Index, IssueId
-from bot.record.clients import PUBLISHING_FAULTS, AgentAttemptEnding
+from bot.record.clients import PUBLISHING_FAULTS, REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.wishes import Wish
 from bot.state.model import State
@@ -62,6 +62,18 @@ def get_receipt(issue: IssueId, token: Index, state: State) -> CommentReceipt:
     """Return the receipt of the attempt with ``token``, or an empty one."""
     receipts = COMMENT_RECEIPTS.of(state).get(issue, ())
     return next((receipt for receipt in receipts if receipt.token == token), CommentReceipt(token, ()))
+
+
+def is_overtaken_by_remark(issue: IssueId, attempt: AgentAttempt, state: State) -> bool:
+    """Return whether ``attempt`` was stopped, and the next one got a person's words that it had not had."""
+    run = AGENT_RUNS.of(state).get(issue)
+    following = next((other for other in run.attempts if other.number > attempt.number), None) if run else None
+    if following is None or attempt.ending is not AgentAttemptEnding.STOPPED or not attempt.time:
+        return False
+    receipt = get_receipt(issue, attempt.token, state)
+    new_comments = {*list_handed_versions(issue, following.token, state)} - {*receipt.versions, *receipt.shortened}
+    new_triggers = (trigger for trigger in following.triggers if trigger not in attempt.triggers)
+    return bool(new_comments) or any(trigger.reason in REMARK_REASONS for trigger in new_triggers)
 
 
 def list_handed_versions(issue: IssueId, token: Index, state: State) -> tuple[str, ...]:

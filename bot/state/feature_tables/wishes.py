@@ -88,6 +88,11 @@ def list_wishes(plan: IssueId, state: State) -> tuple[Wish, ...]:
     return WISHES.of(state).get(plan, ())
 
 
+def list_early_remarks(issue: IssueId, state: State) -> list[Wish]:
+    """List the remarks that came before ``issue`` had a pull request, without those that have become a repair."""
+    return [wish for wish in list_wishes(issue, state) if issue in (*wish.pending, *wish.unbegun, *wish.missed)]
+
+
 def find_wish_of_draft(plan: IssueId, draft: DraftId, state: State) -> Wish | None:
     return next((wish for wish in list_wishes(plan, state) if wish.draft == draft), None)
 

@@ -238,7 +238,8 @@ async def build_context_report(
     result["own_work"] = [entry for entry in own_work if entry not in result["earlier_work"]]
     pull_entries = await collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
-    result["decisions"] = [*own_remarks, *await collector.list_comments(item)]
+    comments = (*own_remarks, *await collector.list_comments(item))
+    result["decisions"] = sorted(comments, key=lambda entry: entry.get("at") or "", reverse=True)
     result["notes"] = await collector.list_notes(item)
     session_items = [*dict.fromkeys((item, *list_surrounding_items(item, work)))]
     sessions = await read_sessions(caller, session_items, params.size, collector.left_out)

@@ -146,7 +146,7 @@ def describe_review(
         equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls),
         warnings=describe_warnings(plan, warnings, audience, language),
-        wishes=describe_wishes(plan, audience, language, keeps_backticks=keeps_backticks),
+        wishes=describe_wishes(plan, audience, language, issues=(*covered, *missing), keeps_backticks=keeps_backticks),
         plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
         harmed_branches=describe_harmful_landings(plan, audience, language, keeps_backticks=keeps_backticks),
         outside_users=_list_outside_users(warnings, audience, language),

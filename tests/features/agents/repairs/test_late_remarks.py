@@ -1,5 +1,7 @@
 """A remark during an attempt keeps its work from being published, reaches the next agent, and uses no attempt."""
 
+import re
+
 import pytest
 
 from bot.features.agents.tools import comment_handover
@@ -92,7 +94,58 @@ def test_person_is_told_what_happens_to_a_remark_during_an_attempt(is_repair):
 
     make_remark(harness, "command", job)
 
-    assert "That uses no attempt." in harness.list_reply_texts(harness.issue)[-1]
+    assert "a new attempt, but only one of the two counts" in harness.list_reply_texts(harness.issue)[-1]
+
+
+def end_for_remark(harness, job):
+    harness.end(job, finish_work(harness, job).stop)
+
+
+@pytest.mark.parametrize("way", ["dashboard", "command elsewhere"])
+def test_remark_during_the_first_attempt_is_shown_on_the_issue_and_on_the_review(way):
+    harness = TalkHarness()
+    job, _ = harness.start_agent()
+    issue_path = f"/issues/{job.item.replace('#', '/')}"
+    visitor = Visitor(harness, "anna")
+
+    make_remark(harness, way, job)
+    assert WORDS in visitor.html(issue_path)
+    end_for_remark(harness, job)
+    harness.do_issue()
+
+    pull_path = f"/review/gerivdb/{harness.pulls[API].replace('#', '/')}"
+    for path in (issue_path, harness.review_path, pull_path, issue_path.replace("/issues/", "/review/")):
+        assert visitor.html(path).count(WORDS) == 1, path
+
+
+@pytest.mark.parametrize("is_repair", [False, True])
+def test_attempt_that_a_remark_has_overtaken_is_not_listed_as_stopped(is_repair):
+    harness = TalkHarness()
+    job = start_repair(harness) if is_repair else harness.start_agent()[0]
+    make_remark(harness, "command", job)
+    end_for_remark(harness, job)
+    job, _ = harness.start_agent()
+    harness.end(job, AgentAttemptEnding.STOPPED)
+    harness.start_agent()
+
+    page = Visitor(harness, "anna").html(f"/issues/{job.item.replace('#', '/')}")
+
+    assert page.count("continued by the next attempt, with a new remark") == 1
+
+
+def test_prompt_has_remarks_of_all_origins_in_their_order_in_time():
+    harness = TalkHarness()
+    job, _ = harness.start_agent()
+    for thread, text in [
+        (harness.plan, f"/ecos repair {job.item} Remark 1."),
+        (harness.issue, "Remark 2."),
+        (harness.plan, f"/ecos repair {job.item} Remark 3."),
+    ]:
+        harness.comment_and_settle("anna", thread, text)
+        harness.wait(5_000)
+    end_for_remark(harness, job)
+
+    assert re.findall(r"Remark (\d)", harness.start_agent()[1]) == ["1", "2", "3"]
 
 
 @pytest.mark.guard

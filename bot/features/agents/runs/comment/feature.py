@@ -25,6 +25,7 @@ from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
+from bot.state.feature_tables.comment_receipts import is_overtaken_by_remark
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
@@ -70,7 +71,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
     fault = run.attempts[-1].set_up_fault
     return str(
         TEXTS[audience.language].run(
-            rows=[_render_attempt_row(attempt, audience, is_script=run.is_scripted) for attempt in run.attempts],
+            rows=[_render_attempt_row(item, attempt, audience, is_script=run.is_scripted) for attempt in run.attempts],
             earlier=run.attempts[0].number - 1,
             running=run.is_running,
             pull=audience.render_item_link(pull) if pull else "",
@@ -83,7 +84,12 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
     )
 
 
-def _render_attempt_row(attempt: AgentAttempt, audience: Audience, *, is_script: bool) -> Markdown:
+def name_attempt_ending(item: IssueId, attempt: AgentAttempt, state: State) -> str:
+    """Return the name under which the macro ``result`` has the words for how ``attempt`` ended."""
+    return "overtaken" if is_overtaken_by_remark(item, attempt, state) else attempt.ending or ""
+
+
+def _render_attempt_row(item: IssueId, attempt: AgentAttempt, audience: Audience, *, is_script: bool) -> Markdown:
     review_time = sum(review.time for review in attempt.reviews)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
@@ -92,7 +98,7 @@ def _render_attempt_row(attempt: AgentAttempt, audience: Audience, *, is_script:
         began=format_minute(attempt.began),
         time=_format_time(attempt.time),
         review_time=_format_time(review_time) if review_time else "",
-        ending=attempt.ending or "",
+        ending=name_attempt_ending(item, attempt, audience.state),
         broke_off=attempt.broke_off,
         is_script=is_script,
     )

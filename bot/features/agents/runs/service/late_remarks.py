@@ -20,7 +20,7 @@ from bot.state.feature_tables.repairs import list_open_repair_requests, list_pos
 from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State
 
-LATE_REMARK_MESSAGE = "a remark came meanwhile, so the next agent goes on from this work. That uses no attempt"
+LATE_REMARK_MESSAGE = "a remark came meanwhile, so the next attempt goes on from this work. Only one of the two counts"
 
 
 async def has_late_remark(caller: Caller, booking: AttemptBooking) -> bool:

@@ -15,7 +15,7 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import read_span
 from bot.state.feature_tables.run_requests import find_script
-from bot.state.feature_tables.wishes import Wish, WishNoted, list_wishes
+from bot.state.feature_tables.wishes import Wish, WishNoted, list_early_remarks, list_wishes
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
@@ -49,9 +49,17 @@ class WishRow:
 
 
 def describe_wishes(
-    plan: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool = False
+    plan: IssueId,
+    audience: Audience,
+    language: Language,
+    *,
+    issues: Iterable[IssueId] = (),
+    keeps_backticks: bool = False,
 ) -> list[WishRow]:
-    """List the wishes for ``plan`` whose words are not erased, oldest first."""
+    """List the wishes for ``plan``, and the early remarks on ``issues``, whose words are not erased, oldest first."""
+    wishes = [*list_wishes(plan, audience.state)]
+    for issue in sorted({*issues} - {plan}):
+        wishes += list_early_remarks(issue, audience.state) if audience.can_see_item(issue) else ()
     return [
         WishRow(
             by=DASHBOARD_OPERATOR.login if wish.by.id == OPERATOR else wish.by.login,
@@ -60,7 +68,7 @@ def describe_wishes(
             outcome=strip_markdown(_render_outcome(wish, audience, language), keeps_backticks=keeps_backticks),
             planner_reply=read_planner_reply(wish, plan.repo, audience.state, audience.words),
         )
-        for wish in list_wishes(plan, audience.state)
+        for wish in sorted(wishes, key=lambda wish: wish.at)
         if (words := read_span(wish.words, audience.words))
     ]
 
