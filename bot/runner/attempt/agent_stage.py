@@ -111,7 +111,8 @@ class AgentStage:
             self._claim.unpublished_work_path = ""
         is_idle = has_finished and not did_work
         must_ask = is_idle and self._has_had_its_chances
-        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work, is_decisive=must_ask):
+        has_work = did_work or (changes.edited and self._has_finished_with_model(workspace, agent_exit))
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=has_work, is_decisive=must_ask):
             return fault
         if agent_exit.kind == "silent":
             return AttemptResult(AgentAttemptEnding.SILENT, agent_exit.detail)
@@ -172,6 +173,14 @@ class AgentStage:
         """Return whether the agent's words show by themselves that it has reached its model."""
         is_in_asked_form = self._is_in_asked_form(agent_exit)
         return not may_be_outage(self._summary.read_text(self._job.turn), is_in_asked_form=is_in_asked_form)
+
+    def _has_finished_with_model(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
+        """Return whether the agent has reached its model and ended well, so that kept work counts as its own."""
+        is_answer = self._is_answer_of_model(agent_exit)
+        progress = self._claim.progress
+        has_reached_model = is_answer or progress.has_called_tool or bool(progress.dollars)
+        job = self._parts.build_launch_job(self._job, workspace)
+        return has_reached_model and has_ended_well(agent_exit, job, is_answer_of_model=is_answer)
 
     def _is_in_asked_form(self, agent_exit: supervise.ProgramEnding) -> bool:
         return self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output

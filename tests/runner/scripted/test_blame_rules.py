@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.runner.agents.output import SUMMARY_END_MARKER
 from bot.runner.blame import agent, failure_judge
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature
@@ -50,3 +51,24 @@ async def test_no_probe_starts_once_the_agent_has_spent_the_money(attempt, monke
     monkeypatch.setattr(failure_judge, "run_probe", FAILS_ALIKE)
     attempt.dollars_per_turn = spent
     assert (await attempt.run("- crashed", is_last=True, dollars_left=2)).ending == ending
+
+
+@pytest.mark.parametrize(
+    ("output", "dollars", "ending"),
+    [
+        (f"It is all there.\n{SUMMARY_END_MARKER}", None, "pull-request"),
+        ("It is all there.", 0.5, "pull-request"),
+        ("API Error: connection refused", 0.5, "agent-failed"),
+        ("No model is chosen.", None, "agent-failed"),
+    ],
+)
+async def test_agent_that_finds_its_kept_work_finished_gets_no_probe_if_it_has_reached_its_model(
+    attempt, monkeypatch, output, dollars, ending
+):
+    monkeypatch.setattr(failure_judge, "run_probe", FAILS_ALIKE)
+    monkeypatch.setattr(failure_judge, "build_agent_failure_signature", lambda *_: OUTAGE)
+    await attempt.run("work limit")
+    attempt.output = output
+    attempt.dollars_per_turn = dollars
+
+    assert (await attempt.run("-", is_last=True)).ending == ending
