@@ -12,13 +12,14 @@ from bot.findings.foreign_commits import (
     find_test_outlook,
     list_heads_with_same_diff,
     list_runner_commits,
+    read_test_proof,
 )
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind
 from bot.findings.of_commits import list_commit_findings
 from bot.record.codec import decode_document
 from bot.record.plain import from_plain
-from bot.record.proof import CommitProof, ReviewObjection
+from bot.record.proof import BaseComparison, CommitProof, ReviewObjection
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.deliveries import (
@@ -29,7 +30,12 @@ from bot.state.feature_tables.deliveries import (
     list_standing_deliveries,
     map_weakening_commits,
 )
-from bot.state.feature_tables.merge_tests import find_test_with_proof, list_finished_tests, list_tests_of_head
+from bot.state.feature_tables.merge_tests import (
+    MergeTestOutcome,
+    find_test_with_proof,
+    list_finished_tests,
+    list_tests_of_head,
+)
 from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.feature_tables.pull_tests import find_commit_result
 from bot.state.feature_tables.repairs import is_persons_pull
@@ -146,11 +152,35 @@ def list_judged_commits(
 ) -> list[JudgedCommit]:
     """List the commits that make up the work on ``issue`` in ``pull`` now, oldest first."""
     commits = _list_pushed_commits(issue, pull, state, get_text)
-    if not any(test.judges_foreign_commits or test.doubts for test in list_finished_tests(pull, state)):
-        return commits
     head = state.head_commits.get(pull, "") if head is None else head
-    proofs = read_pull_proofs(pull, state, get_text)
-    return add_tests_of_merge(commits, issue, pull, head, runner_proofs=proofs, state=state, get_text=get_text)
+    if any(test.judges_foreign_commits or test.doubts for test in list_finished_tests(pull, state)):
+        proofs = read_pull_proofs(pull, state, get_text)
+        commits = add_tests_of_merge(commits, issue, pull, head, runner_proofs=proofs, state=state, get_text=get_text)
+    if commits and commits[-1].comparison.missing_programs and (newer := _read_comparison(pull, head, state, get_text)):
+        return _renew_missing_programs(commits, newer)
+    return commits
+
+
+def _read_comparison(pull: IssueId, head: str, state: State, get_text: TextLookup) -> BaseComparison | None:
+    """Return how the commands did in the last test of the merge at ``head``, if that has passed and tells it."""
+    test = find_test_with_proof(pull, head, state)
+    proof = read_test_proof(pull, test, state, get_text) if test else None
+    if test is None or proof is None or test.outcome is not MergeTestOutcome.PASSED:
+        return None
+    # An older runner sends no comparison, even if commands fail.
+    has_failures = test.unchecked_commands or test.needs_no_tests or test.has_old_failures
+    return proof.comparison or (None if has_failures else BaseComparison())
+
+
+def _renew_missing_programs(commits: Sequence[JudgedCommit], newer: BaseComparison) -> list[JudgedCommit]:
+    """Return ``commits`` with the ``newer`` result of their commands, if a program has been installed since."""
+    *earlier, last = commits
+    if last.proof is None or {*last.comparison.missing_programs} <= {*newer.missing_programs}:
+        return [*commits]
+    if any(row.check is None or row.check.changed_files for row in commits):
+        # The commands have still not run the earlier tests, so their gap stays.
+        newer = replace(last.comparison, missing_programs=newer.missing_programs)
+    return [*earlier, replace(last, proof=replace(last.proof, comparison=newer))]
 
 
 def _list_pushed_commits(issue: IssueId, pull: IssueId, state: State, get_text: TextLookup) -> list[JudgedCommit]:

@@ -213,7 +213,7 @@ class _MergeTestRun:
     async def _prove_foreign_commits(self, judge: CommitJudge, judgement: Judgement, start: str) -> CommitProof:
         job = self._job
         if not job.judges_foreign_commits:
-            return CommitProof()
+            return CommitProof(comparison=judgement.summarize_for_review(judgement.base_run))
         head = job.heads[-1].commit
         start = await find_start_of_foreign_commits(
             self._parts.workspaces, judge.target, start, head, job.runner_commits

@@ -14,7 +14,14 @@ from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.say.audience import Audience
 from bot.record.codec import encode_document
 from bot.record.inbound import ItemChange, ItemWritten
-from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome, NewFailures, SuiteCounts
+from bot.record.proof import (
+    BaseComparison,
+    CommitProof,
+    EarlierTestsCheck,
+    EarlierTestsOutcome,
+    NewFailures,
+    SuiteCounts,
+)
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestRequest, MergedFiles, MergeTest, MergeTestOutcome
@@ -102,6 +109,31 @@ def test_verdict_after_a_repair_covers_the_commits_of_the_person_as_far_as_they_
 
     assert [finding.kind for finding in findings] == [*causes, "no-reviewer"]
     assert list_commits_to_restore(list_judged_commits(ISSUE, PULL, state, get_text, "mended")) == []
+
+
+LACKS_HUGO = BaseComparison(unchecked_commands=("make site",), missing_programs=("hugo",))
+
+
+@pytest.mark.parametrize(
+    ("changed_tests", "newer", "head", "expected"),
+    [
+        ((), None, "work", ("tests-hold", ())),
+        (("test_site.py",), None, "work", ("unchecked-commands", ())),
+        ((), LACKS_HUGO, "work", ("unchecked-commands", ("hugo",))),
+        ((), None, "an earlier one", ("unchecked-commands", ("hugo",))),
+    ],
+)
+def test_program_is_no_longer_missed_once_a_test_of_the_head_has_found_it(changed_tests, newer, head, expected):
+    check = EarlierTestsCheck(EarlierTestsOutcome.PASS, changed_files=changed_tests)
+    proofs = {"pushed": CommitProof(check, comparison=LACKS_HUGO), "tested": CommitProof(comparison=newer)}
+    test = MergeTest(MergeTestOutcome.PASSED, (MergedFiles(API, ("base", head)),), proof="tested")
+    delivery = Delivery(PULL, "work", tests="tests", proof="pushed")
+    state = build_state((MERGE_TESTS, PULL, (test,)), (RUNNER_DELIVERIES, ISSUE, (delivery,)))
+    get_text = {name: encode_document(proof).decode() for name, proof in proofs.items()}.get
+
+    finding = list_issue_findings(ISSUE, PULL, state, get_text, "work")[0]
+
+    assert (finding.kind, finding.missing_programs) == expected
 
 
 def test_failing_test_is_not_also_counted_as_one_that_is_gone():
