@@ -110,7 +110,7 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     outcome = classify_base_test(test)
     detail = test.detail
     if outcome == "checks-nothing":
-        detail = ", ".join(f"`{result.command}` ({result.ending})" for result in test.unchecked_commands)
+        detail = ", ".join(_name_with_ending(result, test) for result in test.unchecked_commands)
     elif outcome == "idle":
         detail = ", ".join(f"`{result.command}`" for result in test.commands if result.is_idle)
     sentence = _render(
@@ -128,6 +128,10 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
     folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
     return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
+
+
+def _name_with_ending(result: CommandResult, test: BaseTest) -> str:
+    return f"`{result.command}`" if test.lacks_program_of(result) else f"`{result.command}` ({result.ending})"
 
 
 def _format_programs(test: BaseTest) -> str:
@@ -150,11 +154,16 @@ def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -
     return describe_base_test(test, language)
 
 
-def describe_command_outcome(result: CommandResult, language: Language = Language.ENGLISH) -> str:
+def describe_command_outcome(
+    result: CommandResult, language: Language = Language.ENGLISH, *, is_program_named: bool = False
+) -> str:
     """Say how a command does on the default branch, such as "251 pass, 2 fail already".
 
     The failures of a command in which no test passes are called errors, since it may be a type checker.
+    ``is_program_named`` means that a sentence beside this one names the missing program.
     """
+    if is_program_named:
+        return _render("lacks_program", language)
     return _render(
         "command_outcome",
         language,

@@ -242,6 +242,10 @@ class BaseTest:
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands fail."""
 
+    def lacks_program_of(self, result: CommandResult) -> bool:
+        """Return whether ``missing_programs`` has the cause for which ``result`` fails."""
+        return result.missing_program in self.missing_programs
+
     @property
     def unchecked_commands(self) -> list[CommandResult]:
         """The commands that fail without any test that passes, so that work will be "not checked"."""

@@ -14,6 +14,7 @@ from bot.preflight.texts import (
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
+    CommandResult,
     CommandSearch,
     PlannedCommands,
     Preflight,
@@ -31,6 +32,8 @@ class ResultRow:
     outcome: str
     words: str
     output: str
+    is_explained: bool
+    """Whether the sentence above it names the cause of its failure, so that its output tells nothing new."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -124,16 +127,7 @@ def _build_row(
     can_search: bool,
     language: Language,
 ) -> RepositoryRow:
-    results = [
-        ResultRow(
-            command=result.command,
-            is_set_up=result.is_set_up,
-            outcome=result.outcome.value,
-            words=describe_command_outcome(result, language),
-            output=result.output,
-        )
-        for result in (test.commands if test else ())
-    ]
+    results = [_build_result_row(result, test, language) for result in test.commands] if test else []
     return RepositoryRow(
         key=format_form_key(planned.profile, planned.repository),
         repository=planned.repository,
@@ -149,6 +143,18 @@ def _build_row(
         profile_file=planned.profile_file,
         search=search,
         addition=addition,
+    )
+
+
+def _build_result_row(result: CommandResult, test: BaseTest, language: Language) -> ResultRow:
+    is_explained = test.lacks_program_of(result)
+    return ResultRow(
+        command=result.command,
+        is_set_up=result.is_set_up,
+        outcome=result.outcome.value,
+        words=describe_command_outcome(result, language, is_program_named=is_explained),
+        output=result.output,
+        is_explained=is_explained,
     )
 
 

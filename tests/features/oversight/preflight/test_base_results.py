@@ -6,6 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
+from bot.dashboard.starting.command_rows import list_repository_rows
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import (
     describe_base_test,
@@ -223,6 +224,20 @@ def test_each_warning_names_the_missing_program_and_blames_no_branch(language, c
         assert "`hugo`" in text
         assert "at fault" not in text
         assert "La cause peut" not in text
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("others", [(), (OLD_FAILURES,)], ids=["failed", "checks-nothing"])
+def test_card_names_the_missing_program_once(language, others):
+    detail = "it exited with code 127, since the program `hugo` is not installed"
+    build = CommandRun(BUILD, "build", False, detail=detail, output="hugo: not found", missing_program="hugo")
+    test = describe(SuiteRun((*others, build)))
+    preflight = Preflight(("acme/api",), commands=(PlannedCommands("kilo", "acme/api", (), ()),), base_tests=(test,))
+
+    (row,) = list_repository_rows(preflight, (), (), language, can_edit=True)
+
+    shown = (result.words + ("" if result.is_explained else result.output) for result in row.results)
+    assert " ".join((row.base, *shown)).count("hugo") == 1
 
 
 def test_program_that_a_failed_set_up_should_have_installed_is_not_named():
