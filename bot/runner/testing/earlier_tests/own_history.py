@@ -43,7 +43,7 @@ class OwnHistory:
         for row in {row.commit: row for row in rows}.values():
             with suppress(GitFailed):  # After a forced push the clone may lack that commit.
                 commits.append(await self._read_commit(row))
-        return collect_own_tests(commits, await read_entries(self.checker.git, start))
+        return collect_own_tests(commits, await read_entries(self.checker.git, start)) if commits else OwnTests()
 
     async def _read_commit(self, row: JudgedCommit) -> OwnCommit:
         start, *other_starts = await self.starts.find_starts(row.commit)
