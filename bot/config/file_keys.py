@@ -3,6 +3,8 @@
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from enum import StrEnum
+from typing import TypeVar
 
 from bot.basics.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 from bot.config.document import ConfigMistake, Entry
@@ -17,7 +19,8 @@ from bot.text.relations import (
     normalize_words,
 )
 
-DEFAULT_LEVEL_KEY = "default"
+Choice = TypeVar("Choice", bound=StrEnum)
+DEFAULT_CHOICE_KEY = "default"
 NO_REPOSITORY = RepoName("", "")
 """The placeholder for the repository of a file that is in none, or whose repository is not known."""
 _NON_ALIAS_CHARACTERS = re.compile(r"[^a-z0-9._-]+")
@@ -177,23 +180,33 @@ class ConfigFileReader:
     def parse_check_levels(self) -> Levels:
         """Parse ``checks``, which is one level for all repositories, or maps repositories and ``default`` to levels."""
         entry = self.table["checks"]
+        if self._kind is FileKind.REPOSITORY and isinstance(entry.value, dict):
+            problem = "write one level, for this repository, such as checks: gate"
+            self.mistakes.append(entry.build_key_mistake(problem, "one-level"))
+            return Levels()
+        return Levels(*self.parse_repository_choices("checks", CheckLevel, "{default: advise, acme/api: gate}"))
+
+    def parse_repository_choices(
+        self, key: str, choices: type[Choice], example: str
+    ) -> tuple[Choice | None, tuple[tuple[RepoName, Choice], ...]]:
+        """Return the default under ``key``, and the choice for each repository that it names.
+
+        The value is one of ``choices`` for all repositories, or maps repositories and ``default`` to them.
+        """
+        entry = self.table[key]
         default = None
-        repo_levels = []
+        named = []
         with self.collect_mistake():
-            if entry.value is None:
-                return Levels()
-            if not isinstance(entry.value, dict):
-                return Levels(entry.parse_choice(CheckLevel))
-            if self._kind is FileKind.REPOSITORY:
-                raise entry.build_key_mistake("write one level, for this repository, such as checks: gate", "one-level")
-            for name, level in entry.iter_mapping("{default: advise, acme/api: gate}"):
+            if entry.value is not None and not isinstance(entry.value, dict):
+                return entry.parse_choice(choices), ()
+            for name, choice in entry.iter_mapping(example):
                 with self.collect_mistake():
-                    if name.casefold() == DEFAULT_LEVEL_KEY:
-                        default = level.parse_choice(CheckLevel)
+                    if name.casefold() == DEFAULT_CHOICE_KEY:
+                        default = choice.parse_choice(choices)
                     else:
-                        repo = self._require_in_scope(self.parse_repository(name, level), level)
-                        repo_levels.append((repo, level.parse_choice(CheckLevel)))
-        return Levels(default, tuple(repo_levels))
+                        repo = self._require_in_scope(self.parse_repository(name, choice), choice)
+                        named.append((repo, choice.parse_choice(choices)))
+        return default, tuple(named)
 
     def parse_repository(self, text: str, entry: Entry) -> RepoName:
         """Parse ``text`` as the name of a repository. Raises ConfigMistake at the location of ``entry``.

@@ -7,7 +7,7 @@ the schemas for editors, which are in ``docs/``, from the same table.
 from typing import Any
 
 from bot.basics.vocabulary import CheckLevel, Language, Relation
-from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, MAX_CAPACITY, MAX_SKILL_LEVEL, FileKind
+from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, MAX_CAPACITY, MAX_SKILL_LEVEL, FileKind, MergeMethod
 
 Schema = dict[str, Any]
 Keys = dict[str, Schema]
@@ -29,6 +29,7 @@ _CHECK_LEVEL: Schema = {
     "observe informs, advise asks for attention, gate fails.",
     "enum": [*CheckLevel],
 }
+_MERGE_METHOD: Schema = {"enum": [*MergeMethod]}
 _PERSON_LOGIN_PATTERN = "^@?[A-Za-z0-9][A-Za-z0-9_-]{0,38}$"
 
 
@@ -164,6 +165,33 @@ SERVER_ONLY_KEYS: Keys = {
         "description": "Only in the server's file: whether ecos merges pull requests when a person with write "
         "rights asks for it.",
         **_FLAG,
+    },
+    "merge_method": {
+        "description": "Only in the server's file: how ecos merges where the repository allows it. "
+        "Without this key: the first of merge, squash and rebase that is allowed.",
+        "anyOf": [
+            _MERGE_METHOD,
+            {"type": "null"},
+            {
+                "description": "The method of each repository, and the default of the others.",
+                "type": "object",
+                "additionalProperties": _MERGE_METHOD,
+                "examples": [{"default": "squash", "acme/api": "merge"}],
+            },
+        ],
+    },
+    "delete_branches": {
+        "description": "Only in the server's file: whether ecos deletes a runner's own branch once its pull request "
+        "is merged. The default is false.",
+        **_FLAG,
+    },
+    "base_branches": {
+        "description": "Only in the server's file: for a repository, the branch from which work starts and into "
+        "which it merges. The others use their default branch.",
+        "type": ["object", "null"],
+        "propertyNames": {"pattern": "^[^/]+/[^/]+$"},
+        "additionalProperties": {"type": ["string", "number"]},
+        "examples": [{"acme/api": "develop"}],
     },
     "test_pull_requests": {
         "description": "Only in the server's file: whether a runner tests each push to a pull request of somebody "

@@ -12,14 +12,25 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Language, RepoName
 from bot.config.agent_rules import parse_agent_rules
 from bot.config.agents import parse_agents, parse_profiles
+from bot.config.base_branches import parse_base_branches
 from bot.config.document import ConfigMistakes, Entry, read_document
 from bot.config.file_keys import ConfigFileReader, require_known_key
 from bot.config.key_table import SELECT_KEYS
 from bot.config.values import quote_for_error
 from bot.record import codec
-from bot.record.policy import AgentRules, FileKind, Policy, RepositoryCandidate, RepositorySelection, is_selected
+from bot.record.policy import (
+    AgentRules,
+    FileKind,
+    MergeMethod,
+    MergeMethods,
+    Policy,
+    RepositoryCandidate,
+    RepositorySelection,
+    is_selected,
+)
 
 _GROUPS_EXAMPLE = "[[acme/billing, acme/api]]"
+_METHODS_EXAMPLE = "{default: squash, acme/api: merge}"
 _REPOSITORY_PATTERN = re.compile(r"(?:[\w*?-]{1,39}/)?[\w.*?-]{1,100}", re.ASCII)
 _TOPIC = re.compile(r"[a-z0-9][a-z0-9-]{0,49}")
 MAX_MASTERS_IN_WARNING = 5
@@ -64,6 +75,9 @@ def parse_policy(document: Entry) -> Policy:
         profiles=parse_profiles(reader, agents),
         selection=_parse_selection(reader),
         agent_rules=parse_agent_rules(reader),
+        base_branches=parse_base_branches(reader),
+        merge_methods=MergeMethods(*reader.parse_repository_choices("merge_method", MergeMethod, _METHODS_EXAMPLE)),
+        delete_branches=bool(reader.parse_flag("delete_branches")),
     )
     if reader.mistakes:
         raise ConfigMistakes(reader.mistakes)
@@ -84,6 +98,9 @@ def find_policy_warnings(policy: Policy) -> Iterator[str]:
             yield f"`select` leaves out the repository of master issue {ref}: change one of them"
     if not owners:
         return
+    for base in policy.base_branches:
+        if base.repo.owner.casefold() not in owners:
+            yield f"{base.repo} of `base_branches` belongs to none of its owners: list {base.repo.owner} there, too"
     for agent in policy.agents:
         for repo in agent.repositories:
             if repo.owner.casefold() not in owners:
@@ -124,6 +141,9 @@ _DEFAULTS_OMITTED_FROM_HASH = (
     b'"run_together":false',
     b'"test_pull_requests":false',
     b'"sets_language":false',
+    b'"base_branches":[]',
+    b'"merge_methods":' + codec.encode_document(MergeMethods()),
+    b'"delete_branches":false',
     b'"agent_rules":' + codec.encode_document(AgentRules()),
 )
 """The keys that were added to the policy later, serialized with their defaults.

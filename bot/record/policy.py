@@ -37,6 +37,30 @@ class Levels:
     named: tuple[tuple[RepoName, CheckLevel], ...] = ()
 
 
+@dataclass(frozen=True, slots=True)
+class BaseBranch:
+    """The branch of ``repo`` from which work starts and into which it merges, in place of the default branch."""
+
+    repo: RepoName
+    branch: str
+
+
+class MergeMethod(StrEnum):
+    """How a pull request is merged, in GitHub's words. Unless the policy chooses, ecos prefers them in this order."""
+
+    MERGE = "merge"
+    SQUASH = "squash"
+    REBASE = "rebase"
+
+
+@dataclass(frozen=True, slots=True)
+class MergeMethods:
+    """The chosen method of merges in each repository. ``default`` applies to those that are not in ``named``."""
+
+    default: MergeMethod | None = None
+    named: tuple[tuple[RepoName, MergeMethod], ...] = ()
+
+
 AGENT_NAME_PATTERN = re.compile(r"(?!(?:terminal|stop)$)[a-z][a-z0-9-]{0,38}")
 """Matches a valid name of an agent.
 
@@ -205,6 +229,10 @@ class Policy:
     """Whether a runner tests each new head of a trusted pull request, and ecos shows the result on GitHub."""
     sets_language: bool = False
     """Whether the file has the key ``language``. If no file has it, a model writes in the language of the plan."""
+    base_branches: tuple[BaseBranch, ...] = ()
+    merge_methods: MergeMethods = MergeMethods()
+    delete_branches: bool = False
+    """Whether ecos deletes a runner's own branch once its pull request is merged."""
 
 
 class FileKind(StrEnum):

@@ -5,7 +5,8 @@ are merged, and in a conflict the server's file wins, then the owner's. A file h
 of other owners, and none once ecos is uninstalled from its repository. The module is pure.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
+from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
@@ -18,12 +19,13 @@ from bot.record.policy import (
     ConfigFileSettings,
     CustomRelationPhrase,
     FileKind,
-    Levels,
+    MergeMethod,
     Policy,
 )
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 
+Setting = TypeVar("Setting")
 DEFAULT_HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 
 
@@ -73,8 +75,21 @@ def get_check_level(state: State, repo: RepoId) -> CheckLevel:
     if repository is None:
         return CheckLevel.OBSERVE
     levels = [file.settings.checks for _, file in _list_config_files(state, repository.snapshot)]
-    candidates = (_pick_check_level(layer, repo, state) for layer in (*levels, state.policy.checks))
+    candidates = (
+        _find_named_setting(layer.named, repo, state) or layer.default for layer in (*levels, state.policy.checks)
+    )
     return next((level for level in candidates if level is not None), CheckLevel.OBSERVE)
+
+
+def find_configured_base(state: State, repo: RepoId) -> str | None:
+    """Return the branch that the policy names as the base of ``repo``, or None if it names none."""
+    return _find_named_setting(((base.repo, base.branch) for base in state.policy.base_branches), repo, state)
+
+
+def find_chosen_merge_method(state: State, repo: RepoId) -> MergeMethod | None:
+    """Return the method that the policy chooses for merges in ``repo``, or None if it chooses none."""
+    methods = state.policy.merge_methods
+    return _find_named_setting(methods.named, repo, state) or methods.default
 
 
 def should_propose_updates(state: State, repository: RepositorySnapshot) -> bool:
@@ -177,10 +192,10 @@ def _list_config_files(
     )
 
 
-def _pick_check_level(levels: Levels, repo: RepoId, state: State) -> CheckLevel | None:
-    """Return the check level that ``levels`` sets for ``repo`` by name, or else its default level."""
-    for name, level in levels.named:
+def _find_named_setting(named: Iterable[tuple[RepoName, Setting]], repo: RepoId, state: State) -> Setting | None:
+    """Return the setting that ``named`` has for ``repo``, under its name of today or a former one."""
+    for name, setting in named:
         repository = state.resolve_repository_name(name)
         if repository is not None and repository.snapshot.id == repo:
-            return level
-    return levels.default
+            return setting
+    return None

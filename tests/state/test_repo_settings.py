@@ -15,7 +15,14 @@ from bot.record.fact import InstallationObserved, RepositoryObserved, Repository
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
-from bot.state.repo_settings import find_master_issues, get_blocked_label, get_check_level, resolve_settings
+from bot.state.repo_settings import (
+    find_chosen_merge_method,
+    find_configured_base,
+    find_master_issues,
+    get_blocked_label,
+    get_check_level,
+    resolve_settings,
+)
 from tests.state.logs import LogBuilder
 
 HOME, WAZAA, FLUENCE, SHOP = (
@@ -111,8 +118,19 @@ def test_owner_settings_file_does_not_affect_other_owners(log: LogBuilder) -> No
 def test_check_level_survives_repository_rename(log: LogBuilder) -> None:
     renamed = RepositorySnapshot(WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC)
     log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
-
+    log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy with bases")
     assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
+
+
+def test_base_and_merge_method_survive_repository_rename(log: LogBuilder) -> None:
+    keys = "base_branches: {geri/wazaa: develop}\nmerge_method: {default: squash, geri/WAZAA: rebase}"
+    policy = parse_policy(parse_document(SERVER + keys, "ecosystem.yml"))
+    log.append(PolicyAdopted(compute_policy_hash(policy), policy))
+    renamed = RepositorySnapshot(WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC)
+    log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
+
+    assert [find_configured_base(log.state, repo.id) for repo in (WAZAA, SHOP)] == ["develop", None]
+    assert [find_chosen_merge_method(log.state, repo.id) for repo in (WAZAA, SHOP)] == ["rebase", "squash"]
 
 
 def test_settings_file_stops_applying_when_app_loses_access_to_its_repository(log: LogBuilder) -> None:
