@@ -118,14 +118,14 @@ def test_owner_settings_file_does_not_affect_other_owners(log: LogBuilder) -> No
 def test_check_level_survives_repository_rename(log: LogBuilder) -> None:
     renamed = RepositorySnapshot(WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC)
     log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
-    log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy with bases")
+
     assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
 
 
 def test_base_and_merge_method_survive_repository_rename(log: LogBuilder) -> None:
     keys = "base_branches: {geri/wazaa: develop}\nmerge_method: {default: squash, geri/WAZAA: rebase}"
     policy = parse_policy(parse_document(SERVER + keys, "ecosystem.yml"))
-    log.append(PolicyAdopted(compute_policy_hash(policy), policy))
+    log.write(PolicyAdopted(compute_policy_hash(policy), policy), "policy with bases")
     renamed = RepositorySnapshot(WAZAA.id, RepoName("geri", "WAZAA-2"), WAZAA.owner, Visibility.PUBLIC)
     log.record_decision(RepositoryObserved(renamed, InstallationId(5)))
 
