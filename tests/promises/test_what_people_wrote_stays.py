@@ -1,8 +1,8 @@
 """No action of ecos modifies content that a person created, whatever a person does at the same time.
 
 GitHub has no conditional write. So each action is stepped through, and a person edits, deletes, labels,
-relates or reacts right before and right after every request. The one exception is an approved edit of a
-plan's lines, which may tick boxes and append numbers, and nothing else.
+relates or reacts right before and right after every request. The two exceptions are approved by a person: an edit of a
+plan's lines may tick boxes and append numbers, and a proposal's title may replace the one that its approver saw.
 """
 
 import re
@@ -41,6 +41,7 @@ CLOSING = (
     "an issue that was closed without its work",
 )
 EDITING = "edited lines"
+RENAMING = "a plan's title"
 NUMBERS = r"(?: \(#[0-9]+(?:, #[0-9]+)*\))?"
 FORGED = append_marker(
     "Mine, whatever it looks like.", build_kept_comment_marker("links", "Mine, whatever it looks like.")
@@ -69,6 +70,7 @@ class Watched(ActionHarness):
     watching: bool = False
     may_close: bool = False
     may_edit_lines: bool = False
+    replaceable_title: str | None = None
 
     def watch(self) -> None:
         self.watching, self.moment = True, 0
@@ -80,6 +82,9 @@ class Watched(ActionHarness):
         after, body = self.made_by_people(), ("body", self.item)
         if self.may_edit_lines:
             assert only_ticked_or_numbered(str(before.pop(body)), str(after.pop(body))), call
+        title = ("title", self.item)
+        if before[title] == self.replaceable_title:
+            del before[title], after[title]
         assert after == before, call
         self._meddle()
         return heard
@@ -100,7 +105,8 @@ class Watched(ActionHarness):
         found: dict[object, object] = {}
         for at, issue in store.issues.items():
             if issue.author != self.me:
-                found["issue", at] = issue.title, issue.author, self.may_close or issue.open
+                found["issue", at] = issue.author, self.may_close or issue.open
+                found["title", at] = issue.title
                 found["body", at] = strip_sections(issue.body)
         found |= {
             ("comment", comment.id): (comment.body, comment.author, comment.updated_at)
@@ -202,6 +208,8 @@ def played(case: str, trouble: str, meddles: Callable[[Watched], None], at: int)
     for written in ("First!", FORGED, QUOTED):
         stage.person(acts.Comment("anna", REPOSITORY_NAME, 29, written))
     task = CASES[case].task(stage)
+    if case == RENAMING:
+        stage.replaceable_title = stage.world.store.issues[stage.item].title
     stage.inject_faults(TROUBLES[trouble].plan(CASES[case].write, 0), TROUBLES[trouble].lost_answers)
     stage.watch()
     ending = stage.do(task)
@@ -225,9 +233,12 @@ PUTS_BACK = ("an edit put back", "another edit put back")
 CROSSES = (
     *("a section", "another section", "a section approved anew", "no section"),
     *(case for case in CASES if case.startswith("a second section")),
-    *("old comments", "an old section", EDITING),
+    *("old comments", "an old section", EDITING, RENAMING),
 )
-"""What an edit of the body between look and write comes to is told by ``test_edits_that_cross`` and ``test_lines``."""
+"""What an edit of the body between look and write comes to is told by ``test_edits_that_cross`` and ``test_lines``.
+
+A title that is given between those two requests is replaced, and GitHub keeps it in the issue's timeline.
+"""
 TRIED = ("none", "5xx after", *(("time-out after", "broken twice") if LONG else ()))
 MEDDLED = [
     pytest.param(case, meddles, trouble, id=f"{case}, {meddles.__name__}, {trouble}")
@@ -245,6 +256,11 @@ def test_no_request_modifies_user_content_despite_concurrent_user_actions(
     for stage in moments(case, trouble, meddles):
         # one that has lost its marker is not found again after a lost answer, so another one is written
         assert len(stage.comments()) <= 1 or meddles is wipes_ours, "none of ours is doubled"
+
+
+def test_title_that_a_person_gives_after_the_approval_stays() -> None:
+    stage = played(RENAMING, "none", edits_the_issue, at=0)
+    assert stage.world.store.issues[stage.item].title == "The plan, anew"
 
 
 def test_user_content_check_fails_when_ecos_mistakes_forged_comment_for_its_own(

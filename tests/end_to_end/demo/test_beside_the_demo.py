@@ -107,7 +107,7 @@ def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
         proposal = client.get(visitor.address).text
         visitor.press("Runs")
 
-    assert proposal.count('class="card proposed"') == 3
+    assert proposal.count('class="proposed editable"') == 3
     assert 'value="yes" selected>Together' in proposal
     assert ">Approve</button>" in proposal
     assert visitor.find("//b[. = 'scripted']")

@@ -276,4 +276,5 @@ def test_only_allowlisted_modules_create_their_own_httpx_clients():
         "cli/orchestrate/supervisor.py",
         "cluster/etcd/gateway.py",
         "lab/sandbox/shell.py",
+        "runner/gateway/watch.py",  # It takes the agent's proxy, which may differ from that of ecos.
     }

@@ -72,7 +72,7 @@ async def test_repeated_look_at_a_failing_base_asks_only_git(planner, monkeypatc
     parts = planner.machine.parts
     base = await fetch_default_branch(parts, "shop/api")
     test = BaseTest(parts.profile.name, "shop/api", base.branch, "failed")
-    order = JobInput(1, to_plain(BaseState(test, digest_conditions(parts.profile, "shop/api", base.commit))))
+    order = JobInput(1, to_plain(BaseState(test, await digest_conditions(parts, "shop/api", base.commit))))
     session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {}, print)
     session.parts = parts
     await base_test.run_job(session)
