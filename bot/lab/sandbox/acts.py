@@ -77,6 +77,25 @@ class RequireCheck:
 
 
 @dataclass(frozen=True, slots=True)
+class RequireQueue:
+    """Only the merge queue merges into the default branch; ``off``: people and programs may again."""
+
+    by: str
+    repo: RepoName
+    off: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class StackPull:
+    """Makes a stack of a pull request and the open ones that it is based on; ``off``: dissolves its stack."""
+
+    by: str
+    repo: RepoName
+    number: int
+    off: bool = False
+
+
+@dataclass(frozen=True, slots=True)
 class QueuePull:
     """Adds a pull request to the merge queue; ``off``: takes it out."""
 
@@ -508,9 +527,9 @@ ReactionAct = React | Unreact
 InstallationAct = (
     Install | ChooseRepositories | Suspend | Unsuspend | Uninstall | RenameAccount
 )  # fmt: skip
-PullAct = Push | DeleteBranch | MarkReady | QueuePull | RerunCheck | PressButton
+PullAct = Push | DeleteBranch | MarkReady | QueuePull | StackPull | RerunCheck | PressButton
 CiAct = EndWorkflow | EndCheck | SetStatus
-CodeAct = PullAct | WriteFile | RequireCheck | CiAct
+CodeAct = PullAct | WriteFile | RequireCheck | RequireQueue | CiAct
 Act = CodeAct | ItemAct | RelationAct | RepositoryAct | CommentAct | ReactionAct | InstallationAct
 ACT_TYPES: dict[str, type[Act]] = {kind.__name__: kind for kind in get_args(Act)}
 """Every act by the name it has on the control endpoint."""

@@ -17,6 +17,7 @@ from bot.lab.sandbox.changes import (
     marks,
     queue,
     repositories,
+    stacks,
     sub_issues,
     workflows,
 )
@@ -40,6 +41,9 @@ def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: 
         case acts.RequireCheck():
             allow(store, user, repo, type(act))
             return checks.require(store, by, repo, act.check, off=act.off)
+        case acts.RequireQueue():
+            allow(store, user, repo, type(act))
+            return queue.require(store, by, repo, off=act.off)
         case acts.EndWorkflow() | acts.EndCheck() | acts.SetStatus():
             on = repo if act.number is None else _pull(store, user, repo, act)
             allow(store, user, repo, type(act))
@@ -67,6 +71,8 @@ def _on_pull(store: Store, user: User, pull: Issue, act: acts.PullAct, now: Inst
             return code.mark_ready(store, by, pull, now)
         case acts.QueuePull():
             return (queue.remove if act.off else queue.add)(store, by, pull)
+        case acts.StackPull():
+            return (stacks.dissolve_stack if act.off else stacks.create_stack)(store, by, pull)
         case acts.RerunCheck():
             if act.check is None:
                 return checks.rerequest_all(store, by, pull)
@@ -227,7 +233,8 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             return issues.reopen_item(store, by, item, now)
         case acts.MergePull():
             method = "squash" if act.squash else repo.merge_methods[0]
-            return code.merge_pull(store, by, item, now, code.MergeOptions(method))
+            merge = stacks.merge_stack if item.branch and item.branch.stack else code.merge_pull
+            return merge(store, by, item, now, code.MergeOptions(method))
         case acts.DeleteIssue():
             return issues.delete_item(store, by, item)
         case acts.TransferIssue():
@@ -299,6 +306,8 @@ def _edit(store: Store, by: By, item: Issue, act: acts.EditIssue, now: Instant) 
         return made
     if item.author != by.user:
         allow(store, store.users[by.user], store.repositories[item.at.repo], acts.Push)
+    if item.branch and item.branch.stack and act.base != item.branch.into:
+        raise Refusal(422, "Cannot change the base branch because the pull request is part of a stack.")
     aimed = issues.change_base(made.store, by, made.store.issues[item.at], now, act.base)
     return replace(aimed, happened=made.happened + aimed.happened)
 

@@ -31,6 +31,8 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.WriteFile: Permission.WRITE,
     acts.RerunCheck: Permission.WRITE,
     acts.QueuePull: Permission.WRITE,
+    acts.StackPull: Permission.WRITE,
+    acts.RequireQueue: Permission.ADMIN,
     acts.EndWorkflow: Permission.WRITE,
     acts.EndCheck: Permission.WRITE,
     acts.SetStatus: Permission.WRITE,

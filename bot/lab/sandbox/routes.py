@@ -245,6 +245,7 @@ ROUTES = (
     Route("GET", _R + "/rules/branches/{branch}", pulls.list_rules),
     Route("GET", _R + "/branches/{branch}/protection", pulls.show_protection, _ADMINISTRATION),
     Route("GET", _R + "/branches/{branch}", pulls.show_branch, _FILES),
+    Route("GET", _P + "/commits", pulls.list_commits, _PULLS),
     Route("GET", _P + "/files", pulls.list_files, _PULLS),
     Route("GET", _R + "/commits/{sha}/pulls", pulls.list_of_commit, _PULLS),
     Route("GET", _P + "/reviews", comments.list_reviews, _PULLS),

@@ -17,6 +17,7 @@ EffectKind = Literal[
     "reaction-created", "reaction-deleted",
     "label-created", "label-added", "label-removed", "assigned", "unassigned",
     "commits-pushed", "branch-deleted", "marked-ready",
+    "stacked", "unstacked", "queue-required", "queue-not-required",
     "queued", "unqueued", "workflow-ended", "workflow-rerun",
     "check-required", "check-not-required",
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",

@@ -23,7 +23,7 @@ from bot.lab.sandbox.model.commits import (
     tip_of,
 )
 from bot.lab.sandbox.model.git import Signature
-from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable, conflicts
+from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable, check_needs_no_queue, conflicts
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
@@ -200,6 +200,7 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOp
     if item.kind is not ItemKind.PULL_REQUEST or not item.open:
         raise invalid("PullRequest", "state")
     check_merge_method(store.repositories[item.at.repo], options.method)
+    check_needs_no_queue(store, branch_of(item))
     check_mergeable(store, branch_of(item), passes_rules=options.passes_rules)
     *replayed, made = _make_commits(store, Stamp(by.user, now), item, options)
     store = replace(store, commits=store.commits.update({each.sha: each for each in replayed}))

@@ -10,8 +10,8 @@ from bot.lab.sandbox.changes.code import brought, merged
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.check_records import Queued
 from bot.lab.sandbox.model.commits import Draft, commit, tip
-from bot.lab.sandbox.model.merging import check_mergeable, missing
-from bot.lab.sandbox.model.records import Issue, Stamp
+from bot.lab.sandbox.model.merging import check_mergeable, check_plan, missing
+from bot.lab.sandbox.model.records import Issue, Repository, Stamp
 from bot.lab.sandbox.model.refusal import invalid, unfit
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import commit as commit_shape
@@ -23,6 +23,15 @@ def _changed(store: Store, by: By, item: Issue, queue: tuple[Queued, ...]) -> Ch
     login = store.users[by.user].login
     effect = Effect(kind, item.id, item.at.repo, item.at.number, "", login)
     return Change(replace(store, queues=store.queues.set(item.at.repo, queue)), effect)
+
+
+def require(store: Store, by: By, repo: Repository, *, off: bool) -> Change:
+    """Add or remove the rule that only the queue merges into the default branch."""
+    check_plan(store, repo.id)
+    repositories = store.repositories.set(repo.id, replace(repo, needs_merge_queue=not off))
+    kind: EffectKind = "queue-not-required" if off else "queue-required"
+    effect = Effect(kind, repo.id, repo.id, None, "", store.users[by.user].login)
+    return Change(replace(store, repositories=repositories), effect)
 
 
 def add(store: Store, by: By, item: Issue) -> Change:

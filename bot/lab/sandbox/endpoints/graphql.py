@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only two mutations, editors, threads and files. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only three mutations, editors, threads and files. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
@@ -7,11 +7,13 @@ from dataclasses import replace
 from bot.basics.vocabulary import ItemKind, Permission, RepoName
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches
 from bot.lab.sandbox.caller import AsInstallation
+from bot.lab.sandbox.changes.branches import delete_branch
 from bot.lab.sandbox.changes.code import mark_ready
 from bot.lab.sandbox.changes.comments import minimize_comment
 from bot.lab.sandbox.model.commits import found
-from bot.lab.sandbox.model.records import Comment, Issue
+from bot.lab.sandbox.model.records import Comment, Issue, Ref, Stamp
 from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
@@ -22,6 +24,10 @@ _MINIMIZE = re.compile(
     r"\{clientMutationId\}\}"
 )
 _MARK_READY = "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
+_DELETE_REF = (
+    "mutation($repository:ID!,$name:GitRefname!,$commit:GitObjectID!){updateRefs(input:{repositoryId:$repository,"
+    f'refUpdates:[{{name:$name,beforeOid:$commit,afterOid:"{NO_COMMIT}"}}]}}){{clientMutationId}}}}'
+)
 _EDITORS = (
     "query($ids:[ID!]!){nodes(ids:$ids){id...onComment{bodylastEditedAteditor{"
     "__typenamelogin...onUser{databaseId}...onBot{databaseId}}}}}"
@@ -47,13 +53,15 @@ def answer(call: Call) -> Outcome:
         return Outcome(200, {"data": {"node": _threads(call, variables["id"])}})
     if query == _MARK_READY and isinstance(variables, dict):
         return _mark_ready(call, variables["id"])
+    if query == _DELETE_REF and isinstance(variables, dict):
+        return _delete_ref(call, variables)
     if _FILES.fullmatch(query) and isinstance(variables, dict):
         return _show_files(call, variables)
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
         raise Refusal(
             422,
             "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, "
-            "markPullRequestReadyForReview, editors, threads and files",
+            "markPullRequestReadyForReview, updateRefs that deletes one branch, editors, threads and files",
         )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
@@ -79,6 +87,28 @@ def _mark_ready(call: Call, node: str) -> Outcome:
     if not (pull.open and pull.branch.draft):
         return Outcome(200, done)
     return changed(mark_ready(call.store, call.by, pull, call.now), 200, done)
+
+
+def _delete_ref(call: Call, variables: dict[str, str]) -> Outcome:
+    """Delete a branch if it is at the commit that the caller names. The pull requests that use it are closed."""
+    field, store = "updateRefs", call.store
+    repo = next(
+        (repo for repo in store.repositories.values() if node_id("R", repo.id) == variables["repository"]), None
+    )
+    if repo is None or not can_see(store, call.caller, repo):
+        return _error("NOT_FOUND", "Could not resolve to a node with this global id", field)
+    if isinstance(call.caller, AsInstallation):
+        may_write = call.caller.token.permissions.get("contents") == "write" and reaches(store, call.caller, repo)
+    else:
+        may_write = replace(call, found=repo).covers(Permission.WRITE)
+    if repo.archived or not may_write:
+        return _error("FORBIDDEN", "Resource not accessible by integration", field)
+    ref = Ref(repo.id, variables["name"].removeprefix("refs/heads/"))
+    if store.tips.get(ref) != variables["commit"]:  # GitHub does not document this error.
+        error = {"message": "Something went wrong while executing your query."}
+        return Outcome(200, {"data": {field: None}, "errors": [error]})
+    done = {"data": {field: {"clientMutationId": None}}}
+    return changed(delete_branch(store, Stamp(call.by.user, call.now), ref), 200, done)
 
 
 def _show_files(call: Call, variables: dict[str, str]) -> Outcome:

@@ -5,7 +5,7 @@ from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsUser
 from bot.lab.sandbox.changes.code import MergeOptions, merge_base_into_branch, merge_pull
 from bot.lab.sandbox.endpoints.issues import pull_at
-from bot.lab.sandbox.model.commits import found, tip_of
+from bot.lab.sandbox.model.commits import ancestry, found, sort_oldest_first, tip_of
 from bot.lab.sandbox.model.merging import (
     check_merge_method,
     check_plan,
@@ -29,6 +29,13 @@ def list_files(call: Call) -> Outcome:
     branch = branch_of(pull_at(call))
     files = list_changed_files(call.store, call.repo, branch.base, branch.head)
     return paged(call, files, lambda file: file)
+
+
+def list_commits(call: Call) -> Outcome:
+    """The commits that the base lacked, oldest first."""
+    store, branch = call.store, branch_of(pull_at(call))
+    commits = sort_oldest_first(store, ancestry(store, branch.head) - ancestry(store, branch.base))
+    return paged(call, commits, lambda sha: rest_commit(store, call.repo, sha))
 
 
 def show(call: Call) -> Outcome:
@@ -60,6 +67,10 @@ def merge(call: Call) -> Outcome:
         raise invalid("PullRequest", "merge_method")
     if not pull.open:
         raise Refusal(405, "Pull Request is not mergeable")
+    if branch.stack:
+        raise Refusal(
+            403, "Merging stacked PRs via this endpoint is not supported. Use the asynchronous merge endpoint instead."
+        )
     if call.body.get("sha") not in (None, branch.head):
         raise Refusal(409, "Head branch was modified. Review and try the merge again.")
     check_merge_method(call.repo, method)
@@ -121,6 +132,7 @@ def show_branch(call: Call) -> Outcome:
         required_in(store, repo.id)
         or repo.is_strict
         or repo.needs_linear_history
+        or repo.needs_merge_queue
         or repo.updaters is not None
         or repo.required_approvals
         or repo.rule_merge_methods != MERGE_METHODS
@@ -168,6 +180,8 @@ def list_rules(call: Call) -> Outcome:
         "ruleset_id": call.repo.id,
     }
     rules = [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
+    if call.repo.needs_merge_queue:
+        rules.append({"type": "merge_queue", **ruleset})
     if call.repo.updaters is not None:
         rules.append({"type": "update", **ruleset})
     if call.repo.required_approvals or call.repo.rule_merge_methods != MERGE_METHODS:

@@ -121,6 +121,13 @@ def check_pull_rule(store: Store, pull: Issue, method: str) -> None:
         raise Refusal(405, "Repository rule violations found")
 
 
+def check_needs_no_queue(store: Store, branch: Branch) -> None:
+    """Raise Refusal(405) if only the merge queue may merge ``branch``."""
+    repo = store.repositories[branch.ref.repo]
+    if repo.needs_merge_queue and has_rules(store, repo.id) and branch.into == repo.default_branch:
+        raise Refusal(405, "Repository rule violations found\n\nChanges must be made through the merge queue")
+
+
 def check_mergeable(store: Store, branch: Branch, *, passes_rules: bool = False) -> None:
     """Raises Refusal(405) in GitHub's words."""
     if branch.draft:

@@ -61,6 +61,7 @@ class Repository:
     merge commit. ``pushers``: if set, the only people besides administrators who may push to it.
     ``updaters``: if set, a ruleset restricts updates of that branch, and only these accounts bypass it.
     ``required_approvals`` and ``rule_merge_methods``: what a ruleset asks of a pull request for that branch.
+    ``needs_merge_queue``: a ruleset lets only the merge queue merge into it.
     """
 
     id: RepoId
@@ -85,6 +86,7 @@ class Repository:
     updaters: tuple[UserId, ...] | None = None
     required_approvals: int = 0
     rule_merge_methods: tuple[str, ...] = MERGE_METHODS
+    needs_merge_queue: bool = False
     block_reason: str | None = None
     """Why GitHub has blocked the repository, if it has: a key of ``STATUS_BY_BLOCK_REASON``."""
 
@@ -129,7 +131,8 @@ class Ref:
 class Branch:
     """The branch of a pull request: its newest commit, and the one it is based on. ``merged``: what merging made.
 
-    ``into``: the name of the branch that it is to be merged into.
+    ``into``: the name of the branch that it is to be merged into. ``stack``: the numbers of the pull requests in its
+    stack, from the bottom to the top, if it is in one.
     """
 
     ref: Ref
@@ -138,6 +141,7 @@ class Branch:
     base: str
     merged: str | None = None
     draft: bool = False
+    stack: tuple[int, ...] = ()
 
     @property
     def fork(self) -> bool:

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from bot.basics.errors import BrokenInvariant
-from bot.basics.vocabulary import RepoId
+from bot.basics.vocabulary import IssueId, RepoId
 from bot.lab.sandbox.model.commits import changes
 from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, lacks_approvals, missing_on
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
@@ -98,6 +98,7 @@ def pull_request(store: Store, one: Issue) -> Json:
     return (
         shown
         | dict.fromkeys(_NUMBERS, 0)
+        | ({"stack": _describe_stack(store, one)} if branch.stack else {})
         | {
             "url": url,
             "node_id": seen["node_id"].replace("I_", "PR_"),
@@ -122,6 +123,19 @@ def pull_request(store: Store, one: Issue) -> Json:
             "changed_files": len(changes(store, branch.base, branch.head)),
         }
     )
+
+
+def _describe_stack(store: Store, one: Issue) -> Json:
+    """``pull-request-stack``. Here a stack has the id and the number of its lowest pull request."""
+    numbers = branch_of(one).stack
+    bottom = store.issues[IssueId(one.at.repo, numbers[0])]
+    return {
+        "id": bottom.id,
+        "number": bottom.at.number,
+        "base": {"ref": branch_of(bottom).into, "sha": branch_of(bottom).base},
+        "size": len(numbers),
+        "position": numbers.index(one.at.number) + 1,
+    }
 
 
 def _merge_state(store: Store, one: Issue) -> str:
