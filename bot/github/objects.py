@@ -271,9 +271,10 @@ class IssueWithLabels(GitHubItem):
 
 
 class BranchRepository(ObjectWithId):
-    """The repository of a branch, with only its id and default branch."""
+    """The repository of a branch, with only its ids and default branch."""
 
     default_branch: str | None = None
+    node_id: str = ""
 
 
 class GitHubCommit(GitHubShape):
@@ -292,6 +293,8 @@ class Pull(GitHubItem):
     head: PullBranch | None = None
     base: PullBranch | None = None
     merged_by: GitHubAccount | None = None
+    stack: object = None
+    """What GitHub says of its stack, if it is in one of GitHub's own."""
 
     def extract_branches(self, repository: BranchRepository | None = None) -> Branches | None:
         """Return the pull request's branches as the log stores them, or None if the default branch is not known.
@@ -308,6 +311,7 @@ class Pull(GitHubItem):
             head.ref if head.repo and head.repo.id == repository.id else None,
             to_instant(self.merged_at) if self.merged_at else Instant(0),
             find_issue_number_in_branch(head.ref or ""),
+            is_in_stack=self.stack is not None,
         )
 
 

@@ -106,6 +106,8 @@ class Branches:
     """The side branches that later merges carried the change to, each with the time, sorted."""
     number: int = 0
     """The number in the name of the head branch that may be that of an issue, or 0."""
+    is_in_stack: bool = False
+    """Whether the pull request is in one of GitHub's own stacks."""
 
     @property
     def reached_side_branches(self) -> dict[str, Instant]:
@@ -125,9 +127,11 @@ class Branches:
         return replace(self, onward=tuple(sorted((*self.onward, (merge.base, merge.merged_at)))))
 
     @classmethod
-    def from_names(cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0) -> "Branches":
+    def from_names(
+        cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0, *, is_in_stack: bool = False
+    ) -> "Branches":
         """Create the record from the plain names of the base and head branches."""
-        return cls(hash_branch_name(base), hash_branch_name(head), merged_at, number=number)
+        return cls(hash_branch_name(base), hash_branch_name(head), merged_at, number=number, is_in_stack=is_in_stack)
 
 
 def hash_branch_name(branch: str | None) -> str:

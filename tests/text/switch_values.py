@@ -67,7 +67,7 @@ from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import MergeTestOutcome
-from bot.state.feature_tables.merges import MergeStage, UntestedReason
+from bot.state.feature_tables.merges import GitHubOnly, MergeStage, UntestedReason
 from bot.state.feature_tables.orders import RoundOutcome
 from bot.state.feature_tables.plan_reviews import PlanReviewStage
 from bot.state.feature_tables.repairs import RepairReason
@@ -179,6 +179,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/pulls/checks:level_note:level": CheckLevel,
     "features/pulls/checks:unread:cause": UnresolvedCause,
     "features/pulls/merging:gap_unannounced:outcome": _GAPS,
+    "features/pulls/merging:github_only:reason": GitHubOnly,
     "features/pulls/merging:omission:why": (
         *without(OmissionReason, OmissionReason.DROPPED_WORK),
         "elsewhere",

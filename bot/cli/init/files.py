@@ -52,6 +52,10 @@ propose_updates: false    # true proposes an update when a linked master issue c
 # The issues of an approved plan share one pull request in each repository, so none waits for a merge.
 run_together: true
 
+# A runner's own branch is deleted once its pull request is merged.
+delete_branches: true
+# merge_method: squash    # or merge, or rebase; without it, ecos makes merge commits where it may
+
 # What coding agents may take and finish.
 agent_rules:
   label: agent-ready        # only issues with this label; a maintainer who sets it approves the text

@@ -281,6 +281,8 @@ def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]
     yield from _describe_pins(row)
     if row.branch_update:
         yield row.branch_update
+    if row.method:
+        yield row.method
 
 
 def _describe_pins(row: MergeListRow) -> Iterator[str]:

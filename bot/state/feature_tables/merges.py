@@ -7,6 +7,7 @@ from types import MappingProxyType
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinRehearsal
+from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor, hash_branch_name
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
@@ -88,6 +89,13 @@ class MergeCause(StrEnum):
     BRANCH_PENDING = "branch-pending"
     BRANCH_RED = "branch-red"
     BRANCH_UNTESTED = "branch-untested"
+
+
+class GitHubOnly(StrEnum):
+    """Why a person must merge a pull request on GitHub. The call with which ecos merges is refused for it."""
+
+    STACK = "stack"
+    QUEUE = "queue"
 
 
 class UntestedReason(StrEnum):
@@ -193,6 +201,8 @@ class MergeNote:
     """With ``BRANCH_UNREAD``: whether GitHub has yet to say if the pull request can be merged."""
     is_tested_again: bool = False
     """Whether a foreseen stop rests on a failed test that a request runs again, of this pull request or another."""
+    github_only: GitHubOnly | None = None
+    """Why a person must merge it: at once with ``GITHUB_REFUSED``, and otherwise after this wait."""
 
     @property
     def started_names(self) -> tuple[str, ...]:
@@ -216,6 +226,14 @@ class UnawaitedChecks:
     """Whether GitHub says that a check has not passed which ecos does not see."""
     retired: tuple[str, ...] = ()
     """The checks of earlier pull requests that its workflows no longer run for it."""
+
+
+@dataclass(frozen=True, slots=True)
+class MethodSubstitute:
+    """The method that a merge will use, since its base does not allow the one that the policy has ``chosen``."""
+
+    chosen: MergeMethod
+    used: MergeMethod
 
 
 @dataclass(frozen=True, slots=True)
@@ -284,6 +302,8 @@ class PinnedPull:
     """Whom its merge can reach. It is all users unless ecos has read which files ``head`` changes."""
     unawaited: UnawaitedChecks | None = None
     """What a list shows of the checks that it does without. No guard reads this."""
+    other_method: MethodSubstitute | None = None
+    """What a list shows of its method. The merge itself asks GitHub again."""
 
     @property
     def base_digest(self) -> str | None:

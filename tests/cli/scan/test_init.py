@@ -65,6 +65,7 @@ def test_init_with_defaults_writes_safe_policy_that_the_server_loads(run: InProc
         masters=(IssueRef(API, 1),),
         propose_updates=False,
         run_together=True,
+        delete_branches=True,
         selection=RepositorySelection(),
         agent_rules=AgentRules("agent-ready", True, True, True, 3, True, True),
     )

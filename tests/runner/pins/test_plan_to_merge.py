@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import PinKind
 from bot.lab.runs.lab import PROFILE
 from tests.choice import mark_long_except
-from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
+from tests.runner.pins.harness import APP_PULL, CODE_SHARING_POLICY, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.cargo import CargoGitKit, CargoKit
 from tests.toolchains.kits.go import GoKit
 from tests.toolchains.kits.npm import NpmGitKit, NpmKit
@@ -37,7 +37,8 @@ KITS = [
 
 @pytest.mark.parametrize("kit_class", mark_long_except(KITS, UvKit))
 async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_library(tmp_path, kit_class):
-    async with open_pinned_plan(tmp_path, kit_class, merge_methods=("squash",)) as plan:
+    policy = {**CODE_SHARING_POLICY, "merge_method": "squash", "delete_branches": True}
+    async with open_pinned_plan(tmp_path, kit_class, policy=policy) as plan:
         lab = plan.lab
         variables = {"XDG_STATE_HOME": str(tmp_path / "lab/state")}
         await run_runner(plan, variables)
@@ -47,6 +48,7 @@ async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_librar
 
         async with lab.command("merge", PLAN, "--yes", variables=variables) as merging:
             await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL) or merging.done())
+            await plan.skip_time_until(lambda: not list_runner_branches(plan, "api"))
             await plan.check_fresh_clone("api")
             if plan.kit.pin_kind is PinKind.RELEASE:
                 while "release api" not in (await plan.find_request_row()).note:
@@ -68,6 +70,14 @@ async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_librar
         assert str(tmp_path / "lab") not in published
         if plan.kit.pin_kind is PinKind.COMMIT:
             assert plan.run_git("api", "rev-parse", "main")[:12] in published
+        assert plan.run_git("web", "log", "--merges", "main") == ""
+        await plan.skip_time_until(lambda: not list_runner_branches(plan, "web"))
+
+
+def list_runner_branches(plan, name):
+    store = plan.lab.stage.world.store
+    refs = (ref for ref in store.tips if store.repositories[ref.repo].name == name)
+    return [ref.name for ref in refs if ref.name.startswith("ecos/")]
 
 
 async def run_runner(plan, variables):

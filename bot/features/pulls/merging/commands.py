@@ -309,7 +309,7 @@ async def _read_listing(
         pulls = listing.pin_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
-    pulls = prediction.add_unawaited_checks(add_outside_users(pulls, state, audience.can_name_repo))
+    pulls = prediction.add_announcements(add_outside_users(pulls, state, audience.can_name_repo))
     shown = foresee_halts(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.halted)
     warnings = await _read_warnings(MergeScope(shown, listing.observed), item, asked, asking)
     keys = list_warning_keys(shown, warnings, audience)

@@ -1,6 +1,6 @@
 """Declares the feature that merges pull requests in order."""
 
-from bot.features.pulls.merging import commands, rules
+from bot.features.pulls.merging import branch_deletion, commands, rules
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS
 from bot.features.pulls.merging.request import landing_facts, plan_closing
 from bot.features.pulls.merging.request.facts import FOLDS
@@ -20,9 +20,10 @@ MERGING = Feature(
     tables=(MERGE_REQUESTS, LANDINGS),
     message_renderers=MESSAGE_RENDERERS,
     log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS, plan_closing.LOG_DESCRIPTION),
-    write_kinds=(write.WRITE, plan_closing.WRITE),
+    write_kinds=(write.WRITE, plan_closing.WRITE, branch_deletion.WRITE),
     receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),
+    final_rules=(branch_deletion.delete_merged_branches,),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
     workers=(MergeWatcher, LandingWatcher, StopWatcher),
 )

@@ -39,6 +39,7 @@ from bot.features.pulls.merging.testing.tested_texts import (
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
+    announce_method,
     announce_unawaited_checks,
     describe_harm,
     describe_stage,
@@ -174,6 +175,7 @@ def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) 
         announce_test(pinned.test_plan, audience, language) if with_test and not pinned.despite_checks else None,
         announce_pins(pinned, reader),
         announce_update(pinned, language),
+        announce_method(pinned, language),
         TEXTS[language].will_wait(words=wait) if wait else None,
     )
     return Markdown(" ").join(filter(None, sentences)) + _render_side_effects(pinned, reader)

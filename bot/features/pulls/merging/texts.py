@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
@@ -157,6 +157,12 @@ def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdow
     return Markdown(TEXTS[language].unawaited_checks(checks=pinned.unawaited, lacks_test=lacks_test).strip())
 
 
+def announce_method(pinned: PinnedPull, language: Language) -> Markdown:
+    """Return the sentence that says how ``pinned`` is merged, if that is not with the policy's method."""
+    other = pinned.other_method
+    return TEXTS[language].other_method(chosen=other.chosen.value, used=other.used.value) if other else Markdown("")
+
+
 def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say that ``pull`` can be merged, and how to ask again for all that its request had."""
     state = audience.state
@@ -192,7 +198,6 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
     if not (red or landing.was_overtaken):
         return None
     unstarted = observation.unstarted
-    repository = audience.state.repositories[pull.repo].snapshot.name
     return TEXTS[language].merged_with_harm(
         branch=observation.branch,
         commit=observation.commit[:7],
@@ -200,8 +205,13 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
         judged=landing.judged_base[:7] if landing.was_overtaken else "",
         failed=[name for name in red if not (unstarted and name in unstarted.names)],
         unstarted=unstarted,
-        address=Markdown(f"{audience.pages}/{repository}/pull/{pull.number}"),
+        address=_format_pull_url(pull, audience),
     )
+
+
+def _format_pull_url(pull: IssueId, audience: Audience) -> Markdown:
+    repository = audience.state.repositories[pull.repo].snapshot.name
+    return Markdown(f"{audience.pages}/{repository}/pull/{pull.number}")
 
 
 def explain_note(
@@ -212,6 +222,8 @@ def explain_note(
     ``item`` is what the reader would ask to merge, if the note is not that of a request.
     """
     say = TEXTS[language]
+    if note.github_only:
+        return _explain_merge_on_github(note, pull, audience, language, item)
     if note.awaits_github:
         return say.awaits_github()
     if note.users:
@@ -256,6 +268,19 @@ def explain_note(
         return say.checks_await_pin(note=values)
     explain: Callable[..., Markdown] = getattr(say, f"note_{note.cause.name.lower()}")
     return explain(note=values)
+
+
+def _explain_merge_on_github(
+    note: MergeNote, pull: IssueId, audience: Audience, language: Language, item: IssueId | None
+) -> Markdown:
+    """Say that a person must merge ``pull`` on GitHub, after the wait of ``note`` if that is one."""
+    say = TEXTS[language]
+    if note.cause is MergeCause.GITHUB_REFUSED:
+        return say.merge_on_github(reason=str(note.github_only), address=_format_pull_url(pull, audience))
+    wait = say.awaits_pins()
+    if note.items or note.cause is not MergeCause.TURN:
+        wait = explain_note(replace(note, github_only=None), pull, audience, language, item)
+    return say.merge_on_github_later(reason=str(note.github_only), wait=wait)
 
 
 def _find_pull_to_mend(note: MergeNote, pull: IssueId) -> IssueId:

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.request.candidate import (
     UpdateBranch,
 )
 from bot.state.feature_tables.landings import BranchHealth, BranchObservation, Landing
-from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.merges import GitHubOnly, MergeStage
 from tests.features.pulls.merging.judge_harness import (
     APP,
     ASKED_AT,
@@ -65,7 +65,15 @@ def hold_for_branch(stage, cause):
 
 
 RED = hold_for_branch("dependency", "branch-red")
+IN_QUEUE = {"github_only": GitHubOnly.QUEUE}
+LEFT_TO_PERSON = stop("protected", "github-refused", names=["queue"], **IN_QUEUE)
 ONE_PULL = {
+    "merge queue": (IN_QUEUE, LEFT_TO_PERSON),
+    "merge queue, test due": ({**IN_QUEUE, "test": TEST_DUE}, LEFT_TO_PERSON),
+    "merge queue, test failed": ({**IN_QUEUE, "test": TEST_FAILED}, TEST_FAILED),
+    "merge queue, check failed": ({**IN_QUEUE, "checks": FAILING}, FAILED),
+    "merge queue, check running": ({**IN_QUEUE, "checks": RUNNING}, LEFT_TO_PERSON),
+    "merge queue, pins due": ({**IN_QUEUE, "pin_stage": PinStage.DUE}, WAIT),
     "nothing holds it": ({}, MERGE),
     "other base": ({"shown": {"base": "side"}}, stop("retargeted")),
     "merged into another base": ({"shown": {"base": "side", "merge_commit": "m"}}, stop("retargeted")),
@@ -385,6 +393,15 @@ LASTING_WAITS = {
 @pytest.mark.parametrize(("facts", "hold"), **list_rows(LASTING_WAITS))
 def test_judge_foresees_no_stop_where_the_worker_waits(facts, hold):
     assert judge_merge(make_merge(make_pull(**facts))) == {LIB: hold}
+
+
+def test_pull_request_that_a_person_must_merge_stops_its_dependents_but_not_its_library():
+    merge = make_merge(make_library(), make_dependent(**IN_QUEUE))
+    assert find_next_move(LIB, merge) == MERGE
+    assert judge_merge(merge) == {LIB: None, APP: wait("turn", LIB, **IN_QUEUE)}
+
+    merge = make_merge(make_library(**IN_QUEUE), make_dependent())
+    assert judge_merge(merge) == {LIB: LEFT_TO_PERSON, APP: stop("dependency", "dependency-stopped", LIB)}
 
 
 def test_library_names_the_dependent_that_waits_for_its_checks():

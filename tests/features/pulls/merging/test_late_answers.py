@@ -47,7 +47,7 @@ def test_merge_method_is_one_that_the_repository_allows_now_although_its_etag_is
         return port.send(call, START)
 
     remote = RemoteRepository(send, 1, parse_issue_name(FIRST).repo)
-    assert asyncio.run(remote.choose_merge_method("main")) == "merge"
+    assert asyncio.run(remote.choose_merge_method("main", None)) == "merge"
     only_squash = replace(repo, merge_methods=("squash",))
     world.store = replace(world.store, repositories=world.store.repositories.set(repo.id, only_squash))
-    assert asyncio.run(remote.choose_merge_method("main")) == "squash"
+    assert asyncio.run(remote.choose_merge_method("main", None)) == "squash"

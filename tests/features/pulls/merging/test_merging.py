@@ -7,6 +7,7 @@ import pytest
 from bot.api.operation import CallerRight, Tool
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, Permission
+from bot.cli.plans.merge import describe_merge_list
 from bot.config.policy import compute_policy_hash
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
@@ -26,7 +27,7 @@ from tests.features.pulls.merging.desk import (
     build_store,
 )
 from tests.features.pulls.merging.merging_harness import retarget, start_waiting
-from tests.replica.harness import parse_issue_name
+from tests.replica.harness import build_test_policy, parse_issue_name
 
 ALL = list(PULLS)
 
@@ -158,6 +159,23 @@ def test_merge_squashes_with_title_and_body_when_merge_commits_are_not_allowed(s
     store = desk.world.store
     made = store.commits[store.issues[desk.get_item_id(FIRST)].branch.merged]
     assert made.message == f"Work (#900)\n\nCloses #{parse_issue_name(desk.issues[0]).number}"
+
+
+def test_each_list_names_the_method_that_replaces_a_forbidden_one():
+    policy = build_test_policy(merge=True, merge_method={"default": "squash", "gerivdb/FLUENCE": "rebase"})
+    desk = MergeHarness(store=build_store(merge_methods=("merge", "squash")), policy=policy)
+    sentence = "It is merged with the method `merge`, since its repository does not allow `rebase` for this branch."
+
+    merge_list = desk.ask(ListMerge(desk.plan))
+    assert [row.method for row in merge_list.pulls] == ["", sentence, ""]
+    assert f"   {sentence}" in describe_merge_list(merge_list)
+    desk.do(acts.Comment, desk.plan, "/ecos merge")
+    desk.settle()
+
+    assert desk.read_thread().count(sentence) == 1
+    store = desk.world.store
+    commits = [store.commits[store.issues[desk.get_item_id(pull)].branch.merged] for pull in PULLS]
+    assert [commit.message.startswith("Merge pull request") for commit in commits] == [False, True, False]
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(12_000)])

@@ -8,6 +8,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.pulls.merging.remote.sending import MergeOutcome
 from bot.features.pulls.merging.workers.write import WRITE, MergePull
 from bot.github.writes.task import TimedOutcome, WriteTask
+from bot.record.policy import MergeMethod, MergeMethods, Policy
 from bot.state.feature_tables.merges import MergeStage
 from tests.features.pulls.merging.canned_harness import (
     HEAD,
@@ -24,6 +25,11 @@ from tests.features.pulls.merging.judge_harness import APP, ASKED_AT, LIB, NOW, 
 PULL = "lib/pulls/9"
 MERGE_CALL = [("merge", {"sha": HEAD, "merge_method": "merge"})]
 BEHIND = {PULL: show_pull(mergeable_state="behind")}
+QUEUE = {
+    "lib/branches/main": show_branch(protected=True),
+    "lib/rules/branches/main": [{"type": "merge_queue"}],
+    "lib/branches/main/protection": {},
+}
 MERGED = show_pull(state="closed", merged_at=format_time(NOW), merge_commit_sha="m")
 
 
@@ -54,6 +60,8 @@ WRITES = {
     "refused": ({}, {f"{PULL}/merge": (405, 404)}, {}, MERGE_CALL, "refused"),
     "forbidden": ({}, {f"{PULL}/merge": 404}, {}, MERGE_CALL, "forbidden"),
     "merged by somebody else": ({}, {f"{PULL}/merge": (405, 204)}, {}, MERGE_CALL, None),
+    "in a stack": ({}, {PULL: show_pull(stack={"size": 2})}, {}, [], "protected"),
+    "merge queue": ({}, QUEUE, {}, [], "protected"),
     "gone": ({}, {PULL: 404}, {}, [], "closed"),
     "waits again": ({}, {PULL: show_pull(mergeable=None)}, {}, [], None),
     "base has moved": ({}, {"lib/branches/main": show_branch(NEW)}, {}, [], None),
@@ -93,6 +101,20 @@ def test_merge_takes_the_first_method_that_is_allowed_and_a_squash_has_no_words_
     desk = CannedDesk(pin(judged_base=TIP), answers={"lib": settings, "lib/branches/main/protection": {}, **ruleset})
     words = {"commit_title": "Work (#9)", "commit_message": ""} if method == "squash" else {}
     assert write(desk)[0] == [("merge", {"sha": HEAD, "merge_method": method, **words})]
+
+
+@pytest.mark.parametrize(
+    ("settings", "rule", "chosen", "method"),
+    [
+        ({}, {}, "rebase", "rebase"),
+        ({"allow_rebase_merge": False}, {}, "rebase", "merge"),
+        ({"allow_squash_merge": False}, {"type": "required_linear_history"}, "merge", "rebase"),
+    ],
+)
+def test_merge_takes_the_method_of_the_policy_where_it_is_allowed(settings, rule, chosen, method):
+    desk = CannedDesk(pin(judged_base=TIP), answers={"lib": settings, "lib/rules/branches/main": [rule]})
+    desk.state.policy = Policy(merge=True, merge_methods=MergeMethods(MergeMethod(chosen)))
+    assert write(desk)[0] == [("merge", {"sha": HEAD, "merge_method": method})]
 
 
 def test_draft_is_marked_ready_and_not_merged():

@@ -149,18 +149,24 @@ def explain_obstacle(step: NextStep, audience: Audience, language: Language) -> 
     """Say what stops the merge at ``step.item``, as the rest of a sentence that begins with its name."""
     if step.is_harm:
         return describe_harm(step.item, audience, language)
-    if step.halt is None or (step.kind is StepKind.MEND and step.merge.requested):
+    if step.halt is None or _is_halt_the_step(step):
         return None
     if step.kind is StepKind.REPAIR:
         return _name_flaw(step.halt, audience, language)
     return _explain_halt(step.halt, step.scope, audience, language)
 
 
+def _is_halt_the_step(step: NextStep) -> bool:
+    """Return whether no new request follows ``step``: one is under way, or the person must merge on GitHub."""
+    note = step.halt.note if step.halt else None
+    return step.kind is StepKind.MEND and bool(step.merge.requested or (note and note.github_only))
+
+
 def _explain_wait(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
     """Say what ``step.item`` waits for, if only a person can end that. These words are the step: they say how."""
     if step.omission is None:
-        is_waiting = step.kind is StepKind.MEND and step.merge.requested
-        return _explain_halt(step.halt, step.scope, audience, language) if step.halt and is_waiting else None
+        halt = step.halt if _is_halt_the_step(step) else None
+        return _explain_halt(halt, step.scope, audience, language) if halt else None
     if cycle := list_pulls_in_cycle(step.item, compute_merge_sequence([step.item], audience), audience):
         return explain_cycle(cycle, audience, language)
     return explain_omission(step.omission, audience, language, _format_plan_command(step.item, audience))

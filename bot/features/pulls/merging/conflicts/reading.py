@@ -13,7 +13,9 @@ from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.files.comparison import CommitComparison, build_comparison_call, read_comparison
 from bot.github.files.patch_conflicts import list_conflicting_paths, list_paths
 from bot.github.shared_reads import forget_failure
+from bot.record.policy import MergeMethod
 from bot.state.feature_tables.merges import PinnedPull
+from bot.state.repo_settings import find_chosen_merge_method
 
 MAX_NAMED_PATHS = 5
 
@@ -25,7 +27,7 @@ async def fetch_mutual_conflicts(candidate: MergeCandidate, remote: RemoteReposi
     own = await _fetch_changes(remote, pinned.base, pinned.head) if earlier else None
     if own is None:
         return ()
-    paths_by_pull = {other.pull: await _fetch_conflicting_paths(remote, pinned, own, other) for other in earlier}
+    paths_by_pull = {other.pull: await _fetch_conflicting_paths(remote, candidate, own, other) for other in earlier}
     return tuple(MutualConflict(pull, tuple(paths[:MAX_NAMED_PATHS])) for pull, paths in paths_by_pull.items() if paths)
 
 
@@ -39,16 +41,18 @@ def _list_earlier_on_base(candidate: MergeCandidate) -> list[PinnedPull]:
 
 
 async def _fetch_conflicting_paths(
-    remote: RemoteRepository, pinned: PinnedPull, own: CommitComparison, other: PinnedPull
+    remote: RemoteRepository, candidate: MergeCandidate, own: CommitComparison, other: PinnedPull
 ) -> list[str]:
-    """Fetch where ``pinned``, whose changes of the base are ``own``, will conflict once ``other`` is merged."""
+    """Fetch where the candidate, whose changes of the base are ``own``, will conflict once ``other`` is merged."""
+    pinned = candidate.pinned
     theirs = await _fetch_changes(remote, other.base, other.head)
     if theirs is None or not (shared_paths := _collect_paths(own) & _collect_paths(theirs)):
         return []
     if own.merge_base_commit == theirs.merge_base_commit:
         is_stacked = not {commit.sha for commit in own.commits}.isdisjoint(commit.sha for commit in theirs.commits)
         # After a squash or a rebase, git does not know that the base has the shared commits.
-        if not is_stacked or await remote.choose_merge_method(pinned.base) != "merge":
+        chosen_method = find_chosen_merge_method(candidate.audience.state, pinned.pull.repo)
+        if not is_stacked or await remote.choose_merge_method(pinned.base, chosen_method) is not MergeMethod.MERGE:
             return list_conflicting_paths(own.files, theirs.files)
     return await _compare_heads(remote, pinned.head, other.head, shared_paths)
 

@@ -7,7 +7,7 @@
 from collections.abc import Iterator, Mapping
 from itertools import takewhile
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, PinStage
 from bot.features.pulls.merging.guards.check_guard import (
     build_check_note,
@@ -31,7 +31,7 @@ from bot.features.pulls.merging.request.candidate import (
 )
 from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME
 from bot.state.feature_tables.landings import BranchHealth, Landing
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.merges import GitHubOnly, MergeCause, MergeNote, MergeStage
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +68,15 @@ def judge_merge(merge: MergeFacts) -> dict[IssueId, Halt | None]:
             halts[pull] = _build_halt(MergeStage.WAITING, MergeCause.TURN, *awaited)
         elif slow and (pending := [other for other in list_related_pulls(pull, merge) if other in slow]):
             halts[pull] = _build_halt(MergeStage.WAITING, MergeCause.DEPENDENT_PENDING, pending[0])
+        if merge.pulls[pull].github_only:
+            halts[pull] = _announce_merge_on_github(halts.get(pull), merge.pulls[pull])
     return {pull: halts.get(pull) for pull in own_halts}
+
+
+def _announce_merge_on_github(wait: Halt | None, facts: PullFacts) -> Halt:
+    """Add to the ``wait`` of a pull request, or to its turn, that a person must merge it after that."""
+    note = (wait and wait.note) or MergeNote(MergeCause.TURN, items=facts.awaited)
+    return Halt(MergeStage.WAITING, replace(note, github_only=facts.github_only))
 
 
 def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
@@ -120,6 +128,9 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
     landing_halts = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
     yield min(filter(None, landing_halts), key=lambda halt: halt.is_wait, default=None)
     yield from _iter_mutual_conflicts(facts, merge)
+    # ecos first merges what it needs, and moves its pins. So this stop holds back no library.
+    if facts.github_only and not (facts.awaited or facts.pin_stage):
+        yield from _iter_handover_rulings(facts, merge, facts.github_only)
     # The test comes before the other waits, since the pull requests that it depends on wait for it too.
     yield _require(facts, FactGroup.TEST)
     if facts.test and facts.test.is_wait:
@@ -184,6 +195,14 @@ def _iter_dropped_work(facts: PullFacts) -> _Rulings:
     yield _require(facts, FactGroup.DROPPED_WORK)
     if facts.dropped:  # No option overrides this.
         yield _build_halt(MergeStage.CANCELLED, MergeCause.DROPPED_WORK, *facts.dropped)
+
+
+def _iter_handover_rulings(facts: PullFacts, merge: MergeFacts, reason: GitHubOnly) -> _Rulings:
+    """Stop a pull request that a person must merge. They are not sent to merge one that is known to fail."""
+    yield _require(facts, FactGroup.TEST)
+    yield _require(facts, FactGroup.CHECKS)
+    yield from (halt for halt in (facts.test, find_check_halt(facts, merge)) if halt and not halt.is_wait)
+    yield Halt(MergeStage.PROTECTED, MergeNote(MergeCause.GITHUB_REFUSED, (reason.value,), github_only=reason))
 
 
 def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
 from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt
 from bot.state.feature_tables.landings import Landing
-from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, MergeStage, PinnedPull
 
 
 class FactGroup(Enum):
@@ -94,6 +94,8 @@ class PullFacts:
     """The dropped issues whose work it still has."""
     refusal: MergeStage | None = None
     """Why the requester could not merge it by hand, or ecos may not."""
+    github_only: GitHubOnly | None = None
+    """Why a person must merge it on GitHub. While merging is off, they merge all that way, and it has no reason."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()
     """Its merged dependencies, with what they did to their default branches."""
     mutual_conflicts: tuple[MutualConflict, ...] = ()

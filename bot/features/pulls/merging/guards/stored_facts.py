@@ -19,10 +19,11 @@ from bot.features.pulls.merging.request.dependencies import (
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import list_dependencies
 from bot.state.feature_tables.branch_inspections import is_head_unread
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
-from bot.state.feature_tables.merges import MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
@@ -111,9 +112,12 @@ def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
     pull = pinned.pull
     state = audience.state
     has_conflict = any(request.flaw is RepairReason.CONFLICTS for request in list_open_repair_requests(pull, state))
+    branches = BRANCHES.of(state).get(pull)
+    is_in_stack = state.policy.merge and branches is not None and branches.is_in_stack
     return PullFacts(
         pinned=pinned,
         shown=PullState(pinned.head, pinned.base, mergeable=False if has_conflict else None),
+        github_only=GitHubOnly.STACK if is_in_stack else None,
         checks=PullChecks(judge_stored_checks(pull, state, read_text=audience.words)),
         dependency_merged_at=find_last_dependency_merge_time(pull, state),
         awaits_pin_repair=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),

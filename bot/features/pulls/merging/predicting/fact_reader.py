@@ -33,7 +33,7 @@ from bot.github.pulls import Send
 from bot.github.shared_reads import SharedReads, bypass_shared_reads
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import BranchHealth
-from bot.state.feature_tables.merges import MergeStage
+from bot.state.feature_tables.merges import GitHubOnly, MergeStage
 from bot.state.feature_tables.pull_tests import find_commit_result
 
 
@@ -97,7 +97,8 @@ class FactReader:
                 dropped = await fetch_dropped_issues(pinned.pull, facts.shown.head, state, self._reads)
                 return replace(facts, dropped=tuple(dropped))
             case FactGroup.RIGHTS:
-                return replace(facts, refusal=await _find_refusal(candidate, remote))
+                github_only = await _find_github_only(remote_pull, remote) if state.policy.merge else None
+                return replace(facts, refusal=await _find_refusal(candidate, remote), github_only=github_only)
             case FactGroup.LANDINGS:
                 return await _renew_red_landings(facts, candidate, self._reads)
             case FactGroup.MUTUAL_CONFLICTS:
@@ -204,6 +205,13 @@ async def _find_refusal(candidate: MergeCandidate, remote: RemoteRepository) -> 
         return MergeStage.FORBIDDEN
     app = state.app
     return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=app is not None and app.as_user)
+
+
+async def _find_github_only(remote_pull: MergeablePull, remote: RemoteRepository) -> GitHubOnly | None:
+    """Return why a person must merge the pull request on GitHub, if GitHub shows a reason."""
+    if remote_pull.stack is not None:
+        return GitHubOnly.STACK
+    return GitHubOnly.QUEUE if await remote.needs_merge_queue(remote_pull.base_name) else None
 
 
 async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send: Send) -> PullFacts:

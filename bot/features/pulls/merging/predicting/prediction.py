@@ -33,10 +33,11 @@ from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, find_known_failure, list_tests_of_head
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MethodSubstitute, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
+from bot.state.repo_settings import find_chosen_merge_method
 
 
 def predict_from_state(
@@ -79,12 +80,13 @@ async def fetch_prediction(
 
     The ``waivers`` are by default those of the request that is under way. If it ``is_thorough``, which takes many
     more requests, it also names a usual check that has not come, and asks about those around a pull request.
-    Only if its list ``is_shown`` does it read which checks the merge would not wait for.
+    Only if its list ``is_shown`` does it read which checks the merge would not wait for, and its methods.
     """
     merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
     reader = FactReader(merge, audience, reads)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
+    other_methods: dict[IssueId, MethodSubstitute | None] = {}
 
     async def read_facts(pull: IssueId) -> None:
         for group in (FactGroup.PULL, FactGroup.DROPPED_WORK, FactGroup.LANDINGS):
@@ -95,6 +97,8 @@ async def fetch_prediction(
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
+        if is_shown and pull in listing.pulls:
+            other_methods[pull] = await _fetch_other_method(pull, facts.shown.base, audience.state, reads)
         with_history = is_thorough or (
             is_shown and (merge.request.without_ci or await _changes_workflows(pull, listing, audience, reads))
         )
@@ -123,7 +127,18 @@ async def fetch_prediction(
         asked_github=True,
         reaches=tuple(listing.reaches.items()),
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
+        other_methods=tuple((pull, other) for pull in listing.pulls if (other := other_methods.get(pull))),
     )
+
+
+async def _fetch_other_method(pull: IssueId, base: str, state: State, reads: SharedReads) -> MethodSubstitute | None:
+    """Fetch the method for ``pull``, if the policy has chosen one that ``base`` does not allow. Raises Outage."""
+    chosen = find_chosen_merge_method(state, pull.repo)
+    remote = find_remote_repository(pull.repo, state, reads)
+    if chosen is None or remote is None:
+        return None
+    used = await remote.choose_merge_method(base, chosen)
+    return None if used is chosen else MethodSubstitute(chosen, used)
 
 
 async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:
@@ -250,7 +265,7 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
         # Without a new test, only GitHub's word on a conflict counts.
         if known := (conflict or failure) if plan.profile else failure:
             failures[pinned.pull] = judge_outcome(known)
-        if failure and not plan.profile:
+        if failure and (not plan.profile or merge.pulls[pinned.pull].github_only):  # No request tests it again.
             lasting_failures[pinned.pull] = failures[pinned.pull]
     halts = _judge_with_tests(merge, failures)
     after_passes = halts if failures == lasting_failures else _judge_with_tests(merge, lasting_failures)

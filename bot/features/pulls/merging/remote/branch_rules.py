@@ -6,6 +6,7 @@ https://docs.github.com/rest/repos/rules, https://docs.github.com/rest/branches/
 from collections.abc import Iterable
 
 from bot.github.objects import GitHubAccount, GitHubShape
+from bot.record.policy import MergeMethod
 
 
 class MergeSettings(GitHubShape):
@@ -83,17 +84,17 @@ class BranchProtection(GitHubShape):
         return rules
 
 
-def list_merge_methods(settings: MergeSettings, rules: Iterable[BranchRule]) -> list[str]:
+def list_merge_methods(settings: MergeSettings, rules: Iterable[BranchRule]) -> list[MergeMethod]:
     """List the methods that the repository and all ``rules`` allow, the one that ecos prefers first."""
     switches = {
-        "merge": settings.allow_merge_commit,
-        "squash": settings.allow_squash_merge,
-        "rebase": settings.allow_rebase_merge,
+        MergeMethod.MERGE: settings.allow_merge_commit,
+        MergeMethod.SQUASH: settings.allow_squash_merge,
+        MergeMethod.REBASE: settings.allow_rebase_merge,
     }
     allowed = {method for method, is_on in switches.items() if is_on}
     for rule in rules:
         if rule.type == "required_linear_history":
-            allowed.discard("merge")
+            allowed.discard(MergeMethod.MERGE)
         if rule.parameters and rule.parameters.allowed_merge_methods:
-            allowed &= {*rule.parameters.allowed_merge_methods}
+            allowed.intersection_update(rule.parameters.allowed_merge_methods)
     return [method for method in switches if method in allowed]

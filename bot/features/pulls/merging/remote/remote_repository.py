@@ -24,10 +24,12 @@ from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.imports import is_token_installation
 from bot.state.model import State
+from bot.text.issue_commits import BranchCommit
 
 T = TypeVar("T")
 _UNMATCHED_ETAG = '"none"'
@@ -76,6 +78,14 @@ class _BranchCommit(GitHubShape):
     sha: str
 
 
+class _CommitText(GitHubShape):
+    message: str
+
+
+class _PullCommit(_BranchCommit):
+    commit: _CommitText
+
+
 class _Branch(GitHubShape):
     protected: bool
     commit: _BranchCommit | None = None
@@ -113,6 +123,23 @@ class RemoteRepository:
         query = (("state", state), ("per_page", str(count)))
         call = Call(self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query)
         return reader.parse_answer(await self.send(call), list[MergeablePull], "pull requests")
+
+    async def is_used_by_other_pull(self, branch: str, number: int) -> bool:
+        """Return whether an open pull request other than ``number`` is based on ``branch``, or comes from it."""
+        for side in (("head", f"{self.name.owner}:{branch}"), ("base", branch)):
+            query = (side, ("state", "open"), ("per_page", "2"))
+            call = Call(self.installation, "GET", f"{reader.build_repository_path(self.name)}/pulls", query)
+            pulls = reader.parse_answer(await self.send(call), list[Pull], "pull requests")
+            if any(pull.number != number for pull in pulls):  # The list may still have one that was just merged.
+                return True
+        return False
+
+    async def fetch_first_commit(self, number: int) -> BranchCommit | None:
+        """Fetch the oldest commit of a pull request, or ``None`` if GitHub shows none."""
+        path = f"{reader.build_repository_path(self.name)}/pulls/{number}/commits"
+        outcome = await self.send(Call(self.installation, "GET", path, (("per_page", "1"),)))
+        commits = reader.parse_if_present(outcome, list[_PullCommit], "commits")
+        return BranchCommit(commits[0].sha, commits[0].commit.message) if commits else None
 
     async def fetch_branch_tip(self, branch: str) -> str:
         """Fetch the newest commit of ``branch``, or "" if GitHub does not show it. A pull request's ``base`` lags."""
@@ -275,6 +302,11 @@ class RemoteRepository:
         shown_branch = await self._fetch_branch(branch)
         return [] if shown_branch and not shown_branch.protected else await self.fetch_rules(branch)
 
+    async def needs_merge_queue(self, branch: str) -> bool:
+        """Return whether a ruleset lets only a merge queue merge into ``branch``. A protection rule does not say."""
+        rules = await self._fetch_ruleset_rules(branch) if await self.is_protected(branch) else []
+        return any(rule.type == "merge_queue" for rule in rules)
+
     async def fetch_required_checks(self, branch: str) -> tuple[str, ...]:
         """Fetch the names of the checks that the rulesets and the protection rule of ``branch`` require."""
         shown_branch = await self._fetch_branch(branch)
@@ -316,15 +348,17 @@ class RemoteRepository:
             event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since for event in events
         )
 
-    async def choose_merge_method(self, base: str) -> str:
-        """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
+    async def choose_merge_method(self, base: str, chosen: MergeMethod | None) -> MergeMethod:
+        """Return the method that the policy has ``chosen`` if ``base`` allows it, or else the first allowed one."""
         # The ETag of a repository does not cover its merge methods, so no cached answer may count.
         call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
         settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
         # A branch that only a ruleset covers may not be shown as protected.
         rules = await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)
         methods = list_merge_methods(settings, rules)
-        return methods[0] if methods else "merge"  # GitHub then refuses it.
+        if not methods:  # GitHub then refuses the merge.
+            return chosen or MergeMethod.MERGE
+        return chosen if chosen in methods else methods[0]
 
 
 def find_remote_repository(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:

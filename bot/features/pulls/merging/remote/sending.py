@@ -21,12 +21,14 @@ from bot.github.writes.single_call import GRAPHQL_ERROR_MESSAGE, send_mutation
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.detail import Details, FeatureDetail
 from bot.record.kind import kind
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.merges import GitHubOnly, MergeCause, MergeNote, MergeStage
 
 MAX_REFUSAL_DURATION = Duration(20_000)
 """A refusal that usually passes is final if GitHub still gives it after this time."""
 _PASSING_REFUSALS = ("base branch was modified", "already in progress", "is not mergeable", "try again")
 """Words of the refusals that GitHub gives while it is still catching up with a push or a merge."""
+_GITHUB_ONLY_REFUSALS = {"asynchronous merge": GitHubOnly.STACK, "the merge queue": GitHubOnly.QUEUE}
+"""Words of the refusals that no new request ends. The asynchronous call would also merge what nobody has listed."""
 _MARK_READY_MUTATION = "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 NOTHING_SENT = WritePerformed(status=0, already=True)
 """The result of a write that leaves the next step to the watcher."""
@@ -90,6 +92,10 @@ async def send_merge(task: WriteTask, call: Call) -> WriteResult:
 
 async def _handle_refused_merge(task: WriteTask, call: Call, refusal: PermanentRefusal) -> WriteResult:
     reason = refusal.reason.lower()
+    for words, github_only in _GITHUB_ONLY_REFUSALS.items():
+        if words in reason:
+            note = MergeNote(MergeCause.GITHUB_REFUSED, (refusal.reason,), github_only=github_only)
+            return finish_with(MergeOutcome(MergeStage.REFUSED, note), refusal.status)
     if any(words in reason for words in _PASSING_REFUSALS):
         return _try_again_or_stop(task, refusal.status, refusal)
     merge_status = await send_and_classify(task, Call(task.installation, "GET", call.path))

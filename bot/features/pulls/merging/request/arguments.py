@@ -171,6 +171,8 @@ class MergeListRow:
     """Whether the stop that it ``will_stop`` at rests on a failed test, which a request runs again."""
     short_note: str = ""
     """What to say in place of ``note`` to somebody who has just read the list, if ``note`` repeats that."""
+    method: str = ""
+    """The sentence that says how it is merged, if the policy's method is not allowed for it."""
 
 
 MAX_PAUSE_SECONDS = 1_800

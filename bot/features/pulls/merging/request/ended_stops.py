@@ -78,7 +78,8 @@ def can_recheck(pinned: PinnedPull) -> bool:
     cause = pinned.note.cause if pinned.note else None
     has_own_pins_failed = cause is MergeCause.PINS_FAILED and pinned.stage is MergeStage.CHECKS_FAILED
     has_user_failed = pinned.note is not None and bool(pinned.note.users)
-    is_unpredictable = pinned.stage in _UNPREDICTABLE_STAGES or cause in _UNPREDICTABLE_CAUSES
+    is_github_only = pinned.note is not None and pinned.note.github_only is not None
+    is_unpredictable = pinned.stage in _UNPREDICTABLE_STAGES or (cause in _UNPREDICTABLE_CAUSES and not is_github_only)
     return not (is_unpredictable or has_own_pins_failed or has_user_failed)
 
 

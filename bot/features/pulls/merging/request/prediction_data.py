@@ -6,7 +6,14 @@ from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import ChangeReach, IssueId
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, PinnedPull, UnawaitedChecks
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    MethodSubstitute,
+    PinnedPull,
+    UnawaitedChecks,
+)
 
 
 class OmissionReason(StrEnum):
@@ -45,7 +52,7 @@ class HaltedPull:
     @property
     def is_notable(self) -> bool:
         """Whether the halt is more than a wait for its turn, which the order shows."""
-        return self.note is None or self.note.cause is not MergeCause.TURN
+        return self.note is None or self.note.cause is not MergeCause.TURN or self.note.github_only is not None
 
     def is_stage_of(self, pinned: PinnedPull) -> bool:
         """Return whether a request has stopped or waits at ``pinned`` for just this reason."""
@@ -69,10 +76,17 @@ class MergePrediction:
     """Whom each listed pull request can reach at the head commit that GitHub showed, if it was asked."""
     unawaited: tuple[tuple[IssueId, UnawaitedChecks], ...] = ()
     """The checks that the merge of a listed pull request would do without."""
+    other_methods: tuple[tuple[IssueId, MethodSubstitute], ...] = ()
+    """The listed pull requests that would not be merged with the policy's method."""
 
-    def add_unawaited_checks(self, pulls: Iterable[PinnedPull]) -> tuple[PinnedPull, ...]:
+    def add_announcements(self, pulls: Iterable[PinnedPull]) -> tuple[PinnedPull, ...]:
+        """Return ``pulls`` with what a list says of their checks and their methods."""
         unawaited = dict(self.unawaited)
-        return tuple(replace(pinned, unawaited=unawaited.get(pinned.pull)) for pinned in pulls)
+        other_methods = dict(self.other_methods)
+        return tuple(
+            replace(pinned, unawaited=unawaited.get(pinned.pull), other_method=other_methods.get(pinned.pull))
+            for pinned in pulls
+        )
 
     def will_stop(self, pull: IssueId) -> bool:
         return any(halted.pull == pull and halted.stage is not MergeStage.WAITING for halted in self.halted)

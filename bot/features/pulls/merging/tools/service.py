@@ -66,6 +66,7 @@ from bot.features.pulls.merging.testing.tested_texts import announce_test, annou
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
+    announce_method,
     announce_unawaited_checks,
     describe_stage,
     explain_halt,
@@ -222,7 +223,7 @@ def describe_merge(
     pulls = listing.pin_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
     pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
     if prediction:
-        pulls = prediction.add_unawaited_checks(pulls)
+        pulls = prediction.add_announcements(pulls)
     scope = MergeScope(
         waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
@@ -238,6 +239,7 @@ def describe_merge(
             pin_findings=list_pin_side_effects(pinned, reader),
             may_keep_pins=may_keep_pins(pinned, state),
             unawaited_checks=str(announce_unawaited_checks(pinned, language)),
+            method=str(announce_method(pinned, language)),
             trial=digest_side_effects(pinned, state),
             branch_update=str(announce_update(pinned, language)),
             test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),

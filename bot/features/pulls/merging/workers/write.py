@@ -48,11 +48,13 @@ from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.record.payload import Done
+from bot.record.policy import MergeMethod
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
+from bot.state.repo_settings import find_chosen_merge_method
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
 MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
@@ -197,8 +199,10 @@ async def _prepare_step(
         path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
         update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
         return partial(send_branch_update, call=update)
-    body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
-    if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
+    chosen_method = find_chosen_merge_method(candidate.audience.state, action.item.repo)
+    method = await remote.choose_merge_method(pinned.base, chosen_method)
+    body = {"sha": pinned.head, "merge_method": method.value}
+    if method is MergeMethod.SQUASH:  # By default, GitHub takes the messages of the commits.
         body["commit_title"] = f"{remote_pull.title} (#{number})"
         body["commit_message"] = _build_squash_message(action.item, candidate.audience)
     path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
