@@ -11,8 +11,11 @@ from collections.abc import Sequence
 from datetime import datetime
 from hashlib import sha256
 
+from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.changes import ListEndpoint
 from bot.github.objects import GitHubShape, Id
+from bot.github.port import Call
+from bot.github.reader import build_repository_path
 from bot.state.check_judge import OUTCOME_BY_CONCLUSION, CheckOutcome
 
 IS_FAILURE_BY_CONCLUSION = {
@@ -108,6 +111,19 @@ class Workflow(GitHubShape):
 
     state: str
     """``active``, ``deleted``, or a word that begins with ``disabled``."""
+    path: str = ""
+    """The path of its file."""
+
+    @property
+    def is_disabled(self) -> bool:
+        """Whether no event starts it."""
+        return self.state.startswith(("deleted", "disabled"))
+
+
+class ActionsPermissions(GitHubShape):
+    """Whether a repository runs GitHub Actions at all."""
+
+    enabled: bool
 
 
 class WorkflowStep(GitHubShape):
@@ -148,6 +164,7 @@ COMPLETED_WORKFLOW_RUNS = ListEndpoint(
 
 GitHub sorts it by the start of each run, so a slow or repeated run may be far down the list when it ends.
 """
+WORKFLOWS = ListEndpoint("workflows", "actions/workflows", Workflow, within="workflows", size=100)
 
 
 def is_own_check(name: str) -> bool:
@@ -241,6 +258,11 @@ def build_branch_workflow_runs_endpoint(branch: str) -> ListEndpoint[WorkflowRun
     return ListEndpoint(
         name="workflow runs", path="actions/runs", shape=WorkflowRun, query=query, within="workflow_runs", size=100
     )
+
+
+def build_actions_permissions_call(installation: InstallationId, repo: RepoName) -> Call:
+    """Build the request for whether ``repo`` runs GitHub Actions."""
+    return Call(installation, "GET", f"{build_repository_path(repo)}/actions/permissions")
 
 
 def build_jobs_endpoint(workflow_run_id: int) -> ListEndpoint[WorkflowJob]:

@@ -127,6 +127,16 @@ class EndWorkflow:
 
 
 @dataclass(frozen=True, slots=True)
+class SetWorkflow:
+    """Somebody enables or disables the workflow in the file ``path``, or without one all of GitHub Actions."""
+
+    by: str
+    repo: RepoName
+    enabled: bool
+    path: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class EndCheck:
     """A check run of another CI than GitHub Actions ends, on the same commit as for ``EndWorkflow``."""
 
@@ -529,7 +539,7 @@ InstallationAct = (
 )  # fmt: skip
 PullAct = Push | DeleteBranch | MarkReady | QueuePull | StackPull | RerunCheck | PressButton
 CiAct = EndWorkflow | EndCheck | SetStatus
-CodeAct = PullAct | WriteFile | RequireCheck | RequireQueue | CiAct
+CodeAct = PullAct | WriteFile | RequireCheck | RequireQueue | SetWorkflow | CiAct
 Act = CodeAct | ItemAct | RelationAct | RepositoryAct | CommentAct | ReactionAct | InstallationAct
 ACT_TYPES: dict[str, type[Act]] = {kind.__name__: kind for kind in get_args(Act)}
 """Every act by the name it has on the control endpoint."""

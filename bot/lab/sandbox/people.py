@@ -44,6 +44,9 @@ def on_code(store: Store, user: User, repo: Repository, act: acts.CodeAct, now: 
         case acts.RequireQueue():
             allow(store, user, repo, type(act))
             return queue.require(store, by, repo, off=act.off)
+        case acts.SetWorkflow():
+            allow(store, user, repo, type(act))
+            return workflows.set_enabled(store, by, repo, act.path, enabled=act.enabled)
         case acts.EndWorkflow() | acts.EndCheck() | acts.SetStatus():
             on = repo if act.number is None else _pull(store, user, repo, act)
             allow(store, user, repo, type(act))

@@ -39,6 +39,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.DismissReview: Permission.WRITE,
     acts.ResolveThread: Permission.WRITE,
     acts.RequireCheck: Permission.ADMIN,
+    acts.SetWorkflow: Permission.ADMIN,
     acts.PressButton: Permission.WRITE,
     acts.EditComment: Permission.WRITE,
     acts.DeleteComment: Permission.WRITE,

@@ -232,6 +232,8 @@ ROUTES = (
         "GET", _R + "/actions/runs", actions.list_runs, _ACTIONS,
         takes="branch event head_sha status",
     ),
+    Route("GET", _R + "/actions/permissions", actions.show_permissions, _ADMINISTRATION),
+    Route("GET", _R + "/actions/workflows", actions.list_workflows, _ACTIONS),
     Route("GET", _R + "/actions/workflows/{workflow_id}", actions.show_workflow, _ACTIONS),
     Route("GET", _RUN, actions.show_run, _ACTIONS),
     Route("GET", _RUN + "/jobs", actions.list_jobs, _ACTIONS, takes="filter"),

@@ -22,6 +22,7 @@ from bot.lab.sandbox.hookshot import ping
 from bot.lab.sandbox.journal import Acted, Entry, Requested
 from bot.lab.sandbox.limits import Limits, Usage
 from bot.lab.sandbox.model.refusal import Refusal, not_found
+from bot.lab.sandbox.model.retention import CHECK_RETENTION_MS, delete_checks_until, find_next_expiry
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.outbound import Outbound
 from bot.lab.sandbox.people import perform
@@ -57,6 +58,7 @@ class World:
         self._late: list[tuple[Instant, int, Request]] = []
         self._past: list[tuple[Instant, Store]] = []
         self._requests = 0
+        self._next_expiry = Instant(0)
         self._added: dict[str, Instant] = {}
 
     def list_deliveries_late(self, most: Duration) -> None:
@@ -129,7 +131,10 @@ class World:
         return self.next_due() is None
 
     def advance(self, now: Instant) -> None:
-        """Apply the late writes that are due by now."""
+        """Apply the late writes that are due by now, and delete the checks that have expired."""
+        if now >= self._next_expiry:
+            self.store = delete_checks_until(self.store, Instant(now - CHECK_RETENTION_MS))
+            self._next_expiry = find_next_expiry(self.store, now)
         while self._late and min(self._late)[0] <= now:
             due, number, request = min(self._late, key=lambda one: one[:2])
             self._late.remove((due, number, request))

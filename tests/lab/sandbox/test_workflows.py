@@ -4,7 +4,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from bot.basics.vocabulary import Permission
+from bot.basics.vocabulary import DAY, Permission
 from bot.lab.sandbox import acts, log_storage
 from bot.lab.sandbox.faults import FaultPlan
 from bot.lab.sandbox.wire import Request
@@ -110,3 +110,34 @@ def test_running_again_and_reading_checks_take_their_permissions(world, client):
     (job,) = anna.json("GET", f"{run}/jobs")["jobs"]
     assert anna.status("GET", f"{REPO}/commits/{job['head_sha']}/check-runs") == 403
     assert anna.status("GET", f"{REPO}/check-runs/{job['id']}/annotations") == 403
+
+
+def test_runs_checks_and_statuses_are_each_deleted_after_ninety_days(world):
+    anna = person(world, "anna")
+    commit = f"{REPO}/commits/{head(anna)}"
+    run = end_build(world, "failure")
+    for name, now in (("old", START), ("new", START + DAY)):
+        world.act(acts.EndCheck("anna", WAZAA, name, number=30), now)
+        world.act(acts.SetStatus("anna", WAZAA, name, number=30), now)
+
+    def read_at(now):
+        world.advance(now)
+        checks = [check["name"] for check in anna.json("GET", f"{commit}/check-runs")["check_runs"]]
+        statuses = [status["context"] for status in anna.json("GET", f"{commit}/status")["statuses"]]
+        return anna.status("GET", run), sorted(checks), sorted(statuses)
+
+    assert read_at(START + 90 * DAY - 1) == (200, ["build", "new", "old"], ["new", "old"])
+    assert read_at(START + 90 * DAY) == (404, ["new"], ["new"])
+    assert read_at(START + 91 * DAY) == (404, [], [])
+
+
+def test_workflow_without_runs_is_listed_by_its_file_and_can_be_disabled(world):
+    anna = person(world, "anna")
+    path = ".github/workflows/build.yml"
+    world.act(acts.WriteFile("anna", WAZAA, path, "on: push"), START)
+    world.act(acts.SetWorkflow("anna", WAZAA, enabled=False, path=path), START)
+    (listed,) = anna.json("GET", f"{REPO}/actions/workflows")["workflows"]
+    assert (listed["path"], listed["state"]) == (path, "disabled_manually")
+    assert anna.json("GET", f"{REPO}/actions/permissions") == {"enabled": True}
+    world.act(acts.SetWorkflow("anna", WAZAA, enabled=False), START)
+    assert anna.json("GET", f"{REPO}/actions/permissions") == {"enabled": False}

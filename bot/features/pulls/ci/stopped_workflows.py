@@ -101,17 +101,19 @@ class StoppedWorkflowWatcher(FeatureWorker):
         """Return whether the workflow of a run was deleted or disabled, or lost its events. Raises Outage."""
         actions_path = f"{reader.build_repository_path(repo)}/actions"
         run_call = Call(installation, "GET", f"{actions_path}/runs/{failure.run}")
-        run = await self._fetch_object(run_call, ci.WorkflowRun, "a workflow run")
-        workflow_call = Call(installation, "GET", f"{actions_path}/workflows/{run.workflow_id}")
+        # GitHub deletes a run after 90 days, and its workflow may stop later.
+        run_outcome = await self._context.send(run_call, background=True)
+        run = reader.parse_if_present(run_outcome, ci.WorkflowRun, "a workflow run")
+        workflow_call = Call(installation, "GET", f"{actions_path}/workflows/{failure.workflow}")
         workflow = await self._fetch_object(workflow_call, ci.Workflow, "a workflow")
-        if workflow.state.startswith(("deleted", "disabled")):
+        if workflow.is_disabled:
             return True
-        file = await self._fetch_file(build_contents_call(installation, repo, run.path))
+        path = run.path if run else workflow.path
+        file = await self._fetch_file(build_contents_call(installation, repo, path))
         if file is None:
             # The file may also be in another repository, or hidden from ecos. Then the old one is missing too.
-            old_file_call = build_contents_call(installation, repo, run.path, run.head_sha)
-            return await self._fetch_file(old_file_call) is not None
-        return not can_run_again(file, await self._fetch_default_branch(installation, repo), run.event)
+            return await self._fetch_file(build_contents_call(installation, repo, path, failure.commit)) is not None
+        return not can_run_again(file, await self._fetch_default_branch(installation, repo), run.event if run else "")
 
     async def _has_check_stopped(self, installation: InstallationId, repo: RepoName, failure: BaseFailure) -> bool:
         """Return whether the newest commits lack a check or status that did not skip commits before. Raises Outage."""

@@ -18,7 +18,7 @@ EffectKind = Literal[
     "label-created", "label-added", "label-removed", "assigned", "unassigned",
     "commits-pushed", "branch-deleted", "marked-ready",
     "stacked", "unstacked", "queue-required", "queue-not-required",
-    "queued", "unqueued", "workflow-ended", "workflow-rerun",
+    "queued", "unqueued", "workflow-ended", "workflow-rerun", "workflow-set",
     "check-required", "check-not-required",
     "check-created", "check-updated", "check-rerequested", "checks-rerequested", "check-pressed",
     "status-created",

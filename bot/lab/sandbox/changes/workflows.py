@@ -25,7 +25,7 @@ from bot.lab.sandbox.model.refusal import invalid
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import ACTIONS, OTHER_CI
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.lab.sandbox.shapes.workflow import workflow, workflow_run
+from bot.lab.sandbox.shapes.workflow import make_workflow_path, workflow, workflow_run
 
 
 def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts.CiAct) -> Change:
@@ -66,6 +66,14 @@ def rerun(store: Store, by: By, run: WorkflowRun, now: Instant) -> Change:
     return Change(store, effect, made.happened)
 
 
+def set_enabled(store: Store, by: By, repo: Repository, path: str, *, enabled: bool) -> Change:
+    """Enable or disable a workflow. GitHub sends no event for that."""
+    changed = {(repo.id, path)}
+    disabled = store.disabled_workflows - changed if enabled else store.disabled_workflows | changed
+    effect = Effect("workflow-set", repo.id, repo.id, None, path, store.users[by.user].login)
+    return Change(replace(store, disabled_workflows=disabled), effect)
+
+
 def _end_workflow(store: Store, by: By, job: CheckRun, pull: Issue | None, act: acts.EndWorkflow) -> Change:
     """End the run that waits with such a job, or else a new run."""
     conclusion = JOB_ENDINGS.get(act.conclusion, act.conclusion)
@@ -85,7 +93,7 @@ def _end_workflow(store: Store, by: By, job: CheckRun, pull: Issue | None, act: 
     store = made.store
     if act.conclusion not in (*WHY_UNSTARTED, INVALID_FILE, "skipped"):
         store = replace(store, logs=store.logs.set(run.jobs[-1], job_output.write_log(act, now)))
-    payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run)}
+    payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run.repo, make_workflow_path(run), run.name)}
     repo = store.repositories[run.repo]
     happenings = about(store, repo, ("workflow_run", "completed"), by.user, payload)
     number, login = None if pull is None else pull.at.number, store.users[by.user].login

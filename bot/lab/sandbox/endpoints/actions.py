@@ -1,17 +1,20 @@
 """GitHub Actions: workflow runs, their jobs and logs, and running them again (https://docs.github.com/rest/actions)."""
 
+import re
 from dataclasses import replace
 
+from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import log_storage
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.caller import AsNobody
 from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.model.check_records import CheckRun, WorkflowRun
+from bot.lab.sandbox.model.commits import read_tree, tip
 from bot.lab.sandbox.model.merging import PASSED
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.checks import branch_name
-from bot.lab.sandbox.shapes.workflow import make_workflow_id, workflow, workflow_job, workflow_run
+from bot.lab.sandbox.shapes.workflow import make_workflow_id, make_workflow_path, workflow, workflow_job, workflow_run
 
 
 def list_runs(call: Call) -> Outcome:
@@ -36,12 +39,24 @@ def show_run(call: Call) -> Outcome:
     return Outcome(200, workflow_run(call.store, _find_run(call)))
 
 
+def list_workflows(call: Call) -> Outcome:
+    names = _map_workflow_names(call)
+    page = paged(call, sorted(names), lambda path: workflow(call.store, call.repo.id, path, names[path]))
+    return replace(page, body={"total_count": len(names), "workflows": page.body})
+
+
 def show_workflow(call: Call) -> Outcome:
-    """Show a workflow that has run. It is always active."""
-    for run in call.store.workflows.values():
-        if run.repo == call.repo.id and make_workflow_id(run) == call.number("workflow_id"):
-            return Outcome(200, workflow(call.store, run))
+    for path, name in _map_workflow_names(call).items():
+        if make_workflow_id(call.repo.id, path) == call.number("workflow_id"):
+            return Outcome(200, workflow(call.store, call.repo.id, path, name))
     raise not_found()
+
+
+def show_permissions(call: Call) -> Outcome:
+    """Show whether the repository runs GitHub Actions at all."""
+    if not call.covers(Permission.ADMIN):
+        raise Refusal(403, "Must have admin rights to Repository.")
+    return Outcome(200, {"enabled": (call.repo.id, "") not in call.store.disabled_workflows})
 
 
 def list_jobs(call: Call) -> Outcome:
@@ -81,6 +96,14 @@ def rerun_failed_jobs(call: Call) -> Outcome:
     if call.store.newest_job(_find_run(call)).conclusion in PASSED:
         raise Refusal(403, "This workflow run cannot be retried")
     return rerun(call)
+
+
+def _map_workflow_names(call: Call) -> dict[str, str]:
+    """Map the path of each workflow that has a run, or a file on the default branch, to its name. No file is read."""
+    store = call.store
+    files = read_tree(store, tip(store, call.repo.id))
+    names = {path: path for path in files if re.fullmatch(r"\.github/workflows/[^/]+\.ya?ml", path)}
+    return names | {make_workflow_path(run): run.name for run in store.workflows.values() if run.repo == call.repo.id}
 
 
 def _find_run(call: Call) -> WorkflowRun:

@@ -64,6 +64,8 @@ class Store:
     statuses: Map[str, tuple[CommitStatus, ...]] = Map()
     required: Map[RepoId, tuple[Required, ...]] = Map()
     workflows: Map[int, WorkflowRun] = Map()
+    disabled_workflows: frozenset[tuple[RepoId, str]] = frozenset()
+    """The path of each workflow that is disabled. An empty one stands for all of GitHub Actions."""
     logs: Map[int, str] = Map()
     queues: Map[RepoId, tuple[Queued, ...]] = Map()
     roles: Map[tuple[RepoId, UserId], Permission] = Map()

@@ -2,6 +2,7 @@
 
 import re
 
+from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.check_records import CheckRun, WorkflowRun
 from bot.lab.sandbox.model.commits import sha_of
 from bot.lab.sandbox.model.store import Store
@@ -14,12 +15,13 @@ from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
 
 
-def make_workflow_id(one: WorkflowRun) -> int:
-    """The id of the workflow: all of its runs share it."""
-    return int(sha_of(f"{one.repo}/{one.name}")[:8], 16)
+def make_workflow_id(repo: RepoId, path: str) -> int:
+    """The id of the workflow in a file: all of its runs share it."""
+    return int(sha_of(f"{repo}/{path}")[:8], 16)
 
 
-def _path(one: WorkflowRun) -> str:
+def make_workflow_path(one: WorkflowRun) -> str:
+    """The file of a run's workflow, which is named after it."""
     words = re.sub(r"[^a-z0-9]+", "-", one.name.casefold()).strip("-")
     return f".github/workflows/{words or 'workflow'}.yml"
 
@@ -31,22 +33,23 @@ def workflow_run(store: Store, one: WorkflowRun) -> Json:
     url, suite, attempt = f"{api}/actions/runs/{one.id}", suite_id(job), len(one.jobs)
     fork = pull is not None and pull.branch is not None and pull.branch.fork
     home = repository(store, fork_of(store, pull) if fork and pull is not None else repo)
+    path = make_workflow_path(one)
     below = ("jobs", "logs", "artifacts", "cancel", "rerun")
     return {f"{name}_url": f"{url}/{name}" for name in below} | {
         "id": one.id,
-        "name": _path(one) if one.is_invalid else one.name,
+        "name": path if one.is_invalid else one.name,
         "node_id": node_id("WFR", one.id),
         "head_branch": branch_name(store, one.repo, one.head_sha),
         "head_sha": one.head_sha,
-        "path": _path(one),
+        "path": path,
         "display_title": one.name,
         "run_number": one.number,
         "run_attempt": attempt,
         "event": one.event,
         "status": job.status,
         "conclusion": job.run_conclusion,
-        "workflow_id": make_workflow_id(one),
-        "workflow_url": f"{api}/actions/workflows/{make_workflow_id(one)}",
+        "workflow_id": make_workflow_id(one.repo, path),
+        "workflow_url": f"{api}/actions/workflows/{make_workflow_id(one.repo, path)}",
         "check_suite_id": suite,
         "check_suite_node_id": node_id("CS", suite),
         "check_suite_url": f"{api}/check-suites/{suite}",
@@ -110,19 +113,19 @@ def _head_commit(store: Store, one: WorkflowRun) -> Json:
     return commit_shape(store, store.commits[one.head_sha])
 
 
-def workflow(store: Store, one: WorkflowRun) -> Json:
-    """``webhooks_workflow``."""
-    repo = store.repositories[one.repo]
+def workflow(store: Store, repo_id: RepoId, path: str, name: str) -> Json:
+    """``workflow``, and the same in webhooks."""
+    repo, workflow_id = store.repositories[repo_id], make_workflow_id(repo_id, path)
     born, page = iso(repo.created_at), web_url(store, repo)
     return {
-        "id": make_workflow_id(one),
-        "node_id": node_id("W", make_workflow_id(one)),
-        "name": one.name,
-        "path": _path(one),
-        "state": "active",
+        "id": workflow_id,
+        "node_id": node_id("W", workflow_id),
+        "name": name,
+        "path": path,
+        "state": "disabled_manually" if (repo_id, path) in store.disabled_workflows else "active",
         "created_at": born,
         "updated_at": born,
-        "url": f"{api_url(store, repo)}/actions/workflows/{make_workflow_id(one)}",
-        "html_url": f"{page}/blob/main/{_path(one)}",
-        "badge_url": f"{page}/workflows/{make_workflow_id(one)}/badge.svg",
+        "url": f"{api_url(store, repo)}/actions/workflows/{workflow_id}",
+        "html_url": f"{page}/blob/main/{path}",
+        "badge_url": f"{page}/workflows/{workflow_id}/badge.svg",
     }

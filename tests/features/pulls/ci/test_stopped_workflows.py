@@ -7,8 +7,8 @@ from immutables import Map
 
 from bot.basics.vocabulary import DAY, HOUR
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.endpoints import actions
 from bot.lab.sandbox.model.commits import tip
+from bot.lab.sandbox.model.retention import delete_checks_until
 from bot.lab.sandbox.wire import Request
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from tests.features.agents.repairs.repair_harness import NUMBER, WAZAA, RepairHarness
@@ -68,9 +68,19 @@ def test_failure_outlasts_the_new_list_of_files_after_a_push():
     assert is_red(harness)
 
 
-def test_failure_of_a_disabled_workflow_does_not_count(monkeypatch):
+def test_failure_of_a_disabled_workflow_does_not_count():
     harness = build_red_plan()
-    monkeypatch.setattr(actions, "workflow", lambda *_: {"state": "disabled_manually"})
+    harness.act(acts.SetWorkflow("anna", WAZAA, enabled=False, path=".github/workflows/build.yml"))
+    harness.wait(2 * HOUR)
+    assert not is_red(harness)
+
+
+def test_failure_whose_run_github_has_deleted_counts_until_the_workflow_stops():
+    harness = build_red_plan()
+    harness.world.store = delete_checks_until(harness.world.store, harness.now)
+    harness.wait(2 * HOUR)
+    assert is_red(harness)
+    harness.act(write_workflow("on: pull_request"))
     harness.wait(2 * HOUR)
     assert not is_red(harness)
 

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import FOREVER, Instant
 from bot.features.pulls.merging.checks.ci_results import CiResults, fetch_ci_results
+from bot.features.pulls.merging.checks.due_workflows import fetch_workflows_due_on_pull
 from bot.features.pulls.merging.checks.retired_checks import fetch_retired_keys
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import ci
@@ -53,7 +54,10 @@ class PullChecks:
 
 
 async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, with_history: bool = True) -> PullChecks:
-    """Judge the head of ``pull``. It must have the required checks, and ``with_history`` also the usual ones."""
+    """Judge the head of ``pull``. It must have the required checks, and ``with_history`` also the usual ones.
+
+    If no workflow is usual, their files say which to expect.
+    """
     results = await fetch_ci_results(pull.head_commit, remote)
     has_skipped = any(check.outcome is CheckOutcome.SKIPPED for check in results.checks)
     ready_at = await _fetch_ready_time(pull, remote) if has_skipped else Instant(0)
@@ -71,6 +75,8 @@ async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, wi
     absent = [check for check in usual if check.key in missing_keys]
     retired_keys = await fetch_retired_keys(pull, absent, checks, remote)
     expected += (check for check in usual if check.key not in retired_keys)
+    if not any(check.workflow_path for check in usual):
+        expected += await fetch_workflows_due_on_pull(pull, checks, remote)
     retired = list_check_names(check for check in absent if check.key in retired_keys)
     return PullChecks(judge_checks(checks, expected), results, required, ready_at, retired)
 
@@ -79,11 +85,13 @@ async def fetch_branch_commit_report(
     commit: str, remote: RemoteRepository, earlier_commits: Sequence[str] = ()
 ) -> CheckReport:
     """Judge a commit of a default branch. It must have the checks that all ``earlier_commits`` of that branch had."""
-    results, *history = [
-        (await fetch_ci_results(sha, remote, ignored_events=_EVENTS_WITHOUT_PUSH)).checks
-        for sha in (commit, *earlier_commits)
-    ]
+    results, *history = [await fetch_branch_commit_checks(sha, remote) for sha in (commit, *earlier_commits)]
     return judge_checks(results, list_usual_checks(history, results))
+
+
+async def fetch_branch_commit_checks(commit: str, remote: RemoteRepository) -> Sequence[CheckResult]:
+    """Fetch the results that the push of ``commit`` to its branch has brought."""
+    return (await fetch_ci_results(commit, remote, ignored_events=_EVENTS_WITHOUT_PUSH)).checks
 
 
 async def _fetch_usual_checks(

@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.features.pulls.merging.checks.check_reports import RECENT_PULLS_TO_LIST
 from bot.features.pulls.merging.checks.ci_results import fetch_ci_results
-from bot.features.pulls.merging.checks.retired_checks import WORKFLOW_FOLDER
+from bot.features.pulls.merging.checks.workflow_files import fetch_workflows
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github.shared_reads import SharedReads
 
@@ -20,7 +20,7 @@ async def may_get_checks(pull: MergeablePull, remote: RemoteRepository, reads: S
     # Some events of a pull request start the workflows of the default branch, whatever its base.
     refs = [pull.base_name, pull.head_commit, *([None] if pull.is_for_side_branch else [])]
     for ref in refs:
-        if any(path.endswith((".yml", ".yaml")) for path in await remote.fetch_folder(WORKFLOW_FOLDER, ref)):
+        if await fetch_workflows(ref, remote):
             return True
     if await remote.fetch_required_checks(pull.base_name):
         return True

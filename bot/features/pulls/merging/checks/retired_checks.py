@@ -3,22 +3,13 @@
 Only the files of the workflows can show that. In doubt, a check is still awaited.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from bot.basics.frozen import dataclass
 from bot.features.pulls.ci.workflow_events import can_run_on_pull
+from bot.features.pulls.merging.checks.workflow_files import Workflows, fetch_merged_workflows, fetch_workflows
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.state.check_judge import CheckKey, CheckOutcome, CheckResult
-
-WORKFLOW_FOLDER = ".github/workflows"
-Workflows = Mapping[str, str]
-"""The id of each workflow file's content, by its path."""
-
-
-async def fetch_changed_workflows(pull: MergeablePull, remote: RemoteRepository) -> set[str]:
-    """Fetch the paths of the workflows that ``pull`` adds, changes or removes."""
-    paths = await remote.fetch_first_changed_paths(pull.number)
-    return {path for path in paths if path.startswith(f"{WORKFLOW_FOLDER}/")}
 
 
 async def fetch_retired_keys(
@@ -29,23 +20,14 @@ async def fetch_retired_keys(
     if not of_workflows:
         return set()
     commits = sorted({check.commit for check in of_workflows})
-    earlier = {commit: await remote.fetch_folder(WORKFLOW_FOLDER, commit) for commit in commits}
+    earlier = {commit: await fetch_workflows(commit, remote) for commit in commits}
     # A run may have had a file that only the base had then.
     known = [check for check in of_workflows if check.workflow_path in earlier[check.commit]]
     if not known:
         return set()
-    workflows = _PullWorkflows(pull, await _fetch_merged_workflows(pull, remote), results, remote)
+    workflows = _PullWorkflows(pull, await fetch_merged_workflows(pull, remote), results, remote)
     can_come = {check.key for check in known if await workflows.can_bring(check, earlier[check.commit])}
     return {check.key for check in known} - can_come
-
-
-async def _fetch_merged_workflows(pull: MergeablePull, remote: RemoteRepository) -> Workflows:
-    """Fetch the workflows that run for ``pull``: those of its base, with its own changes."""
-    changed = await fetch_changed_workflows(pull, remote)
-    of_base = await remote.fetch_folder(WORKFLOW_FOLDER, pull.base_name)
-    of_head = await remote.fetch_folder(WORKFLOW_FOLDER, pull.head_commit) if changed else {}
-    kept = {path: blob for path, blob in of_base.items() if path not in changed}
-    return kept | {path: blob for path, blob in of_head.items() if path in changed}
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +54,7 @@ class _PullWorkflows:
         return not any(other == path or other.encode() in file for other in changed)
 
     async def _can_run(self, path: str) -> bool:
-        if path not in self.files or not path.endswith((".yml", ".yaml")):
+        if path not in self.files:
             return False
         head_branch = self.pull.head.ref if self.pull.head else ""
         return can_run_on_pull(await self._fetch_file(path), head_branch, self.pull.base_name)

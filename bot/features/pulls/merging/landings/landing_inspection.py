@@ -4,7 +4,8 @@ from collections.abc import Collection
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId
-from bot.features.pulls.merging.checks.check_reports import fetch_branch_commit_report
+from bot.features.pulls.merging.checks.check_reports import fetch_branch_commit_checks, fetch_branch_commit_report
+from bot.features.pulls.merging.checks.due_workflows import fetch_workflows_due_after_merge
 from bot.features.pulls.merging.landings.landing_location import locate_landing
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME, RESULT_RETENTION
@@ -15,7 +16,7 @@ from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObse
 from bot.state.model import State
 
 MAX_WAIT_FOR_START = Duration(120_000)
-"""How long a check of the previous commit gets to appear. It may run on a schedule, or only for other paths."""
+"""How long an expected check gets to appear. It may run on a schedule, or only for other paths."""
 MAX_EARLIER_COMMITS = 5
 """How far ecos looks back for the last result of a check."""
 
@@ -60,9 +61,8 @@ async def _judge_branch(
     if turned_red := failed - _select_keys(before, CheckOutcome.FAILED):
         return BranchHealth.RED, [checks[key] for key in turned_red]
     pending = [checks[key] for key in _select_keys(checks, CheckOutcome.RUNNING)]
-    if age < MAX_WAIT_FOR_START and not landing.without_ci and (absent := before.keys() - checks.keys()):
-        report = await fetch_branch_commit_report(observation.commit, remote, [observation.landed_on])
-        pending += (before[key] for key in absent - {check.key for check in report.skipped})
+    if age < MAX_WAIT_FOR_START and not landing.without_ci:
+        pending += await _fetch_checks_that_may_start(pull, observation, before, checks, remote)
     if pending and age < REQUEST_LIFETIME:
         return BranchHealth.PENDING, pending
     has_passed = bool(checks) and checks.keys() == _select_keys(checks, CheckOutcome.PASSED)
@@ -70,6 +70,21 @@ async def _judge_branch(
     if landing.was_overtaken and not has_passed and tip in own_merges and age < RESULT_RETENTION:
         return BranchHealth.UNTESTED, ()
     return BranchHealth.FINE, [check for check in checks.values() if check.outcome is not CheckOutcome.RUNNING]
+
+
+async def _fetch_checks_that_may_start(
+    pull: IssueId, observation: BranchObservation, before: ChecksByKey, checks: ChecksByKey, remote: RemoteRepository
+) -> list[CheckResult]:
+    """Fetch what a merge's ``checks`` lack: those from ``before`` it, and without a run there, its workflows."""
+    commit = observation.commit
+    awaited: list[CheckResult] = []
+    if absent := before.keys() - checks.keys():
+        report = await fetch_branch_commit_report(commit, remote, [observation.landed_on])
+        awaited += (before[key] for key in absent - {check.key for check in report.skipped})
+    if not any(check.workflow_path for check in before.values()):
+        results = await fetch_branch_commit_checks(commit, remote)
+        awaited += await fetch_workflows_due_after_merge(pull.number, observation.branch, commit, results, remote)
+    return awaited
 
 
 def _update_result(check: CheckResult, later: CheckResult | None) -> CheckResult:

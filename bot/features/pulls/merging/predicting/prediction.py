@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
-from bot.features.pulls.merging.checks.retired_checks import fetch_changed_workflows
+from bot.features.pulls.merging.checks.workflow_files import fetch_changed_workflows
 from bot.features.pulls.merging.guards.check_guard import find_unawaited_checks
 from bot.features.pulls.merging.guards.judge import judge_merge
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos

@@ -6,6 +6,7 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, IssueId
 from bot.features.pulls.merging.checks.check_reports import RECENT_PULLS_TO_LIST, fetch_pull_checks
+from bot.features.pulls.merging.checks.workflow_files import fetch_workflows
 from bot.features.pulls.merging.observed.dropped_work import fetch_dropped_issues
 from bot.features.pulls.merging.observed.later_words import has_unread_command, judge_unread_words
 from bot.features.pulls.merging.outside.reach import fetch_change_reach, list_pulls_to_compare
@@ -69,6 +70,7 @@ async def read_ahead_for_judging(
             partial(remote.fetch_pull, pinned.pull.number),
             partial(remote.fetch_branch_tip, pinned.base),
             partial(remote.fetch_recent_pulls, RECENT_PULLS_TO_LIST),
+            partial(fetch_workflows, pinned.head, remote),
             *_list_ci_readers(pinned.head, remote),
         )
         guards += (
@@ -91,6 +93,7 @@ async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, 
                 partial(remote.fetch_pull, pull.number),
                 partial(remote.fetch_parents, observation.commit),
                 partial(remote.fetch_branch_tip, observation.branch),
+                partial(fetch_workflows, observation.commit, remote),
                 *_list_ci_readers(observation.commit, remote),
                 *_list_ci_readers(landing.judged_base, remote),
             ]
