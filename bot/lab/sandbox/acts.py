@@ -124,6 +124,8 @@ class EndWorkflow:
     """The name of its job, if that is not the name of the workflow."""
     other_jobs: Texts = field(default_factory=dict)
     """The conclusion of each further job of a new run, by its name. They do not change that of the run."""
+    ref: str = ""
+    """Without a ``number``: the branch or the commit, in place of the default branch."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,6 +150,7 @@ class EndCheck:
     summary: str | None = None
     by_step: bool = False
     """Whether a step of a workflow publishes it instead. It then belongs to GitHub Actions, but is no job."""
+    ref: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,6 +163,7 @@ class SetStatus:
     state: str = "success"
     number: int | None = None
     summary: str | None = None
+    ref: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,6 +41,13 @@ def test_a_workflow_ends_where_it_ran(world: World, client: Client) -> None:
     assert me.status("PATCH", f"{REPO}/check-runs/{check['id']}", {"status": "queued"}) == 403
 
 
+def test_workflow_ends_on_the_branch_that_its_ref_names(world):
+    anna = person(world, "anna")
+    world.act(acts.EndWorkflow("anna", WAZAA, "build", ref="change-30"), START)
+    (run,) = anna.json("GET", f"{REPO}/actions/runs")["workflow_runs"]
+    assert (run["head_branch"], run["head_sha"], run["event"]) == ("change-30", head(anna), "push")
+
+
 def end_build(world, conclusion, summary=None, now=START):
     """Return the address of the run."""
     act = acts.EndWorkflow("anna", WAZAA, "build", conclusion, 30, summary=summary)

@@ -19,9 +19,9 @@ from bot.lab.sandbox.model.check_records import (
     Output,
     WorkflowRun,
 )
-from bot.lab.sandbox.model.commits import found, tip
+from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.records import Issue, Repository
-from bot.lab.sandbox.model.refusal import invalid
+from bot.lab.sandbox.model.refusal import invalid, not_found
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.checks import ACTIONS, OTHER_CI
 from bot.lab.sandbox.shapes.pull import branch_of
@@ -29,15 +29,16 @@ from bot.lab.sandbox.shapes.workflow import make_workflow_path, workflow, workfl
 
 
 def report(store: Store, by: By, on: Repository | Issue, now: Instant, act: acts.CiAct) -> Change:
-    """``on``: a pull request, or a repository for its default branch."""
+    """``on``: a pull request, or a repository for the act's ``ref`` or its default branch."""
     if not act.name.strip():
         raise invalid("WorkflowRun", "name", "missing_field")
     pull = on if isinstance(on, Issue) else None
     repo = on if isinstance(on, Repository) else store.repositories[on.at.repo]
-    sha = tip(store, repo.id) if pull is None else branch_of(pull).head
-    commit = found(store, repo, sha)
-    if commit is not None:
-        store = replace(store, commits=store.commits.set(sha, commit))
+    commit = found(store, repo, (act.ref or "HEAD") if pull is None else branch_of(pull).head)
+    if commit is None:
+        raise not_found()
+    sha = commit.sha
+    store = replace(store, commits=store.commits.set(sha, commit))
     if isinstance(act, acts.SetStatus):
         if act.state not in STATES:
             raise invalid("Status", "state")
