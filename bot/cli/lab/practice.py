@@ -164,7 +164,9 @@ def _build_world(names: Sequence[str], token: str) -> World:
     )
     story = Story(OWNER, wall_clock(), Ecosystem("ecos", (owner,), (), repositories), (), (), None)
     store = seed(story, Identity(APP_ID, public_half(new_key()), token_hex(20)))
-    return World(replace(store, user_tokens=Map({token: store.logins[OWNER]})))
+    # No workflow of a clone runs here, so no merge may wait for one.
+    without_actions = frozenset((repo, "") for repo in store.repositories)
+    return World(replace(store, user_tokens=Map({token: store.logins[OWNER]}), disabled_workflows=without_actions))
 
 
 @asynccontextmanager

@@ -104,6 +104,8 @@ UNRECORDED = find_shapes(
     "github.writes.single_call:_MutationResponse",
     # Other routes
     "cli.checkup.registration:_RateLimitResponse",
+    "features.pulls.merging.remote.remote_repository:_FolderEntry",
+    "github.ci:ActionsPermissions",
     "github.files.git_objects:_Blob",
     "github.files.git_objects:_GitCommit",
 )

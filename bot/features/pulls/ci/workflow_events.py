@@ -108,7 +108,7 @@ def _parse_events(file: bytes) -> dict[str, object]:
 
 
 def _passes_branch_filter(branch: str, filters: object) -> bool | None:
-    """Return whether the ``filters`` of an event, such as ``push``, let ``branch`` pass, or None if ecos cannot tell."""
+    """Return whether the ``filters`` of an event let ``branch`` pass, or None if ecos cannot tell."""
     if not isinstance(filters, dict):
         return True
     for key in ("branches", "branches-ignore"):

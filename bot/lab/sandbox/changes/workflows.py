@@ -94,7 +94,10 @@ def _end_workflow(store: Store, by: By, job: CheckRun, pull: Issue | None, act: 
     store = made.store
     if act.conclusion not in (*WHY_UNSTARTED, INVALID_FILE, "skipped"):
         store = replace(store, logs=store.logs.set(run.jobs[-1], job_output.write_log(act, now)))
-    payload = {"workflow_run": workflow_run(store, run), "workflow": workflow(store, run.repo, make_workflow_path(run), run.name)}
+    payload = {
+        "workflow_run": workflow_run(store, run),
+        "workflow": workflow(store, run.repo, make_workflow_path(run), run.name),
+    }
     repo = store.repositories[run.repo]
     happenings = about(store, repo, ("workflow_run", "completed"), by.user, payload)
     number, login = None if pull is None else pull.at.number, store.users[by.user].login

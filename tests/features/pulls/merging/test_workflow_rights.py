@@ -22,7 +22,7 @@ def merge_workflow_change(token, *, has_right):
     if token:
         store = replace(store, user_tokens=store.user_tokens.set(token, store.logins["anna"]))
     desk = MergeHarness(polls=bool(token), token=token, store=store)
-    desk.do(acts.Push, SECOND, files={WORKFLOW: "on: push\n"})
+    desk.do(acts.Push, SECOND, files={WORKFLOW: "on: workflow_dispatch\n"})
     desk.end_checks()
     desk.settle()
     desk.merge()

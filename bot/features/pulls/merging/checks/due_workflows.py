@@ -38,7 +38,7 @@ async def fetch_workflows_due_on_pull(
 async def fetch_workflows_due_after_merge(
     number: int, branch: str, commit: str, results: Sequence[CheckResult], remote: RemoteRepository
 ) -> list[CheckResult]:
-    """Fetch the workflows that the merge of a pull request may start, and that the ``results`` of its ``commit`` lack."""
+    """Fetch the workflows that the merge of ``number`` may start, and that the ``results`` of its ``commit`` lack."""
     absent = _select_absent(await fetch_workflows(commit, remote), results)
     if not absent:
         return []
