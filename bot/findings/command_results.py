@@ -54,6 +54,8 @@ def split_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> tu
     """
     comparison = commit.comparison
     without_result = (*comparison.unchecked_commands, *comparison.idle_commands)
+    if comparison.withheld_files:  # Each failed command is unchecked then, under a name that says why.
+        without_result += comparison.failed_commands
     checking = [command for command in commands if not _is_among(command, without_result)]
     if comparison.old_failures and not comparison.failed_commands:
         return [], checking  # The proof of an older runner does not say which command has them.

@@ -51,6 +51,8 @@ class Finding:
     """Whether a description still closes the issue whose work was taken out."""
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands have checked nothing."""
+    withheld_files: tuple[str, ...] = ()
+    """The local files that the work and its base were tested without."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     objections: tuple[ReviewObjection, ...] = ()
     agent_words: str = ""

@@ -43,6 +43,8 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
     elif not findings:
         with_old_failures = commits[-1] if commits[-1].comparison.old_failures else None
         findings.append(Finding(FindingKind.TESTS_HOLD, commit=with_old_failures, name_count=commits[-1].passed_count))
+    if commits and (withheld_files := commits[-1].comparison.withheld_files):
+        findings = _name_withheld_files(findings, withheld_files)
     copies = [row.overwritten_paths for row in commits if row.overwritten_paths is not None]
     if copies and copies[-1]:  # Each copy is made from the base, and replaces the earlier ones.
         findings.append(Finding(FindingKind.LOCAL_CHANGES_LOST, names=copies[-1]))
@@ -136,6 +138,12 @@ def _name_missing_programs(findings: Sequence[Finding], commits: Sequence[Judged
         replace(finding, missing_programs=commits[-1].comparison.missing_programs) if finding is explained else finding
         for finding in findings
     ]
+
+
+def _name_withheld_files(findings: Sequence[Finding], paths: tuple[str, ...]) -> list[Finding]:
+    """Return the ``findings`` about the tests with ``paths`` in the one that their lack explains, or in the first."""
+    explained = next((finding for finding in findings if finding.kind is FindingKind.UNCHECKED_COMMANDS), findings[0])
+    return [replace(finding, withheld_files=paths) if finding is explained else finding for finding in findings]
 
 
 def _list_file_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:

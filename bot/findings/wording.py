@@ -126,6 +126,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         count=max(finding.name_count, len(finding.names)),
         login=finding.login,
         lacks_library=finding.lacks_library,
+        lacks_local_files=bool(finding.withheld_files),
         programs=finding.missing_programs,
         holds_up_merge=finding.holds_up_merge,
     )
@@ -140,7 +141,11 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
     say = TEXTS[language]
     if finding.names:
         yield Remark(str(say.names_label(kind=finding.kind.value)), finding.names, name_count=finding.name_count)
-    if finding.kind in _KINDS_WITHOUT_WORKING_COMMAND and not finding.missing_programs:
+    if finding.withheld_files:
+        yield Remark(str(say.withheld_files()), finding.withheld_files)
+    if finding.kind is FindingKind.UNCHECKED_COMMANDS and finding.withheld_files:
+        yield Remark(str(say.test_by_hand()))
+    elif finding.kind in _KINDS_WITHOUT_WORKING_COMMAND and not finding.missing_programs:
         yield Remark(str(say.equals_source() if finding.is_about_copy else say.offer_search()))
     if finding.kind is FindingKind.BROKEN_FILES and finding.commit and finding.commit.files:
         yield from _word_broken_files(finding.commit.files, language)

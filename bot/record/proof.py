@@ -112,6 +112,8 @@ class BaseComparison:
     """Whether one of the idle commands cannot see an unmerged library."""
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands fail."""
+    withheld_files: tuple[str, ...] = ()
+    """The local files that the commit and its base were tested without."""
 
 
 class FileFault(StrEnum):

@@ -9,6 +9,7 @@ from bot.basics.vocabulary import Instant, IssueRef, Language, RepoName
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import launch
+from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection
@@ -82,9 +83,20 @@ class RunnerParts:
         tokens = (self.pulls.token(), job.issue_token if job else "")
         return launch.gather_secrets(self.profile, self.environment, tokens)
 
+    def build_publish_rules(self, repository: str, job: RunnerJob | None = None) -> PublishRules:
+        """Return what the check before a push to ``repository`` refuses and allows."""
+        local_files = read_local_files(self.profile, repository, self.environment).given
+        return PublishRules(
+            self.gather_secrets(job),
+            self.profile.allow,
+            approved_workflows=job.approved_workflows if job else "",
+            local_paths=[file.path for file in local_files],
+            local_contents=[file.content.data for file in local_files],
+        )
+
     async def get_workspace(self, job: RunnerJob) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
-        rules = PublishRules(self.gather_secrets(job), self.profile.allow, approved_workflows=job.approved_workflows)
+        rules = self.build_publish_rules(job.repository, job)
         joint_branch = job.joint.branch if job.joint else ""
         workspace = await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
         workspace.is_persons_pull = job.is_persons_pull
@@ -156,6 +168,7 @@ class RunnerParts:
             summary_file=summary_file,
             was_edited=saved.is_outdated(job.text_digest),
             siblings=siblings,
+            local_files=[*self.profile.local_files_for(job.repository)],
             unpublished=[change for change in unpublished if change.may_be_work],
             is_joint=job.joint is not None,
             has_changed_dependency="dependency-changed" in job.needs_repair and not job.tries_pins,

@@ -72,7 +72,11 @@ def redact_file_for_model(text: str) -> str | None:
 def mask_credentials(text: str) -> str:
     """Mask keys of well-known forms, and values that the text itself calls a password or a key."""
     secret_values = list(extract_secrets_from_variables({"": text}))
-    for pattern in _ASSIGNMENT_PATTERNS:
-        for name, value in pattern.findall(text):
-            secret_values += extract_secrets_from_variables({name: value})
+    for name, value in list_assigned_values(text):
+        secret_values += extract_secrets_from_variables({name: value})
     return SecretScanner(filter(_LITERAL_VALUE.fullmatch, secret_values)).mask(text)
+
+
+def list_assigned_values(text: str) -> list[tuple[str, str]]:
+    """List each name to which source code, XML or a Dockerfile gives a literal value, with that value."""
+    return [pair for pattern in _ASSIGNMENT_PATTERNS for pair in pattern.findall(text)]

@@ -313,3 +313,17 @@ def test_verdict_names_a_missing_program_once(language, site, is_about_documents
     verdict = word_verdict(list_commit_findings([only_documents(pushed) if is_about_documents else pushed]), language)
 
     assert " ".join(reason.words for reason in verdict.reasons).count("`hugo`") == 1
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize(("tests", "result"), [("+a +b", "nothing-found"), ("+a -b", "not-checked")])
+def test_verdict_names_withheld_files_and_takes_no_failure_without_them_for_an_old_one(language, tests, result):
+    run = build_run(test=tests)
+    comparison = Judgement(run, compare_runs(run, run), withheld_files=(".env",)).summarize_for_review(run)
+    judged = replace(commit(), proof=replace(commit().proof, comparison=comparison))
+
+    verdict = word_verdict(list_commit_findings([judged]), language)
+
+    assert verdict.result == result
+    assert (".env",) in [remark.names for remark in verdict.reasons[0].details]
+    assert split_checking_commands(["test"], judged) == (["test"] * run.has_passed, [])

@@ -12,8 +12,10 @@ from pathlib import Path
 from bot.basics.errors import Misconfigured
 from bot.config.values import quote_for_error
 from bot.runner.agents import environment
+from bot.runner.agents.local_sources import list_local_secrets
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.unattended import build_unattended_variables
 from bot.system.places import (
     append_current_folder,
@@ -68,13 +70,14 @@ def list_secret_values(
 ) -> list[str]:
     """List the secret values that must not leave this machine.
 
-    They come from ``tokens``, from the runner's environment, and from the variables and command
+    They come from ``tokens``, from the runner's environment, and from the variables, local files and command
     lines of the profile and its reviewer.
     """
     profile_variables = {name: runner_environment[name] for name in profile.variables if name in runner_environment}
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
     secret_values += extract_secrets_from_variables(profile_variables)
     secret_values += extract_secrets_from_variables(profile.environment)
+    secret_values += list_local_secrets(profile, runner_environment)
     for steps in (RepositorySteps(profile.setup, profile.test), *profile.repositories.values()):
         for command in (*(steps.setup or ()), *(steps.test or ())):
             secret_values += extract_secrets_from_variables(dict(command.variables))
@@ -137,6 +140,14 @@ class LaunchJob:
     """The environment variables of a single command."""
     added_options: tuple[tuple[str, str], ...] = ()
     """Variables that hold options, such as ``PYTEST_ADDOPTS``, each with the options that follow its own value."""
+    withheld_files: tuple[str, ...] = ()
+    """The local files that the profile lists for the repository, and that the workspace must do without."""
+    local_files_failure: SetUpFailure | None = None
+    """Why the workspace lacks the local files that it should have. The set-up ends with that."""
+
+    def is_unproven(self, command: ProjectCommand) -> bool:
+        """Return whether ``command`` is not known to work here, so that no work waits if it fails on the base too."""
+        return bool(self.withheld_files) or self.profile.is_unproven(self.repository, command)
 
     @property
     def working_folder(self) -> Path:

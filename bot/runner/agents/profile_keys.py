@@ -1,7 +1,7 @@
 """Parses and checks the value of each key of a profile."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from difflib import get_close_matches
 from typing import Any
@@ -29,7 +29,12 @@ MAX_SLOTS = 50
 _FORBIDDEN_PLACEHOLDERS = ("prompt", "task", "issue", "title", "body")
 """The placeholders that would put an issue's text into a command, and are therefore refused."""
 _REPOSITORY_KEYS = ("setup", "test", "link", "pin", "siblings")
-"""The keys that a profile may set for single repositories."""
+"""The keys that a profile, or the file of accepted commands, may set for single repositories."""
+_UNUSABLE_FILE_NAME = re.compile(
+    r'.*[<>:"|?*\x00-\x1f].*|.*[. ]|\.git|.*~[0-9].*|(?:con|prn|aux|nul|com[0-9]|lpt[0-9])(?:\..*)?',
+    re.IGNORECASE | re.DOTALL,
+)
+"""Matches ``.git``, and the names that Windows refuses or takes for another file."""
 _COMMAND_KEYS = ("run", "folder", "environment")
 """The keys of the long form of a set-up or test command."""
 _SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600}
@@ -48,6 +53,8 @@ class RepositorySteps:
     siblings: tuple[str, ...] | None = None
     link: tuple[Command, ...] | None = None
     pin: tuple[Command, ...] | None = None
+    local_files: Mapping[str, str] | None = None
+    """The file of this machine for each path in a checkout."""
 
 
 @dataclass(frozen=True)
@@ -164,17 +171,48 @@ def _parse_folder(entry: Entry) -> str:
     return folder
 
 
-def parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
-    """Parse the commands and siblings that are given for single repositories or for patterns of names."""
+def parse_repositories(entry: Entry, *, with_local_files: bool = False) -> dict[str, RepositorySteps]:
+    """Parse the settings that are given for single repositories or for patterns of names.
+
+    Only a profile has local files, since the accepted commands come from what repositories have proposed.
+    """
+    parsers = {key: PARSERS_BY_KEY[key] for key in _REPOSITORY_KEYS}
+    if with_local_files:
+        parsers["local_files"] = _parse_local_files
     steps_by_repository = {}
     for name, steps in entry.iter_mapping("acme/web: {test: [npm, test]}"):
         if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in steps_by_repository:
             raise steps.build_key_mistake('name each repository once, with its owner, such as acme/web or "acme/web-*"')
         settings = steps.iter_mapping("{test: [npm, test]}")
         steps_by_repository[name.casefold()] = RepositorySteps(
-            **{key: PARSERS_BY_KEY[validate_key(key, value, _REPOSITORY_KEYS)](value) for key, value in settings}
+            **{key: parsers[validate_key(key, value, (*parsers,))](value) for key, value in settings}
         )
     return steps_by_repository
+
+
+def _parse_local_files(entry: Entry) -> dict[str, str]:
+    """Parse the source of each path in a checkout. An empty list stands for none, as it does for commands."""
+    sources: dict[str, str] = {}
+    for name, source in () if entry.value == [] else entry.iter_mapping("{.env: ~/code/shop/.env}"):
+        path = normalize_folder(name)
+        if not path or name.endswith(("/", "\\")) or any(map(_UNUSABLE_FILE_NAME.fullmatch, path.split("/"))):
+            raise source.build_key_mistake(
+                "write the file's path from the repository's root first, and then its source, "
+                "such as web/.env: ~/code/shop/web/.env"
+            )
+        for other in sources:
+            shorter, longer = sorted((f"{path}/".casefold(), f"{other}/".casefold()), key=len)
+            if longer.startswith(shorter):
+                raise source.build_key_mistake(f"this path collides with {quote_for_error(other)}: remove one")
+        sources[path] = _parse_source(source)
+    return sources
+
+
+def _parse_source(entry: Entry) -> str:
+    source = _parse_argument(entry)
+    if not re.match(r"(?:~|\{profiles\}|[A-Za-z]:|)[/\\]", source):
+        raise entry.build_mistake("write a whole path, or one that begins with ~/ or {profiles}/")
+    return source
 
 
 def _parse_siblings(entry: Entry) -> tuple[str, ...]:
@@ -280,7 +318,7 @@ PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "tests_first": Entry.parse_boolean,
     "earlier_tests": Entry.parse_boolean,
     "siblings": _parse_siblings,
-    "repositories": parse_repositories,
+    "repositories": lambda entry: parse_repositories(entry, with_local_files=True),
     "skills": lambda entry: parse_profile("", {"skills": entry}).skills,
     "limits": _parse_limits,
     "silence": _parse_duration_seconds,

@@ -141,6 +141,12 @@ class AgentLaunchProfile:
         candidates = (steps.pin for steps in self._list_steps(repository))
         return next((pin for pin in candidates if pin is not None), None)
 
+    def local_files_for(self, repository: str) -> Mapping[str, str]:
+        """Return the source of each local file of ``repository``, by its path in a checkout."""
+        inherited = self.predecessor.local_files_for(repository) if self.predecessor else {}
+        candidates = (steps.local_files for steps in self._list_steps(repository))
+        return next((files for files in candidates if files is not None), inherited)
+
     def lacks_tests(self, repository: str) -> bool:
         """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
@@ -447,6 +453,8 @@ def _parse_profile(
     profile = replace(earlier_profiles.get(parent_name, AgentLaunchProfile(name)), name=name, fallback="")
     for key, value in settings.items():
         with _collect_mistake(mistakes):
+            if key == "local_files":
+                raise value.build_key_mistake("say for which repository: repositories: {acme/shop: {local_files: …}}")
             parsed_value = PARSERS_BY_KEY[validate_key(key, value, (*PARSERS_BY_KEY, "extends"))](value)
             if key == "variables":
                 parsed_value = (*profile.variables, *parsed_value)

@@ -113,7 +113,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     could not test.
     """
     for command in job.profile.test_commands_for(job.repository):
-        if job.profile.is_unproven(job.repository, command):
+        if job.is_unproven(command):
             continue
         with suppress(ProgramNotInWorkspace):  # the agent may write it
             command_job = job.prepare_for(command)

@@ -21,6 +21,7 @@ from bot.runner.git.push_errors import ContentRefused, WorkflowsUnapproved
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.local_files.ownership import COPY_TRAILER
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import (
     build_commit_message,
@@ -173,7 +174,8 @@ class WorkJudge:
         unpublished = await workspace.list_unpublished(get_earlier_unpublished(job))
         needs_only_tests = self._needs_only_tests(changes)
         message = build_commit_message(self._parts, job, workspace)
-        commit = "" if needs_only_tests else await workspace.build_commit(changes, message)
+        trailer = COPY_TRAILER if self._parts.profile.makes_copies else ""
+        commit = "" if needs_only_tests else await workspace.build_commit(changes, message, trailer)
         passed = await self._test_commit(workspace, commit or changes.commit, surroundings, is_built=bool(commit))
         if isinstance(passed, AttemptResult):
             return None if await self._mending_chance.take_back(workspace, passed.detail) else passed
@@ -219,7 +221,8 @@ class WorkJudge:
         """Test ``commit``, and also with moved pins if the job asks for that. Return a result if either fails."""
         passed = await self._tester.test_commit(workspace, commit, surroundings, is_built=is_built)
         if self._job.tries_pins and isinstance(passed, PassedWork):
-            return await try_repaired_pins(self._parts, self._job, workspace, commit, surroundings) or passed
+            target = self._tester.build_target(workspace, commit)
+            return await try_repaired_pins(self._parts, self._job, target, surroundings) or passed
         return passed
 
     async def _deliver(

@@ -1,9 +1,7 @@
 """Checks that a repair has mended what failed with moved pins. The workspace's stand-ins hide such a failure."""
 
 from bot.record.clients import AgentAttemptEnding
-from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
-from bot.runner.git.work_folder import name_test_checkout
-from bot.runner.git.workspace import Workspace
+from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
@@ -21,14 +19,12 @@ which ecos moves later: of these, change at most an upper bound."""
 
 
 async def try_repaired_pins(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, commit: str, surroundings: Surroundings
+    parts: RunnerParts, job: RunnerJob, target: CheckoutTarget, surroundings: Surroundings
 ) -> AttemptResult | None:
-    """Try the moves on ``commit``, which has passed with stand-ins. Return a result if that fails. Raises Outage."""
+    """Try the moves on ``target``, which has passed with stand-ins. Return a result if that fails. Raises Outage."""
     if not surroundings.stand_ins:
         return None
     files = parts.folder.get_issue_files(job.item)
-    base = BaseCommit(job.repository, workspace.remote, workspace.base, workspace.base_commit, workspace.issues)
-    target = CheckoutTarget(name_test_checkout(job.number), workspace.branch, commit, base)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
     try:
         await PinRehearsalRun(judge).try_all_moves()

@@ -12,6 +12,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.installed_programs import is_installed_in
 from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
@@ -76,19 +77,24 @@ class WorkTester:
             self._parts, self._job.repository, workspace.remote, workspace.commit_to_set_up, siblings
         )
         await workspace.place_siblings(siblings, [row.sibling for row in surroundings.stand_ins])
+        await self._blame.choose_local_files(workspace, siblings)
         return surroundings
 
     def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
-        return surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
+        job = surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
+        return replace(job, withheld_files=self._blame.get_base(workspace).local_files.withheld)
 
     async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
-        """Run the set-up and link the stand-ins if that is due. Return a result only if that fails."""
+        """Place the local files, and run the set-up and the links if that is due. Return a result if that fails."""
         job = self.build_launch_job(workspace, surroundings)
         await workspace.write_dependency_files(surroundings.served_copies, job.link.files)
-        if not (workspace.needs_setup and job.setup_commands):
-            return None
-        self._claim.activity = "setting up"
-        failure = await self._run_set_up(workspace, surroundings, job)
+        failure = None
+        if unplaced := await workspace.place_local_files(self._blame.get_base(workspace).local_files):
+            failure = describe_unplaced_file(unplaced)
+            add_to_log(job.log, f"--- {failure.output}")
+        elif workspace.needs_setup and job.setup_commands:
+            self._claim.activity = "setting up"
+            failure = await self._run_set_up(workspace, surroundings, job)
         if failure is None:
             return None
         return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
@@ -154,7 +160,7 @@ class WorkTester:
         repository = self._job.repository
         if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
             return PassedWork(surroundings)
-        target = self._build_target(workspace, commit)
+        target = self.build_target(workspace, commit)
         if not profile.tests_first:
             await try_proposals_on_base(self._commit_tester, target.base)
         judgement = await CommitJudge(
@@ -194,9 +200,9 @@ class WorkTester:
 
     async def check_files(self, workspace: Workspace, commit: str) -> FileCheck:
         """Hold the files that ``commit`` changes against their earlier versions."""
-        return await check_work_files(self._parts, self._job, self._build_target(workspace, commit))
+        return await check_work_files(self._parts, self._job, self.build_target(workspace, commit))
 
-    def _build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
+    def build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
         base = self._blame.get_base(workspace)
         return CheckoutTarget(name_test_checkout(self._job.number), workspace.branch, commit, base)
 
@@ -205,7 +211,7 @@ class WorkTester:
         tip = workspace.head_commit
         if tip in ("", workspace.base_commit) or workspace.merges_base or workspace.issue_to_revert:
             return None
-        return self._build_target(workspace, tip)
+        return self.build_target(workspace, tip)
 
     async def _prepare_branch_tip(self, workspace: Workspace, surroundings: Surroundings) -> Baseline | None:
         """Return the branch's tip as a baseline, so that what earlier commits have mended stays mended."""
@@ -248,7 +254,8 @@ class WorkTester:
             run = await self._commit_tester.run_in_workspace(extra_runs.target, job)
         if not run.has_passed:
             return None
-        return await self._describe_pass(Judgement(run), replace(extra_runs, workspace_job=job))
+        judgement = Judgement(run, withheld_files=job.withheld_files)
+        return await self._describe_pass(judgement, replace(extra_runs, workspace_job=job))
 
     async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:
         """Return the result of acceptable work, together with what the earlier tests say."""

@@ -15,6 +15,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.github.remote import RemoteRepository
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.comparison import makes_work_wait
@@ -91,7 +92,7 @@ class BaseBranchWatcher:
             self._parts.report(RunnerEvent(event="notice", detail=self._parts.gather_secrets().mask(detail)))
 
     async def _retry_base_if_due(self, repository: runs.WaitingRepository) -> bool:
-        """Test the repository's base if that is due, or if its commit, the profile or a program is new.
+        """Test the repository's base if that is due, or if its commit, the profile, a local file or a program is new.
 
         Return whether its wait has ended.
         """
@@ -112,6 +113,7 @@ class BaseBranchWatcher:
         # The default branch may have another name by now.
         remote = await self._fetch_remote(name) if is_due else watched.base.remote
         base = await self._fetch_newest_base(replace(watched.base, remote=remote))
+        base = await supply_local_files(self._parts, base)
         programs = await asyncio.to_thread(digest_installed_programs, self._parts.environment, profile)
         watched.programs = watched.programs or programs
         if base == watched.base and programs == watched.programs and not is_due:

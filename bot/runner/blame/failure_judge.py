@@ -6,6 +6,7 @@ uses up an attempt of the issue.
 """
 
 import time
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
@@ -19,7 +20,10 @@ from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
 from bot.runner.blame.probe import prepare_probe, run_probe
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.local_files import LocalFiles
 from bot.runner.git.workspace import Workspace
+from bot.runner.libraries.siblings import Sibling
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import prepare_base
@@ -44,6 +48,7 @@ class FailureJudge:
         self._failures = AgentFailures(file, parts.workspaces.git)
         self._known_outage = self._failures.find_outage()
         self._probe_progress = probe_progress
+        self._local_files = LocalFiles()
 
     async def judge_agent(
         self, job: launch.LaunchJob, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
@@ -108,9 +113,21 @@ class FailureJudge:
             AgentAttemptEnding.BASE_FAILED, detail, base=base, failed_command=command if first.missing_program else None
         )
 
+    async def choose_local_files(self, workspace: Workspace, siblings: Sequence[Sibling]) -> None:
+        """Decide which local files the work and its base get from now on. Raises Outage and OSError."""
+        is_copy = self._parts.profile.makes_copies
+        base = self.get_base(workspace)
+        base = await supply_local_files(self._parts, base, workspace.head_commit, siblings, is_copy=is_copy)
+        self._local_files = base.local_files
+
     def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
-            self._job.repository, workspace.remote, workspace.base, workspace.base_commit, workspace.issues
+            self._job.repository,
+            workspace.remote,
+            workspace.base,
+            workspace.base_commit,
+            workspace.issues,
+            local_files=self._local_files,
         )
 
 

@@ -11,7 +11,8 @@ from bot.runner.git.program import Git, GitFailed
 from bot.system.files import write_script
 
 SIGNING_TIMEOUT_SECONDS = 30
-_DEFAULT_IDENTITY = {"user.name": "ecos", "user.email": "ecos@localhost"}
+DEFAULT_ADDRESS = "ecos@localhost"
+_DEFAULT_IDENTITY = {"user.name": "ecos", "user.email": DEFAULT_ADDRESS}
 """The author's name and address if the user's git configuration has none."""
 _USER_SETTINGS_PATTERN = (
     r"^(user\.(name|email)|core\.(excludesfile|autocrlf)|commit\.gpgsign|gpg\.(openpgp\.)?program)$"
@@ -48,6 +49,10 @@ class UserCommitMaker:
         copied_settings = {key: settings[key] for key in (*_DEFAULT_IDENTITY, "core.excludesfile") if key in settings}
         converts_line_ends = settings.get("core.autocrlf", "").lower() not in _FALSE_VALUES
         return copied_settings | {"core.autocrlf": "input" if converts_line_ends else "false"}
+
+    async def read_address(self) -> str:
+        """Read the email address that the user's commits get."""
+        return (await self._read_user_settings())["user.email"]
 
     async def _read_user_settings(self) -> dict[str, str]:
         if self._settings is None:

@@ -14,7 +14,7 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import SERVED_ADDRESS_PATTERN
 from bot.runner.git.sibling_paths import find_named_siblings, is_dependency_file
 from bot.text.credential_files import is_credential_file_name, is_example_file_name, starts_with_private_key_header
-from bot.text.secrets import SecretScanner
+from bot.text.secrets import MIN_SECRET_LENGTH, SecretScanner
 
 MEBIBYTE = 2**20
 MAX_FILE_BYTES = 50 * MEBIBYTE
@@ -33,6 +33,7 @@ class PathProblem(Enum):
 
     SECRET = "holds a secret: take it out, and read it from the environment"
     PRIVATE_FILE = "is a file for credentials: delete it"
+    LOCAL_FILE = "is a local file of this machine, or a copy of one: delete it"
     TOO_LARGE = f"is larger than {MAX_FILE_BYTES // MEBIBYTE} MiB: delete it"
     MARKERS = "has conflict markers: resolve the conflict"
     CONFLICT = "has an unresolved conflict: edit it, or keep it as it is with `git add`"
@@ -62,6 +63,21 @@ class PublishRules:
     """Whether the task or the summary speaks of executable bits."""
     approved_workflows: str = ""
     """The digest of the only change of workflows and local actions that may be published."""
+    local_paths: Sequence[str] = ()
+    """Where local files are put. No new file there is published, whatever is ``allowed``."""
+    local_contents: Sequence[bytes] = field(default=(), repr=False)
+    """The contents of the local files. They are not published under another name either."""
+
+    def is_local(self, path: str) -> bool:
+        return any(path.casefold() == local.casefold() for local in self.local_paths)
+
+    def is_copy_of_local_file(self, content: bytes) -> bool:
+        """Return whether ``content`` is that of a local file. A file as short as ``{}`` has nothing of its own."""
+        # Git may have converted the line ends.
+        originals = (local.replace(b"\r", b"").strip() for local in self.local_contents)
+        return any(
+            len(local) >= MIN_SECRET_LENGTH and local == content.replace(b"\r", b"").strip() for local in originals
+        )
 
     def may_be_litter(self, path: str) -> bool:
         return not (path in self.named_files or self.is_allowed(path))
@@ -160,6 +176,8 @@ def _check_name_and_size(
         return PathProblem.TOO_LARGE
     if not all(change.is_new for change in versions):
         return None
+    if rules.is_local(path):
+        return PathProblem.LOCAL_FILE
     if rules.secrets.find(path):
         return PathProblem.SECRET
     is_private = is_credential_file_name(path) and not _is_example_or_allowed(path, rules)
@@ -184,6 +202,8 @@ def _check_contents(
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
         if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
             problems[path] = PathProblem.SECRET
+        elif rules.is_copy_of_local_file(contents[versions[0].new_id]):
+            problems[path] = PathProblem.LOCAL_FILE
         elif (
             starts_with_private_key_header(text) and not any(earlier_texts) and not _is_example_or_allowed(path, rules)
         ):

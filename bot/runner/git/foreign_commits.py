@@ -19,12 +19,12 @@ async def has_foreign_commit(
     excluded = (f"^{commit}" for commit in (base.commit, *excused_heads))
     history = await git("rev-list", "--parents", "--ignore-missing", head, *excluded, "--")
     for commit, *parents in map(str.split, history.splitlines()):
-        if commit not in own_commits and not await _is_clean_merge_of_base(workspaces, base, commit, parents):
+        if commit not in own_commits and not await is_clean_merge_of_base(workspaces, base, commit, parents):
             return True
     return False
 
 
-async def _is_clean_merge_of_base(
+async def is_clean_merge_of_base(
     workspaces: WorkspaceStore, base: BaseCommit, commit: str, parents: Sequence[str]
 ) -> bool:
     clone = workspaces.get_clone(base.remote)

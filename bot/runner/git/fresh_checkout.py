@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone
+from bot.runner.git.local_files import LocalFiles
 from bot.runner.git.program import Git
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import Copy, WorkFolder, name_working_tree
@@ -34,6 +35,8 @@ class BaseCommit:
 
     Only the set-up is tried then, since the base need not pass its tests with their code.
     """
+    local_files: LocalFiles = LocalFiles()
+    """What the test checkouts of the work and of this base get alike. Only ``supply_local_files`` gives any."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -65,6 +65,10 @@ class WorkspaceRecord:
     """Whether the set-up commands have run, and need not run again."""
     installed: tuple[str, ...] = ()
     """The ignored files and folders that the set-up command made."""
+    local_files: dict[str, str] = field(default_factory=dict)
+    """The digest that each local file had when the set-up ended, by its path."""
+    local_files_digest: str = ""
+    """The digest of the ``LocalFiles`` that these were written from."""
     siblings: tuple[str, ...] = ()
     """The commits of the sibling repositories that are copied beside the workspace."""
     stand_ins: tuple[str, ...] = ()

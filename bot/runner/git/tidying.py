@@ -19,13 +19,15 @@ _LINE_END_SETTINGS = (".gitattributes", ".editorconfig")
 async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -> str:
     """Return a commit like ``commit``, but without the changes that are not part of the work.
 
-    Those are litter, nested repositories, submodules at a stand-in's commit, what the agent has rewritten for
-    itself, and changes of only the line ends that nobody has spoken of. ``record`` learns what was undone.
+    Those are litter, local files, nested repositories, submodules at a stand-in's commit, what the agent has
+    rewritten for itself, and changes of only the line ends that nobody has spoken of. ``record`` learns what was
+    undone.
     """
     start = record.start
     diff = await read_diff(tree.git, start, commit)
     changes = [change for path, change in diff.items() if tree.rules.may_be_litter(path)]
     litter = find_litter(change.path for change in changes if change.is_new)
+    litter |= {path: path for path, change in diff.items() if change.is_new and tree.rules.is_local(path)}
     nested = await _find_nested_repositories(tree, diff)
     linked = [
         path for path, change in diff.items() if change.old_mode == SUBMODULE_MODE and change.new_id in record.stand_ins

@@ -306,6 +306,7 @@ class WorkingTree:
         # Tracked names first: a file may have become a folder.
         is_new = {line[2:]: line[0] == "?" for line in reversed(split_nul_separated(output))}
         litter = find_litter(path for path in is_new if is_new[path] and self.rules.may_be_litter(path))
+        litter |= {path: path for path in is_new if is_new[path] and self.rules.is_local(path)}
         self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():

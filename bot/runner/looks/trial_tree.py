@@ -8,7 +8,7 @@ from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.looks import Sighting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.branches import build_branch_name
-from bot.runner.git.check import PublishRules, check_changes, describe_path_problems
+from bot.runner.git.check import check_changes, describe_path_problems
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import COMPARABLE_DIFF_OPTIONS, read_diff
 from bot.runner.git.intent import WorkIntent
@@ -41,7 +41,7 @@ class TrialTree:
         self.clone = clone
         self._ref = IssueRef(RepoName(*clone.target.name.split("/")), NO_ISSUE)
         self._branch = build_branch_name(NO_ISSUE, "")
-        self._rules = PublishRules(parts.gather_secrets(), parts.profile.allow)
+        self._rules = parts.build_publish_rules(clone.target.name)
         self._author = UserCommitMaker(clone.bare.unbound_git, clone.bare.path, clone.remote.clone_url)
         self.path = clone.bare.folder / "w" / name_working_tree(self._ref.repo.name)
 

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import PinKind
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
-from bot.runner.git.check import PublishRules, check_changes, describe_path_problems
+from bot.runner.git.check import check_changes, describe_path_problems
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git
@@ -178,7 +178,7 @@ class PinMover:
         elif await find_guarded_changes(self._git, result.commit, diff):
             problem = "it has changed a workflow or a local action"
         elif all(goal.is_published for goal in result.moved):  # Only a rehearsal has others, with local addresses.
-            rules = PublishRules(parts.gather_secrets(), parts.profile.allow)
+            rules = parts.build_publish_rules(self.head.base.repository)
             problems = await check_changes(self._git, {self.head.commit: diff}, {}, rules)
             problem = describe_path_problems(problems, rules.secrets)
         return problem and f"The result of the pin command is not published: {problem}"

@@ -138,6 +138,14 @@ _ISSUE_EDITED_SECTION = """\
 
 That happened after the last agent had begun. Make its work fit what is asked for above.
 """
+_LOCAL_FILES_SECTION = """\
+## Local files
+
+ecos puts these files of this machine into the workspace and into the tests' checkout: {paths}.
+They are never published, and the tests get none of your changes to them. Do not copy or quote their values. If the work
+needs another setting there, say so in your summary. If they are missing, ecos has withheld them, since the work builds
+on another person's commits: do not look for them or make them up.
+"""
 _DEPENDENCY_CHANGED_SECTION = """\
 ## A dependency has changed
 
@@ -219,6 +227,7 @@ class AttemptSituation:
     was_edited: bool = False
     """Whether the issue has changed, or has got a remark, since the work in the workspace was begun."""
     siblings: Sequence[SiblingNote] = ()
+    local_files: Sequence[str] = ()
     unpublished: Sequence[UnpublishedChange] = ()
     is_joint: bool = False
     """Whether the work joins the pull request of a plan."""
@@ -332,6 +341,8 @@ def _list_answers(entries: Sequence[QuestionEntry], *, with_questions: bool) -> 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.siblings:
         yield render_siblings_section(situation.siblings)
+    if situation.local_files:
+        yield _LOCAL_FILES_SECTION.format(paths=", ".join(f"`{path}`" for path in situation.local_files))
     if situation.unpublished:
         yield render_unpublished_section(situation.unpublished)
     if situation.has_changed_dependency:

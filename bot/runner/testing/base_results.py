@@ -11,10 +11,12 @@ from bot.basics.vocabulary import RepoName
 from bot.runner.agents.command_lines import format_whole_command
 from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.comparison import makes_work_wait
@@ -42,15 +44,19 @@ async def fetch_default_branch(parts: RunnerParts, repository: str) -> BaseCommi
 def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
     """Return whether anything would run on the default branch of ``repository``."""
     has_tests = bool(profile.test_commands_for(repository)) and not profile.tests_first
-    return has_tests or bool(profile.setup_commands_for(repository))
+    return has_tests or bool(profile.setup_commands_for(repository) or profile.local_files_for(repository))
 
 
 async def digest_conditions(parts: RunnerParts, repository: str, commit: str) -> str:
-    """Return a digest of ``commit``, the profile and the installed programs, without other repositories' commands."""
+    """Return a digest of ``commit``, the profile with its local files, and the installed programs.
+
+    The commands of other repositories are left out.
+    """
     profile = parts.profile
     accepted = profile.accepted.get(repository.casefold())
     programs = await asyncio.to_thread(digest_installed_programs, parts.environment, profile)
-    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), programs
+    local_files = await asyncio.to_thread(read_local_files, profile, repository, parts.environment)
+    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), programs, local_files.digest
     return sha256(ascii(conditions).encode()).hexdigest()
 
 
@@ -67,6 +73,7 @@ async def run_base_test(
     test = BaseTest(profile.name, base.repository, base.branch, log=str(log))
     secrets = parts.gather_secrets()
     try:
+        base = await supply_local_files(parts, base)
         quiet_parts = replace(parts, report=lambda _: None)
         baseline = await prepare_base(
             quiet_parts, base, log, with_tests=not profile.tests_first, is_asked=reuses == "none"
@@ -142,7 +149,7 @@ def _describe_set_up(
         output=_format_output(failure.output, failure.detail, secrets),
         missing_program=failure.missing_program,
     )
-    if failure.command not in commands:  # A link has added or changed it.
+    if failure.command not in commands:  # A link has added or changed it, or it is about a local file.
         return [*results, failed]
     position = commands.index(failure.command)
     passed = (replace(result, outcome=CommandOutcome.PASSES) for result in results[:position])

@@ -9,6 +9,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS, SettledFailures
@@ -93,6 +94,8 @@ async def prepare_base(
     if siblings is None:
         fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
         siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
+    if base.with_stand_ins and base.local_files.given:  # The siblings' branches may have other commits by now.
+        base = await supply_local_files(parts, base, siblings=siblings)
     surroundings = await gather_surroundings(
         parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins
     )

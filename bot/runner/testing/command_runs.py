@@ -27,7 +27,7 @@ from bot.toolchains.suites.error_lines import list_error_lines
 
 async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     """Run one test command. Raises CannotStart and OSError."""
-    is_unproven = job.profile.is_unproven(job.repository, command)
+    is_unproven = job.is_unproven(command)
     run = CommandRun(command, job.format_for_people(command), has_passed=False, is_unproven=is_unproven)
     try:
         ended = await run_test_command(job, command)

@@ -6,10 +6,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch
+from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
+from bot.runner.git.local_files import write_local_files
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
@@ -19,7 +21,7 @@ from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.run_lock import take_run_lock
 from bot.runner.testing.second_try import combine_tries, select_commands_to_repeat
 from bot.runner.testing.set_up import run_set_up
-from bot.runner.testing.wording import explain_settled_failure
+from bot.runner.testing.wording import explain_settled_failure, explain_withheld_files
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.table import build_cacheless_variables
 
@@ -111,6 +113,9 @@ class CommitTester:
         async with check_out_fresh(parts.workspaces, target, surroundings.list_copies()) as checkout:
             if surroundings.move_tree not in (None, checkout.folder.tree):
                 raise OSError(f"the checkout {surroundings.move_tree} cannot be used again, as the trial of pins needs")
+            local_files = target.base.local_files
+            if local_files.withheld:
+                add_to_log(self.log, explain_withheld_files(local_files.withheld))
             job = launch.LaunchJob(
                 parts.profile,
                 target.base.repository,
@@ -121,7 +126,12 @@ class CommitTester:
                 environment=parts.environment,
                 tokens=(parts.pulls.token(),),
                 siblings=checkout.folder.list_copies(),
+                withheld_files=local_files.withheld,
             )
+            if unplaced := await write_local_files(checkout.tree, checkout.folder.tree, local_files.given):
+                failure = describe_unplaced_file(unplaced)
+                add_to_log(self.log, f"--- {failure.output}")
+                job = replace(job, local_files_failure=failure)
             job = surroundings.add_to_job(job)
             if not self.with_caches:
                 job = _leave_out_caches(job)

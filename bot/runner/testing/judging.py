@@ -32,6 +32,8 @@ class Judgement:
     comparison: Comparison = Comparison()
     """It is empty if all has passed, or if the set-up has failed."""
     base_run: SuiteRun | None = None
+    withheld_files: tuple[str, ...] = ()
+    """The local files that both runs had to do without."""
     needs_no_tests: bool = False
     """Whether only documents differ from the base, and only proposals that have never worked checked nothing."""
 
@@ -47,7 +49,10 @@ class Judgement:
     @property
     def unchecked_commands(self) -> tuple[str, ...]:
         """The commands that have checked nothing, as the bot is told of them."""
-        return tuple(run.label[:MAX_COMMAND_CHARS] for run in self.comparison.unchecked[:MAX_UNCHECKED_COMMANDS])
+        labels = [run.label for run in self.comparison.unchecked]
+        if self.withheld_files:  # What fails on the base without them may well pass with them.
+            labels = [f"{run.label} (without {', '.join(self.withheld_files)})" for run in self.run.failed_commands]
+        return tuple(label[:MAX_COMMAND_CHARS] for label in labels[:MAX_UNCHECKED_COMMANDS])
 
     @property
     def merge_gaps(self) -> tuple[str, ...]:
@@ -85,6 +90,7 @@ class Judgement:
             has_only_unproven_gaps=self.has_only_unproven_gaps,
             missing_programs=self.run.missing_programs[:MAX_PROOF_ROWS],
             lacks_library=any(run.misses_stand_ins for run in self.comparison.idle),
+            withheld_files=self.withheld_files[:MAX_PROOF_ROWS],
         )
         return None if summary == BaseComparison() else summary
 
@@ -120,6 +126,9 @@ class CommitJudge:
 
     async def judge(self) -> Judgement:
         """Test the commit. Raises Outage, OSError and CannotStart."""
+        return replace(await self._judge(), withheld_files=self.target.base.local_files.withheld)
+
+    async def _judge(self) -> Judgement:
         memory = self.tester.open_memory(self.target)
         began = time.time()
         try_again = partial(self.tester.try_again, self.target, self.surroundings)

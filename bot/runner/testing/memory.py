@@ -112,8 +112,8 @@ class ResultFile:
 class ResultMemory:
     """The results of the same ``commands`` on ``target``, and on the last base of its repository that was tested.
 
-    A result holds for the same files, base, siblings, environment, wrapper and installed programs. Its methods raise
-    Outage.
+    A result holds for the same files, base, siblings, environment, local files, wrapper and installed programs. Its
+    methods raise Outage.
     """
 
     parts: RunnerParts
@@ -193,6 +193,8 @@ class ResultMemory:
         known = await asyncio.to_thread(file.read)
         if known is None or known.start.programs != (await self.note_start()).programs:
             return None
+        if self.target.base.local_files.withheld:  # All commands count as unproven then.
+            return known
         proposals = (row for row in known.run.failed_commands if row.is_unproven and not row.checks_something)
         repository = self.target.base.repository
         return known if all(self.parts.profile.is_unproven(repository, row.command) for row in proposals) else None
@@ -204,7 +206,8 @@ class ResultMemory:
     def _list_conditions(self) -> tuple[object, ...]:
         profile = self.parts.profile
         variables = [(name, self.parts.environment.get(name)) for name in profile.variables]
-        return self.commands, profile.name, variables, profile.environment, profile.wrapper, profile.bubblewrap
+        machine = variables, profile.environment, profile.wrapper, profile.bubblewrap
+        return self.commands, profile.name, *machine, self.target.base.local_files.digest
 
     def _locate_last_base(self) -> ResultFile:
         return ResultFile.locate(self._clone.folder, self._list_conditions())

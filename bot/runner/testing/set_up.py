@@ -31,13 +31,15 @@ class SetUpRun:
 
 async def run_set_up(job: LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()) -> SetUpRun:
     """Run the set-up commands until a proven one fails. One whose folder is missing has nothing to set up."""
+    if job.local_files_failure:
+        return SetUpRun(job.local_files_failure)
     unproven_failures: list[SetUpFailure] = []
     working: list[ProjectCommand] = []
     for command in job.setup_commands:
         if command in skipped or not (job.workspace / command.folder).is_dir():
             continue
         accepted = _find_accepted_command(command, job)
-        if not job.profile.is_unproven(job.repository, accepted):
+        if not job.is_unproven(accepted):
             if failure := await run_set_up_command(job, surroundings, command):
                 return SetUpRun(failure, tuple(unproven_failures), working_proposals=tuple(working))
         elif failure := await _try_unproven_command(job, surroundings, command):

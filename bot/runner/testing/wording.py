@@ -43,6 +43,11 @@ def explain_settled_failure(run: CommandRun) -> str:
     return f"--- `{run.label}` is not run for documents, since it fails on the base and has never worked"
 
 
+def explain_withheld_files(paths: Sequence[str]) -> str:
+    """Return the line for the log that says why a run lacks its local files."""
+    return f"--- without {', '.join(paths)}: local files are withheld from another person's commits, and from copies"
+
+
 def describe_new_failures(failures: Sequence[NewFailure]) -> str:
     """Return what the next agent reads: first the names of all that newly fails, then the end of each output."""
     lines = [line for failure in failures for line in _name_new_failure(failure)]

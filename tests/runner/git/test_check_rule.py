@@ -22,7 +22,13 @@ UNKNOWN_TOKEN = "ghp_" + "k3Zq8Lm2Vx7Rb4Nc9Td1" + "Hs6Wf5Jy0Pg8Ua2E"
 KEY_HEADING = "-----BEGIN OPENSSH PRIVATE " + "KEY-----\n"
 MARKERS = f"{'<' * 7} Updated upstream\none\n{'=' * 7}\ntwo\n{'>' * 7} Stashed changes\n"
 ADDRESS = "file:///tree/.git/ecos-served/7"
-RULES = PublishRules(SecretScanner([KEY]), allowed=("data", "*.fixture"), siblings=(Path("/srv/core"),))
+RULES = PublishRules(
+    SecretScanner([KEY]),
+    allowed=("data", "*.fixture"),
+    siblings=(Path("/srv/core"),),
+    local_paths=("data/dev.ini",),
+    local_contents=(b"region=north\r\n", b"{}"),
+)
 
 
 async def find_problems(files, *parents):
@@ -58,6 +64,10 @@ async def find_problems(files, *parents):
     ("path", "before", "after", "problem"),
     [
         ("a.py", "one", "two", None),
+        ("data/Dev.ini", None, "anything", "LOCAL_FILE"),
+        ("data/dev.ini", "tracked", "changed", None),
+        ("data/copy.ini", None, "region=north\n", "LOCAL_FILE"),
+        ("empty.json", None, "{}", None),
         ("a.py", KEY, None, None),
         ("a.py", None, KEY, "SECRET"),
         ("a.py", "one", UNKNOWN_TOKEN, "SECRET"),

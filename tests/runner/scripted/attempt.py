@@ -49,7 +49,7 @@ class ScriptedWorkspace(Workspace):
     The check refuses the work `secret`, and GitHub refuses `unwanted`.
     """
 
-    place_siblings = write_dependency_files = returning(None)
+    place_siblings = place_local_files = write_dependency_files = returning(None)
     begin_set_up = finish_set_up = undo_set_up = returning(None)
     rebase_onto_newest_tip = returning(value=False)
     take_return_of_shelved_work = returning(value=False)
@@ -94,7 +94,7 @@ class ScriptedWorkspace(Workspace):
     async def return_to(self, earlier):
         self.record.commit = earlier.commit
 
-    async def build_commit(self, changes, message):
+    async def build_commit(self, changes, message, trailer):
         return f"built {changes.commit}" if changes.edited or self.merges_base else ""
 
     async def publish(self, changes, commit):

@@ -3,7 +3,7 @@
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.lab.sandbox.changes.change import Happening
-from bot.lab.sandbox.model.history import IssueEvent
+from bot.lab.sandbox.model.history import BranchMove, IssueEvent
 from bot.lab.sandbox.model.records import Stamp
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.json import Json
@@ -22,6 +22,9 @@ def remember(store: Store, happening: Happening, now: Instant) -> Store:
         text = payload.get("comment") or payload.get("review") or item or {}
         node = text["node_id"].replace("PR_", "I_")
         history = replace(history, edits=history.edits.set(node, made))
+    if happening.event == "push":
+        move = BranchMove(payload["ref"], payload["before"], payload["after"], payload["forced"], made)
+        history = replace(history, moves=history.moves.set(repo, (*history.moves.get(repo, ()), move)))
     if (event := _event(happening, item, made, history.last_event + 1)) is not None:
         events = history.events.set(repo, (*history.events.get(repo, ()), event))
         history = replace(history, events=events, last_event=event.id)

@@ -1,16 +1,20 @@
 """The commits of the default branch, and comparisons of two commits."""
 
+from immutables import Map
+
 from bot.lab.sandbox.call import Call, Outcome
 from bot.lab.sandbox.model.commits import ancestry, found, parting, sha_of, sort_oldest_first
+from bot.lab.sandbox.model.history import BranchMove
 from bot.lab.sandbox.model.records import Commit
 from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.model.tree import compute_tree_id
 from bot.lab.sandbox.paging import paged
-from bot.lab.sandbox.shapes.commit import rest_commit
+from bot.lab.sandbox.shapes.commit import NO_COMMIT, rest_commit
 from bot.lab.sandbox.shapes.diff import list_changed_files
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso
+from bot.lab.sandbox.shapes.user import node_id, simple_user
 
 MOST_COMMITS, MOST_FILES = 250, 300
 """Of a comparison."""
@@ -26,6 +30,30 @@ def list_commits(call: Call) -> Outcome:
         commits.append(commit)
         commit = call.listed.commits.get(commit.parent or "")
     return paged(call, commits, lambda commit: _describe_commit(call, commit))
+
+
+def list_activity(call: Call) -> Outcome:
+    """List the moves of all branches, or of ``ref``, the newest first."""
+    wanted = call.query.get("ref", "").removeprefix("refs/heads/")
+    moves = enumerate(call.store.history.moves.get(call.repo.id, ()), start=1)
+    listed = [(number, move) for number, move in moves if wanted in ("", move.ref.removeprefix("refs/heads/"))]
+    return paged(call, listed[::-1], lambda row: _describe_move(call, *row))
+
+
+def _describe_move(call: Call, number: int, move: BranchMove) -> Json:
+    kind = "force_push" if move.is_forced else "push"
+    if NO_COMMIT in (move.before, move.after):
+        kind = "branch_creation" if move.before == NO_COMMIT else "branch_deletion"
+    return {
+        "id": number,
+        "node_id": node_id("PSH", number),
+        "before": move.before,
+        "after": move.after,
+        "ref": move.ref,
+        "timestamp": iso(move.made.at),
+        "activity_type": kind,
+        "actor": simple_user(call.store, call.store.users[move.made.by]),
+    }
 
 
 def show_git_commit(call: Call) -> Outcome:
@@ -84,6 +112,8 @@ def _describe_commit(call: Call, commit: Commit) -> Json:
     person = {"name": login, "email": email, "date": iso(commit.author.at)}
     api, page = api_url(call.store, call.repo), web_url(call.store, call.repo)
     tree = sha_of(f"tree/{commit.sha}")
+    # A commit that came by `git push` has an address which no account of the sandbox has.
+    account = simple_user(call.store, call.store.users[commit.author.by]) if isinstance(commit.source, Map) else None
     return {
         "sha": commit.sha,
         "node_id": f"C_{commit.sha}",
@@ -98,8 +128,8 @@ def _describe_commit(call: Call, commit: Commit) -> Json:
             "comment_count": 0,
             "tree": {"sha": tree, "url": f"{api}/git/trees/{tree}"},
         },
-        "author": None,
-        "committer": None,
+        "author": account,
+        "committer": account,
         "parents": [
             {"sha": parent, "url": f"{api}/commits/{parent}"} for parent in filter(None, (commit.parent, commit.merges))
         ],

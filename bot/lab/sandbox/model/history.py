@@ -1,4 +1,4 @@
-"""What GitHub remembers of past changes: issue events, the last edit of each text, and the last push."""
+"""What GitHub remembers of past changes: issue events, the last edit of each text, and the pushes."""
 
 from immutables import Map
 
@@ -22,10 +22,22 @@ class IssueEvent:
 
 
 @dataclass(frozen=True, slots=True)
+class BranchMove:
+    """A push that has moved, made or deleted the branch with the whole name ``ref``."""
+
+    ref: str
+    before: str
+    after: str
+    is_forced: bool
+    made: Stamp
+
+
+@dataclass(frozen=True, slots=True)
 class History:
-    """``events``: oldest first. ``edits``: by node id."""
+    """``events`` and ``moves``: oldest first. ``edits``: by node id."""
 
     events: Map[RepoId, tuple[IssueEvent, ...]] = Map()
     edits: Map[str, Stamp] = Map()
     pushed: Map[RepoId, Instant] = Map()
     last_event: int = 0
+    moves: Map[RepoId, tuple[BranchMove, ...]] = Map()

@@ -203,6 +203,8 @@ class WorkspaceBase:
             self._work_folder.create()
         intent = self._record.intent
         rules = replace(self._rules, named_files=intent.named_files, changes_modes=intent.changes_modes)
+        # The profile may no longer list a file that is still here.
+        rules = replace(rules, local_paths=(*rules.local_paths, *self._record.local_files))
         tree = WorkingTree(self.path, self._record.branch, git, rules)
         settings = await self._author.read_workspace_settings()
         tree.sanitize_git_folder(self._clone.path, self._record.remote.clone_url, settings)
@@ -234,7 +236,8 @@ class WorkspaceBase:
             tree.moved_submodules = {path for path, _ in heads.items() - record.submodule_heads.items()}
         commit = await tree.commit_files(record.commit, record.start)
         if tree.has_agent_committed and not record.intent.subject:
-            record.intent = replace(record.intent, subject=await tree.find_own_subject(record.commit, commit))
+            subject = await tree.find_own_subject(record.commit, commit)
+            record.intent = replace(record.intent, subject=self._rules.secrets.mask(subject))
         if record.unpublished.undone:
             record.unpublished.forget_undone(await read_diff(tree.git, record.commit, commit))
         if record.start:

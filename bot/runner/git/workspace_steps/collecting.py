@@ -10,6 +10,7 @@ from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, check_changes
 from bot.runner.git.diff import read_diff
 from bot.runner.git.intent import WorkIntent
+from bot.runner.git.local_files import list_edited_files
 from bot.runner.git.program import Git
 from bot.runner.git.unpublished.ignored import find_changed_products, judge_ignored_files
 from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
@@ -108,6 +109,8 @@ class CollectingSteps(WorkspaceBase):
             if ledger.set_up_ended_ns:
                 products = ignored.intersection(record.installed)
                 on_disk |= await asyncio.to_thread(find_changed_products, self.path, products, ledger.set_up_ended_ns)
+            on_disk = {path: reason for path, reason in on_disk.items() if path not in record.local_files}
+            on_disk |= dict.fromkeys(list_edited_files(self.path, record.local_files), UnpublishedReason.IGNORED)
             on_disk = make_printable(on_disk)
             ledger.seen_on_disk.update(on_disk)
             self._save_record(busy=record.busy)

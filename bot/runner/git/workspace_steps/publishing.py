@@ -171,7 +171,7 @@ class PublishingSteps(PreparingSteps):
         self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)
         return True
 
-    async def build_commit(self, changes: CheckedChanges, message: str) -> str:
+    async def build_commit(self, changes: CheckedChanges, message: str, trailer: str = "") -> str:
         """Create the commit that would publish ``changes``, and return its id, or "" if GitHub has them already.
 
         On a plan's branch, a clean merge of the base becomes a separate commit, so that the issue's commit
@@ -196,6 +196,8 @@ class PublishingSteps(PreparingSteps):
             if self.merges_base and changes.edited and not (record.had_conflicts or replaces_work):
                 subject = f"Merge branch '{self.base}'"
                 parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
+        if trailer:  # Trailers share the last paragraph.
+            message += f"\n{trailer}" if self._joint_branch else f"\n\n{trailer}"
         return await self._author.create_commit(changes.tree, parents, message)
 
     def _describe_push_by_hand(self, paths: Sequence[str], commit: str) -> str:

@@ -8,6 +8,7 @@ from pathlib import Path
 from bot.record.proof import UnpublishedReason
 from bot.runner.git.diff import read_diff
 from bot.runner.git.litter import find_litter
+from bot.runner.git.local_files import remove_local_files
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.tree import WorkingTree
@@ -36,6 +37,7 @@ class RemovalSteps(WorkspaceBase):
             await asyncio.to_thread(remove_tree, self._trash_folder)
             if self.path.exists():
                 tree = await self._sync_tree_and_record(git)
+                await self._remove_local_files(tree)
                 ignored = await tree.list_untracked("--ignored")
                 if await self._may_have_unpublished_work(tree, ignored):
                     await self._remove_set_up_while_locked(git)
@@ -70,6 +72,15 @@ class RemovalSteps(WorkspaceBase):
         await self._remove_installed_files(git)
         await asyncio.to_thread(self._work_folder.remove_copies)
 
+    async def _remove_local_files(self, tree: WorkingTree) -> None:
+        """Remove the local files, so that a tree which is kept has no secrets. The next attempt places them again."""
+        record = self._record
+        if record.local_files:
+            await remove_local_files(tree, self.path, record.local_files)
+            record.local_files = {}
+            record.local_files_digest = ""
+            self._save_record(busy=record.busy)
+
     async def _remove_installed_files(self, git: Git) -> None:
         tree = await self._open_tree(git)
         await asyncio.to_thread(remove_tree, self.path / LINKS_FOLDER)
@@ -86,6 +97,7 @@ class RemovalSteps(WorkspaceBase):
         await asyncio.to_thread(remove_tree, self._trash_folder)
         if self.path.exists():
             tree = await self._sync_tree_and_record(git)
+            await self._remove_local_files(tree)
             if tree.has_other_work():
                 await self._clone.import_other_refs(git, self.path, self._record)
             if tree.uncommittable_paths:  # No commit has these files.

@@ -6,6 +6,14 @@ from collections.abc import Mapping, Sequence
 
 from bot.record.proof import UnpublishedReason
 from bot.runner.git import rebasing
+from bot.runner.git.local_files import (
+    LocalFiles,
+    UnplacedFile,
+    digest_placed_files,
+    list_edited_files,
+    remove_local_files,
+    write_local_files,
+)
 from bot.runner.git.program import Git
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.unpublished.unseen import find_unseen_changes
@@ -40,6 +48,35 @@ class SetUpSteps(RemovalSteps):
             record.siblings = commits
             record.stand_ins = linked_commits
             self._save_record(busy=record.busy)
+
+    async def place_local_files(self, files: LocalFiles) -> UnplacedFile | None:
+        """Give the workspace exactly these local ``files``, or say why that is impossible.
+
+        If it had others, or an agent has changed them, the set-up has to run again.
+        """
+        if not (files.digest or self._record.local_files):
+            return None
+        async with self._run_locked_step("place the local files of") as git:
+            record = self._record
+            is_intact = digest_placed_files(self.path, record.local_files) == record.local_files
+            if is_intact and record.local_files_digest == files.digest:
+                return None
+            record.set_up = False
+            record.unpublished.note_undone(list_edited_files(self.path, record.local_files), UnpublishedReason.IGNORED)
+            self._save_record(busy=record.busy)
+            tree = await self._open_tree(git)
+            if record.local_files_digest != files.digest:  # A build may have their values, or another person's code.
+                await self._remove_installed_files(git)
+            await remove_local_files(tree, self.path, {*record.local_files, *files.withheld})
+            # The paths are recorded first, so that no kill leaves a file of which the record knows nothing.
+            record.local_files = dict.fromkeys((file.path for file in files.given), "")
+            record.local_files_digest = ""
+            self._save_record(busy=record.busy)
+            unplaced = await write_local_files(tree, self.path, files.given)
+            record.local_files = {} if unplaced else digest_placed_files(self.path, record.local_files)
+            record.local_files_digest = "" if unplaced else files.digest
+            self._save_record(busy=record.busy)
+            return unplaced
 
     async def write_dependency_files(self, served: Sequence[ServedCopy], link_files: Mapping[str, str]) -> None:
         """Write the copies of private dependencies and the files of a link, after :meth:`place_siblings`."""
@@ -87,6 +124,7 @@ class SetUpSteps(RemovalSteps):
             self._record.unpublished.of_set_up = {*await find_unseen_changes(tree, self.path)}
             self._record.submodule_heads = await tree.read_submodule_heads()
             self._record.unpublished.set_up_ended_ns = time.time_ns()
+            self._record.local_files = digest_placed_files(self.path, self._record.local_files)
             self._record.set_up = True
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)

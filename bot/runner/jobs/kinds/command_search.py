@@ -16,6 +16,7 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.jobs.command_finder.answer import AnswerRules, FoundCommands, InvalidCommands, read_found_commands
 from bot.runner.jobs.command_finder.prompt import FinderSituation, render_finder_prompt
 from bot.runner.jobs.session import JobSession
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
@@ -48,6 +49,7 @@ async def _find_commands(session: JobSession, repository: str) -> FoundCommands:
     files = parts.folder.get_command_finder_files(repository)
     async with session.use_files(files):
         base = await fetch_default_branch(parts, repository)
+        base = await supply_local_files(parts, base)
         current = await _try_current_commands(parts, base)
         agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
         session.count_agent(agent)

@@ -22,6 +22,7 @@ from bot.runner.jobs.script_check import is_result_outdated
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
@@ -62,7 +63,8 @@ async def run_job(session: JobSession) -> None:
         is_green = report.outcome in ("passed", "no-command") and not report.has_old_failures
         logs = "" if is_green else f" (`ecos run logs '{job.pull_request}'`)"
         subject = f"The merge of {job.pull_request}" if job.base else f"The newest commit of {job.pull_request}"
-        parts.report(RunnerEvent(event="notice", detail=f"{subject} {_describe_outcome(report)}{logs}."))
+        withheld = f" It was tested without {', '.join(test.withheld_files)}." if test.withheld_files else ""
+        parts.report(RunnerEvent(event="notice", detail=f"{subject} {_describe_outcome(report)}{logs}.{withheld}"))
     if test.missing_programs:
         programs = ", ".join(f"`{program}`" for program in test.missing_programs)
         parts.report(
@@ -100,6 +102,7 @@ class _MergeTestRun:
         self._parts = parts
         self._job = job
         self.missing_programs: tuple[str, ...] = ()
+        self.withheld_files: tuple[str, ...] = ()
         files = parts.folder.get_issue_files(job.pull_request)
         self._files = files
         self._tester = CommitTester(parts, files, files.log, is_asked=job.is_asked)
@@ -174,11 +177,13 @@ class _MergeTestRun:
             with_stand_ins=with_stand_ins,
         )
         self._has_stand_ins = bool(surroundings.stand_ins)
+        base = await supply_local_files(parts, base, commit, surroundings.siblings)
         target = CheckoutTarget(name_test_checkout(job.number), base.branch, commit, base)
         before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
         judge = CommitJudge(self._tester, target, surroundings, is_merge=True, other_baselines=(before_plan,))
         judgement = await judge.judge()
         self.missing_programs = judgement.run.missing_programs
+        self.withheld_files = judgement.withheld_files
         base_run = judgement.base_run
         if judgement.run.set_up_failure:
             now = time.time()

@@ -21,6 +21,7 @@ from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.pins.goals import PinGoal, gather_for_goals
 from bot.runner.pins.merged_libraries import OutdatedPin, describe_kept_pin, fetch_outdated_pins
@@ -139,6 +140,8 @@ class _PinJobRun:
         job = self._job
         fetcher = SiblingFetcher(self._parts, job.repository, is_quiet=True)
         self._all_siblings = await fetcher.fetch(job.issues)
+        base = await supply_local_files(self._parts, self._start.base, self._head.commit, self._all_siblings)
+        self._start = replace(self._start, base=base)
         outdated = await fetch_outdated_pins(self._parts, self._start, job.libraries)
         unreleased = [row for row in outdated if not row.targets]
         if job.stage is PinStage.RELEASE and not unreleased:

@@ -26,6 +26,7 @@ from bot.runner.jobs.pull_head import fetch_pull_head, use_pull_files
 from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.siblings import SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.surroundings import gather_surroundings
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent
 from bot.runner.publishing.joint_description import strike_issue_section
 from bot.runner.testing.commit_tests import CommitTester
@@ -176,7 +177,8 @@ class _RevertRun:
         try:
             siblings = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(issues)
             surroundings = await gather_surroundings(parts, base.repository, base.remote, commit, siblings)
-            target = replace(self._head, commit=commit)
+            base = await supply_local_files(parts, base, commit, siblings)
+            target = replace(self._head, commit=commit, base=base)
             judgement = await CommitJudge(
                 self._tester, target, surroundings, must_pass=parts.profile.tests_first
             ).judge()

@@ -17,6 +17,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.libraries.private import fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.pins.source_check import check_library_sources
 from bot.runner.testing.baselines import run_suite_on_base
@@ -71,6 +72,7 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     siblings = await fetcher.fetch((), only_merged=True)
     surroundings = await _surround_with_libraries(parts, job, user, libraries, siblings)
     base = BaseCommit(user.repository, user.remote, user.remote.default_branch, user.commit)
+    base = await supply_local_files(parts, base, siblings=(*libraries, *siblings))
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
     linked = await gather_surroundings(parts, user.repository, user.remote, user.commit, libraries)
     failure = await check_library_sources(tester, target, linked, linked.stand_ins)

@@ -1,0 +1,1 @@
+"""Decides which runs get the files that a profile lists under ``local_files``."""

@@ -1,0 +1,106 @@
+"""Gives a run its local files, unless it has unmerged commits of another person."""
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.basics.vocabulary import RepoName
+from bot.runner.agents.local_sources import read_local_files
+from bot.runner.git.author import DEFAULT_ADDRESS, UserCommitMaker
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.foreign_commits import is_clean_merge_of_base
+from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.local_files import LocalFiles
+from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.github.pushes import fetch_branch_activity, fetch_commit_accounts, fetch_token_account
+from bot.runner.github.remote import RemoteRepository
+from bot.runner.libraries.siblings import Sibling
+from bot.runner.local_files.ownership import Operator, Push, UnmergedCommit, list_commits_of_others
+from bot.runner.parts import RunnerParts
+
+
+async def supply_local_files(
+    parts: RunnerParts, base: BaseCommit, head: str = "", siblings: Sequence[Sibling] = (), *, is_copy: bool = False
+) -> BaseCommit:
+    """Return ``base`` with the local files for a run of ``head`` beside ``siblings``. Raises Outage and OSError.
+
+    Each run that builds on the result gets the same, also that of the base itself. What this machine has added to
+    ``head`` needs no new call.
+    """
+    paths = tuple(parts.profile.local_files_for(base.repository))
+    if not paths:
+        return replace(base, local_files=LocalFiles())
+    # A pull request may be based on somebody's unmerged branch.
+    heads = [(base.repository, base.remote, commit) for commit in dict.fromkeys((head, base.commit)) if commit]
+    heads += ((sibling.repository, sibling.remote, sibling.commit) for sibling in siblings)
+    is_withheld = is_copy
+    for repository, remote, commit in heads:
+        is_withheld = is_withheld or await _has_commits_of_others(parts, repository, remote, commit)
+    if is_withheld:
+        return replace(base, local_files=LocalFiles(withheld=paths))
+    files = await asyncio.to_thread(read_local_files, parts.profile, base.repository, parts.environment)
+    return replace(base, local_files=files)
+
+
+async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: RemoteRepository, head: str) -> bool:
+    clone = parts.workspaces.get_clone(remote)
+    refs = await clone.read_refs()
+    bases = [
+        BaseCommit(repository, remote, branch, refs[ORIGIN_REF_PREFIX + branch])
+        for branch in (remote.default_branch,)
+        if ORIGIN_REF_PREFIX + branch in refs
+    ]
+    commits = await _read_unmerged_commits(clone.git, head, bases)
+    if not commits:
+        return False
+    repo = RepoName(*repository.split("/"))
+    pushes = await _fetch_pushes(parts, repo, clone.git, commits)
+    operator = await _identify_operator(parts, repo, remote, commits)
+    for commit in list_commits_of_others(commits, pushes, operator):
+        # "Update branch" adds nothing that anybody has written, and ecos's own App presses it too.
+        if not any(
+            [await is_clean_merge_of_base(parts.workspaces, base, commit.sha, commit.parents) for base in bases]
+        ):
+            return True
+    return False
+
+
+async def _read_unmerged_commits(git: Git, head: str, bases: Sequence[BaseCommit]) -> list[UnmergedCommit]:
+    options = ("--no-show-signature", "-z", "--format=%H %P%n%ae%n%ce%n%B")
+    output = await git("log", *options, head, *(f"^{base.commit}" for base in bases), "--")
+    commits = []
+    for entry in split_nul_separated(output):
+        ids, author, committer, message = entry.split("\n", 3)
+        sha, *parents = ids.split()
+        commits.append(UnmergedCommit(sha, tuple(parents), author.casefold(), committer.casefold(), message))
+    return commits
+
+
+async def _fetch_pushes(parts: RunnerParts, repo: RepoName, git: Git, commits: Sequence[UnmergedCommit]) -> list[Push]:
+    """Fetch the pushes to those branches of the runner's clone that have any of ``commits``, the oldest first."""
+    shas = {commit.sha for commit in commits}
+    oldest = (f"--contains={commit.sha}" for commit in commits if shas.isdisjoint(commit.parents))
+    refs = await git("for-each-ref", "--format=%(refname)", *oldest, ORIGIN_REF_PREFIX)
+    moves = []
+    for ref in filter(None, refs.split("\n")):
+        moves += await fetch_branch_activity(parts.pulls.github, repo, ref.removeprefix(ORIGIN_REF_PREFIX))
+    moves.sort(key=lambda move: move.timestamp)
+    return [Push(move.after, move.actor.id if move.actor else None) for move in moves]
+
+
+async def _identify_operator(
+    parts: RunnerParts, repo: RepoName, remote: RemoteRepository, commits: Sequence[UnmergedCommit]
+) -> Operator:
+    """Return the token's account with git's address, and with those in ``commits`` that GitHub knows to be its own."""
+    github = parts.pulls.github
+    account = await fetch_token_account(github)
+    maker = UserCommitMaker(parts.workspaces.git, parts.workspaces.get_clone(remote).path, remote.clone_url)
+    hidden = f"{account.login}@users.noreply.github.com"
+    known = (await maker.read_address(), DEFAULT_ADDRESS, hidden, f"{account.id}+{hidden}")
+    addresses = {address.casefold() for address in known}
+    for commit in {(commit.author, commit.committer): commit for commit in commits}.values():
+        if not {commit.author, commit.committer} <= addresses:
+            accounts = await fetch_commit_accounts(github, repo, commit.sha)
+            owners = ((commit.author, accounts.author), (commit.committer, accounts.committer))
+            addresses |= {address for address, owner in owners if owner and owner.id == account.id}
+    return Operator(account.id, addresses)

@@ -1,0 +1,240 @@
+"""Which runs get the local files, with real git and a simulated GitHub. No secret of theirs leaves the machine."""
+
+import asyncio
+import json
+import shutil
+import sys
+
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.lab.runs.lab import REVIEWER, USER
+from bot.lab.sandbox import acts
+from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.jobs.offered_profiles import offer_profile
+from bot.runner.local_files.supply import supply_local_files
+from bot.runner.testing.base_results import fetch_default_branch, run_base_test
+from bot.runner_api.jobs import TakeJob
+from bot.runner_api.operations import TAKE_JOB
+from bot.state.feature_tables.repairs import list_open_repair_requests
+from tests.runner.copies.harness import ISSUE, open_shared_files
+from tests.runner.git.origin import run_git_command, write_files
+from tests.runner.merge_tests_harness import ShellKit, open_morning
+from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+KEY = "plum-orchard-lantern"
+ENV = f"DEBUG=true\nDB_HOST=localhost\nAPI_KEY={KEY}\n"
+TEST = """\
+import unittest
+class Shop(unittest.TestCase):
+    def test_sum(self):
+        self.assertEqual(1 + 1, 2)
+    def test_key(self):
+        print(open(".env").read())
+"""
+WORK = "cat > /dev/null; echo done >> work.txt"
+
+
+def give_env(machine, source, repository="shop/api", path=".env"):
+    source.write_text(ENV)
+    machine.configure(repositories={repository: RepositorySteps(local_files={path: str(source)})})
+
+
+class EnvKit(ShellKit):
+    """Its tests note in ``runs`` whether they had the file."""
+
+    def start(self):
+        super().start()
+        note = f'if test -e .env; then echo with; else echo without; fi >> "{self.folder}/runs"'
+        self.test = (("sh", "-c", f'{note}; "{sys.executable}" -B -S -m unittest -v'),)
+
+    def write_library(self, folder):
+        write_files(folder, {"test_shop.py": TEST})
+
+    def write_app(self, folder, library_url, library_commit):
+        self.write_library(folder)
+
+    def take_runs(self):
+        runs = (self.folder / "runs").read_text().split()
+        (self.folder / "runs").unlink()
+        return runs
+
+
+async def read_verdict(morning, pull):
+    """Have ``pull`` tested, and return its verdict with the words of each cause."""
+    parts = morning.machine.parts
+    await parts.bot.call(TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile),)))
+    await morning.run_command("plan", pull)
+    await morning.do_jobs()
+    (row,) = json.loads(await morning.run_command("plan", pull, "--json"))["review"]["verdicts"]
+    return row["verdict"]["result"], {reason["cause"]: json.dumps(reason) for reason in row["verdict"]["reasons"]}
+
+
+async def push_as_reviewer(lab, repository, branch, address, files):
+    checkout = lab.folder / f"by-hand-{repository}"
+    url = lab.build_person_url(repository)
+    await asyncio.to_thread(run_git_command, lab.folder, "clone", "--branch", branch, url, checkout.name)
+    write_files(checkout, files)
+    run_git_command(checkout, "add", "--all")
+    run_git_command(checkout, "-c", f"user.email={address}", "commit", "-m", "By hand")
+    await lab.push_as_person(repository, checkout, "HEAD")
+    await lab.stage.rest()
+
+
+@pytest.mark.parametrize("is_wrapped", [False, True])
+async def test_agent_and_tests_get_the_file_and_its_key_reaches_no_commit_comment_or_log(
+    machine, tmp_path, tmp_path_factory, is_wrapped
+):
+    if is_wrapped and not shutil.which("bwrap"):
+        pytest.skip("bubblewrap is not installed")
+    give_env(machine, tmp_path_factory.mktemp("home") / "shop.env", path="settings.ini")
+    machine.configure(allow=("*",), bubblewrap=SharedPaths() if is_wrapped else None)
+    agent = """
+        cat settings.ini; grep -q 'Local files' || exit 1
+        echo 'localhost true' > work.txt; echo '!settings.ini' > .gitignore; : > .git/info/exclude
+        echo NEW=1 >> settings.ini; git add -f .; git commit -qm "Use $(grep KEY settings.ini)"
+    """
+
+    endings = await machine.run_once(agent, "cat settings.ini && ! grep NEW settings.ini")
+
+    assert endings == ["pull-request"]
+    ((pull,),) = machine.lab.pulls().values()
+    store = machine.lab.stage.world.store
+    head = store.commits[pull.branch.head]
+    assert sorted(head.files) == [".gitignore", "README.md", "work.txt"]
+    assert "API_KEY=***" in head.message
+    assert "settings.ini" in pull.body.partition("Ignored by git")[2]
+    assert KEY not in f"{pull} {store.comments} {machine.events}"
+    assert "DB_HOST=localhost\nAPI_KEY=***" in machine.parts.folder.get_issue_files("shop/api#1").log.read_text()
+    files = [file for file in tmp_path.rglob("*") if file.is_file() and ".git" not in file.parts]
+    assert {file.name for file in files if KEY.encode() in file.read_bytes()} <= {"settings.ini"}
+
+
+@pytest.mark.parametrize(
+    ("content", "script", "refusal"),
+    [(ENV, "grep KEY .env > notes.txt", "holds a secret"), ("REGION=north\n", "mv .env notes.txt", "is a local file")],
+)
+async def test_work_with_a_key_or_a_copy_of_the_file_is_not_pushed(machine, tmp_path, content, script, refusal):
+    give_env(machine, tmp_path / "shop.env")
+    (tmp_path / "shop.env").write_text(content)
+
+    assert await machine.run_once(f"cat > /dev/null; {script}", attempts=1) == ["refused"]
+    assert any(f"notes.txt {refusal}" in event.detail for event in machine.events)
+    assert not machine.lab.pulls()
+
+
+async def test_missing_source_makes_its_repository_wait_without_an_agent_until_it_is_there(machine, tmp_path):
+    give_env(machine, tmp_path / "shop.env")
+    (tmp_path / "shop.env").unlink()
+
+    assert await machine.run_once(f"touch '{tmp_path}/started'") == ["setup-failed"]
+    assert any("its source does not exist" in event.detail for event in machine.events)
+    assert not (tmp_path / "started").exists()
+
+    (tmp_path / "shop.env").write_text(ENV)
+    assert await machine.run_once(WORK, "test -e .env") == ["pull-request"]
+
+
+async def test_base_is_tested_again_once_its_local_file_has_changed_and_never_over_a_tracked_file(machine, tmp_path):
+    give_env(machine, tmp_path / "shop.env")
+    machine.configure(test=[("grep", "-q", "DEBUG=true", ".env")])
+    base = await fetch_default_branch(machine.parts, "shop/api")
+
+    assert (await run_base_test(machine.parts, base, reuses="any")).outcome == "passed"
+    (tmp_path / "shop.env").write_text("DEBUG=false\n")
+    assert (await run_base_test(machine.parts, base, reuses="any")).outcome == "failed"
+
+    give_env(machine, tmp_path / "shop.env", path="README.md")
+    test = await run_base_test(machine.parts, base)
+    assert (test.stops_work, "the repository tracks a file there" in test.commands[0].output) == (True, True)
+
+
+async def test_own_pull_request_gets_the_file_and_anothers_is_compared_with_a_base_without_it(tmp_path):
+    async with open_morning(tmp_path, EnvKit) as morning:
+        give_env(morning.machine, tmp_path / "shop.env")
+        own = await morning.open_by_hand({"a.py": ""})
+        result, reasons = await read_verdict(morning, own)
+        assert (result, {*morning.kit.take_runs()}) == ("nothing-found", {"with"})
+        assert ".env" not in str(reasons)
+
+        opened = morning.lab.act(acts.OpenPull(REVIEWER, RepoName("shop", "api"), "Theirs", "", files={"a.py": ""}))
+        await morning.lab.stage.rest()
+        result, reasons = await read_verdict(morning, f"shop/api#{opened.number}")
+        runs = morning.kit.take_runs()
+        assert (result, {*runs}, len(runs) > 1) == ("not-checked", {"without"}, True)
+        assert "were tested without" in reasons["unchecked-commands"]
+        assert "run the tests yourself" in reasons["unchecked-commands"]
+        assert "(without .env)" in await morning.run_command("merge", f"shop/api#{opened.number}")
+
+
+async def test_commit_that_a_collaborator_pushes_under_the_operators_address_takes_the_file_from_the_workspace(
+    tmp_path,
+):
+    async with open_morning(tmp_path, EnvKit) as morning:
+        machine, lab = morning.machine, morning.lab
+        give_env(machine, tmp_path / "shop.env")
+        machine.configure(setup=[("test", "-e", ".env")])
+        issue = lab.open("api", "Add work")
+        test = [*morning.kit.test]
+        assert await machine.run_once(f"test -e .env && {WORK}; touch kept.log.txt", test, issue) == ["pull-request"]
+        assert {*morning.kit.take_runs()} == {"with"}
+        (pull,) = lab.pulls()[issue]
+
+        await push_as_reviewer(lab, "api", pull.branch.ref.name, f"{USER}@users.noreply.github.com", {"b.py": ""})
+        lab.comment(issue, "/ecos repair Do more.")
+        await morning.skip_time_until(lambda: list_open_repair_requests(pull.at, lab.stage.run.bot.state))
+
+        assert await machine.run_once(f"test ! -e .env || exit 1; {WORK}", test, issue) == ["pull-request"]
+        assert {*morning.kit.take_runs()} == {"without"}
+        assert "without the operator’s local files" in lab.pulls()[issue][0].body
+
+
+@pytest.mark.parametrize("has_others_commit", [False, True])
+async def test_app_is_tested_for_its_merge_without_the_file_if_its_sibling_has_anothers_commit(
+    tmp_path, has_others_commit
+):
+    async with open_morning(tmp_path, EnvKit) as morning:
+        give_env(morning.machine, tmp_path / "shop.env", "shop/web")
+        assert await morning.run_once() == ["pull-request"] * 2
+        morning.kit.take_runs()
+        if has_others_commit:
+            await morning.push("api", {"more.sh": ""}, morning.get_branch(LIBRARY_PULL).ref.name)
+        await morning.push("web", {"merged.sh": ""})
+
+        await morning.merge()
+
+        assert ("with" in morning.kit.take_runs()) != has_others_commit
+        assert morning.is_merged(APP_PULL) != has_others_commit
+
+
+async def test_sibling_and_reviewer_get_no_file(tmp_path):
+    async with open_morning(tmp_path, EnvKit) as morning:
+        machine = morning.machine
+        give_env(machine, tmp_path / "shop.env", "shop/*")
+        morning.run_after_agent(f"ls -A . ../api | grep -c '^.env$' > '{tmp_path}/agent'")
+        reviewer = AgentLaunchProfile("judge", ("sh", "-c", f"ls -A >> '{tmp_path}/reviewer'"))
+        machine.configure(reviewer="judge", reviewer_profile=reviewer)
+
+        assert await morning.run_once() == ["pull-request"] * 2
+
+        assert (tmp_path / "agent").read_text() == "1\n"
+        assert {".env", "test_shop.py"} & {*(tmp_path / "reviewer").read_text().split()} == {"test_shop.py"}
+
+
+async def test_copy_is_tested_without_the_file_and_so_is_its_commit_later(tmp_path):
+    async with open_shared_files(tmp_path) as shared:
+        machine = shared.machine
+        give_env(machine, tmp_path / "shop.env", "shop/web")
+        machine.configure(test=[("test", "-e", ".env")])
+        await shared.push("api", {"check.sh": "cat .env\n"})
+        await shared.approve_copy("check.sh")
+
+        assert await shared.run_copies() == ["pull-request"]
+
+        (pull,) = shared.lab.pulls()[ISSUE]
+        assert "test -e .env (without .env)" in pull.body
+        base = await fetch_default_branch(machine.parts, "shop/web")
+        assert (await supply_local_files(machine.parts, base)).local_files.given
+        assert (await supply_local_files(machine.parts, base, pull.branch.head)).local_files.withheld

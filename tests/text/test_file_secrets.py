@@ -1,0 +1,117 @@
+"""Which values of a local file are secrets, and which stay ordinary words."""
+
+import json
+
+import pytest
+
+from bot.text.file_secrets import extract_secrets_from_file
+from bot.text.secrets import SecretScanner
+
+WORDS = "plum-orchard-lantern"
+"""Only its name or its place tells that this is a secret."""
+RANDOM = "q7Lm2Vx9Rb4Nc8Td1Hs6"
+KEY_LINES = (
+    "MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7/JTUt9Us8cKj",
+    "MzEfYyjiWA4R4/M2bS1GB4t7NXp98C3SC6dVMvDu",
+)
+KEY = "-----BEGIN PRIVATE " + "KEY-----\n" + "\n".join(KEY_LINES) + "\n-----END PRIVATE KEY-----\n"
+SETTINGS = """\
+DEBUG=true
+DB_HOST=localhost
+DB_PORT=5432
+DB_NAME=inventory_development
+DB_USER=warehouse
+DB_PASSWORD=postgres
+APP_NAME="Garden Planner"
+TZ=Europe/Paris
+MODEL=claude-3-5-sonnet-20241022
+BASE_URL=http://localhost:8000/api/v1
+REDIS_URL=redis://127.0.0.1:6379/0
+MAIL_FROM=orders@garden.example
+SETTINGS_MODULE=garden.settings.LocalDevelopmentSettings
+KEY_FILE=/etc/garden/signing.pem
+MAX_TOKENS=10000000
+AUTH_PROVIDER=keycloak
+BUCKET=garden-uploads-eu-west-3
+CORSAllowedOrigins=https://app.garden.example
+RELEASED=2024-11-05T10:30:00Z
+"""
+
+
+def scan(content):
+    return SecretScanner(extract_secrets_from_file(content.encode() if isinstance(content, str) else content))
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"API_KEY={WORDS}",
+        f"export API_KEY='{WORDS}'",
+        f'  API_KEY = "{WORDS}" # of the shop',
+        f"API_KEY={WORDS} # of the shop",
+        f"# OLD_TOKEN={WORDS}",
+        f'set "API_KEY={WORDS}"',
+        f'$env:API_KEY = "{WORDS}"',
+        f"HASH_SALT={WORDS}",
+        f"DATABASE_URL=postgres://shop:{WORDS}@db:5432/shop",
+        f"CACHE=redis://:{WORDS}@localhost",
+        f"DB=Server=db;User Id=shop;Password={WORDS};",
+        f'{{"db": {{"password": "{WORDS}"}}}}',
+        f'{{\n\t"apiKeys": [\n\t\t"{WORDS}"\n\t]\n}}',
+        f'{{"secretKeyBase":"{WORDS}"}}',
+        f'// for this machine\n{{"token": "{WORDS}",}}',
+        f"secrets:\n  db: {WORDS}",
+        f"password: >-\n  {WORDS}\n",
+        f"a: 1\n---\ntokens:\n- {WORDS}",
+        f"[passwords]\ndb = '''{WORDS}'''",
+        f"[client]\npassword = {WORDS} ; of the shop",
+        f"//registry.example/:_authToken={WORDS}",
+        f"machine db login shop password {WORDS}",
+        f"<?php define('DB_PASSWORD', '{WORDS}');",
+        f"<server><password>{WORDS}</password></server>",
+        WORDS,
+    ],
+)
+@pytest.mark.parametrize(("encoding", "line_end"), [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")])
+def test_value_that_its_name_or_place_calls_a_secret_is_masked(text, encoding, line_end):
+    content = f"{text}\n".replace("\n", line_end).encode(encoding)
+
+    assert scan(content).mask(f"got {WORDS}.") == "got ***."
+
+
+@pytest.mark.parametrize(
+    ("line", "value"),
+    [
+        (f"STRIPE={RANDOM}", RANDOM),
+        (f"STRIPE=whsec_{RANDOM}", f"whsec_{RANDOM}"),
+        (f"HOOK=https://chat.example/services/T01/{RANDOM}", RANDOM),
+        (f"SIGNING=ab/{RANDOM}+x/9=", f"ab/{RANDOM}+x/9="),
+        ("SIGNING=deadbeefcafe00112233", "deadbeefcafe00112233"),
+        ("TENANT=3f2b8c1e-7777-4888-9999-aaaabbbbcccc", "3f2b8c1e-7777-4888-9999-aaaabbbbcccc"),
+        ("PASSWORD=plum orchard; lantern", "plum orchard; lantern"),
+        ("PASSWORD=plum#orchard&lantern", "plum#orchard&lantern"),
+        (r'PASSWORD="plum\"orchard # lantern"', 'plum"orchard # lantern'),
+        ("PASSWORD=brûlée-d’été", "brûlée-d’été"),
+        ("DB=postgres://shop:plum%40orchard@db/shop", "plum@orchard"),
+    ],
+)
+def test_random_value_under_any_name_and_password_with_odd_characters_are_masked_whole(line, value):
+    assert scan(f"DEBUG=true\n{line}\n").mask(f"got {value}.") == "got ***."
+
+
+@pytest.mark.parametrize("text", [KEY, f'SIGNING_KEY="{KEY}"', json.dumps({"private_key": KEY})])
+def test_each_line_of_a_private_key_is_masked_but_not_its_header(text):
+    assert [scan(text).mask(line) for line in KEY.splitlines()[:3]] == [KEY.splitlines()[0], "***", "***"]
+
+
+def test_ordinary_settings_have_no_secret_in_any_format():
+    pairs = [line.replace('"', "").split("=") for line in SETTINGS.splitlines()]
+    as_yaml = "".join(f"{name}: {value}\n" for name, value in pairs)
+
+    for text in (SETTINGS, json.dumps(dict(pairs), indent=2), as_yaml, f"[shop]\n{SETTINGS}"):
+        assert scan(text).find(text) == set()
+
+
+@pytest.mark.parametrize("content", [b"", KEY.replace("PRIVATE KEY", "CERTIFICATE"), b"SQLite\0" + RANDOM.encode()])
+def test_empty_file_certificate_and_database_have_no_secret(content):
+    assert scan(content).find(KEY_LINES[0] + RANDOM) == set()
