@@ -17,7 +17,7 @@ from bot.text.lazy_pattern import compile_lazily
 from bot.text.secrets import extract_secrets_from_variables
 
 _SETTING = compile_lazily(
-    r"""^[ \t#;-]*+ (?:(?:export|set)[ \t]++"?|\$env:)? ([\w./:@-]+?) [ \t]*+ (?:=|:(?=[ \t])) [ \t]*+ ([^\n]*)""",
+    r"""^[ \t#;-]*+ (?:(?:export|set)[ \t]++"?|\$env:)? ([\w./:@-]+?) [^\S\n]*+ (?:=|:(?=\s)) [^\S\n]*+ ([^\n]*)""",
     re.VERBOSE | re.MULTILINE | re.IGNORECASE,
 )
 """Matches a line of ``.env``, INI, YAML or a shell's script, also if it is commented out."""

@@ -52,6 +52,7 @@ def scan(content):
         f"# OLD_TOKEN={WORDS}",
         f'set "API_KEY={WORDS}"',
         f'$env:API_KEY = "{WORDS}"',
+        f"password:\N{NO-BREAK SPACE}{WORDS}",
         f"HASH_SALT={WORDS}",
         f"DATABASE_URL=postgres://shop:{WORDS}@db:5432/shop",
         f"CACHE=redis://:{WORDS}@localhost",

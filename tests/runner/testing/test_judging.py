@@ -11,6 +11,7 @@ from bot.runner.testing import judging
 from bot.runner.testing.judging import CommitJudge
 from bot.runner.testing.memory import RememberedRun, RunStart, SettledFailures
 from bot.runner.testing.second_try import combine_tries
+from tests.runner.scripted.repository import HEAD
 from tests.runner.testing.harness import FAILED_SET_UP, build_run
 
 
@@ -75,7 +76,7 @@ async def test_failure_is_excused_only_if_it_is_unsteady_or_old(
     monkeypatch.setattr(judging, "prepare_base", ScriptedCommit(base).prepare)
     tester = ScriptedCommit(work, tmp_path / "log")
 
-    judgement = await CommitJudge(tester, SimpleNamespace(base=None), SimpleNamespace(files=None), **options).judge()
+    judgement = await CommitJudge(tester, HEAD, SimpleNamespace(files=None), **options).judge()
 
     assert judgement.is_acceptable == is_acceptable
     assert [run for _, run, _ in tester.remembered] == [judgement.run]

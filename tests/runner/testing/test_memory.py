@@ -9,6 +9,8 @@ import pytest
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.unproven_commands import UnprovenCommands
+from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.local_files import LocalFiles
 from bot.runner.libraries.private import GitDependencies
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.testing.commit_tests import CommitTester
@@ -24,7 +26,7 @@ def test_remembered_run_is_new_only_if_it_began_between_the_given_moment_and_now
     assert RememberedRun(SuiteRun(), RunStart(time.time() - age_seconds, "")).is_newer_than(time.time() - 100) is is_new
 
 
-def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", **profile):
+def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", local_files=LocalFiles(), **profile):
     """Return a tester, a target and its surroundings. Commits whose ids differ only in case have the same files."""
 
     async def find_tree(_, revision):
@@ -37,7 +39,7 @@ def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", *
         workspaces=workspaces,
         environment={"PATH": str(folder / "bin"), "KEY": key},
     )
-    target = SimpleNamespace(commit=commit, base=SimpleNamespace(commit=base, repository="acme/api", remote=None))
+    target = SimpleNamespace(commit=commit, base=BaseCommit("acme/api", None, "main", base, local_files=local_files))
     siblings = [SimpleNamespace(name="core", remote=SimpleNamespace(id=2), commit=sibling, pull_numbers=())]
     surroundings = Surroundings(ProjectFiles(), siblings, (), GitDependencies(host=None))
     return CommitTester(parts, None, folder / "log"), target, surroundings
@@ -58,6 +60,7 @@ async def remember(tester, target, surroundings, run, age_seconds=0):
         *(({name: (ProjectCommand(("make",)),)}, False) for name in ("setup", "test")),
         ({"link": (("make",),)}, False),
         ({"environment": {"CI": "1"}}, False),
+        ({"local_files": LocalFiles(withheld=(".env",))}, False),
         ({"wrapper": ("box",)}, False),
         ({"bubblewrap": SharedPaths()}, False),
     ],

@@ -27,7 +27,7 @@ async def test_only_a_lasting_runner_tells_of_an_unchecked_command(
         report=AsyncMock(return_value=True),
     )
     monkeypatch.setattr(merge_test, "use_pull_files", lambda *_: nullcontext())
-    test = SimpleNamespace(run=AsyncMock(return_value=report), missing_programs=programs)
+    test = SimpleNamespace(run=AsyncMock(return_value=report), missing_programs=programs, withheld_files=())
     monkeypatch.setattr(merge_test, "_MergeTestRun", lambda *_: test)
 
     await merge_test.run_job(session)
