@@ -6,7 +6,7 @@ from typing import Protocol
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import BRANCHES, find_base, has_only_side_branches
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.removed_work import is_work_removed
@@ -21,7 +21,7 @@ class IssueClosingOutcome(Enum):
     GITHUB = "github"
     ECOS = "ecos"
     SIDE_BRANCH = "side-branch"
-    """The pull request does not target the default branch.
+    """The pull request targets neither the base nor the default branch.
 
     This member and the following ones are reasons why the issue stays open.
     """
@@ -63,18 +63,19 @@ def determine_how_pull_closes_issues(pull: IssueId, work: WorkModelForClosing) -
     statement = state.statements.get(Origin(pull))
     if branches is None:
         return {}
+    is_for_side_branch = has_only_side_branches(branches, pull.repo, state)
     closers: dict[IssueId, IssueClosingOutcome] = {}
     stated_evidence = statement.evidence if statement else ()
     for evidence in stated_evidence:
         issue = evidence.link.target
         if evidence.keyword is None or evidence.link.source != pull or not _is_visible_open_issue(issue, work):
             continue
-        if branches.base:
+        if is_for_side_branch:
             closers[issue] = IssueClosingOutcome.SIDE_BRANCH
-        elif evidence.keyword:
+        elif evidence.keyword and not branches.base:
             closers[issue] = IssueClosingOutcome.GITHUB
         else:
-            closers[issue] = determine_closer_without_github_keyword(issue, work)
+            closers[issue] = determine_closer_without_github(issue, work, is_for_other_base=bool(branches.base))
     for issue in list_issues_closed_by(pull, state):
         was_reported_done = is_declared_by_done(Link(pull, Relation.CLOSES, issue), state)
         if (
@@ -90,12 +91,17 @@ def determine_how_pull_closes_issues(pull: IssueId, work: WorkModelForClosing) -
     }
     for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
-            closers.setdefault(issue, IssueClosingOutcome.SIDE_BRANCH if branches.base else IssueClosingOutcome.ECOS)
+            closers.setdefault(issue, IssueClosingOutcome.SIDE_BRANCH if is_for_side_branch else IssueClosingOutcome.ECOS)
     return closers
 
 
 def is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
-    """Return whether GitHub itself closes ``issue`` at the merge of ``pull``, and says so in the issue's thread."""
+    """Return whether GitHub itself closes ``issue`` at the merge of ``pull``, and says so in the issue's thread.
+
+    The branches of a pull request that is done are forgotten, so then only its words count.
+    """
+    if find_base(pull, state):
+        return False
     statement = state.statements.get(Origin(pull))
     evidence = statement.evidence if statement else ()
     return any(piece.keyword and piece.link.target == issue for piece in evidence)
@@ -112,13 +118,24 @@ def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[Issue
     return sorted(issue for issue in issues if not is_work_removed(issue, pull, graph.state))
 
 
-def determine_closer_without_github_keyword(issue: IssueId, work: WorkModelForClosing) -> IssueClosingOutcome:
-    """Return who closes ``issue`` if a description asks for that in words that GitHub does not recognize."""
-    repository = work.state.repositories[issue.repo]
+def determine_closer_without_github(
+    issue: IssueId, work: WorkModelForClosing, *, is_for_other_base: bool
+) -> IssueClosingOutcome:
+    """Return who closes ``issue`` if a description asks for that, and GitHub does not.
+
+    GitHub knows only some words, and none in a pull request for another base than the default branch.
+    """
     if issue in work.masters or work.find_open_child_work_items(issue):
         return IssueClosingOutcome.PLAN
-    may_close = repository.installation is not None and should_close_issues(work.state, repository.snapshot)
+    may_close = may_close_issues_in(issue.repo, work.state, is_for_other_base=is_for_other_base)
     return IssueClosingOutcome.ECOS if may_close else IssueClosingOutcome.WORDS
+
+
+def may_close_issues_in(repo: RepoId, state: State, *, is_for_other_base: bool) -> bool:
+    """Return whether ecos closes the issues of ``repo`` that a merged description closes, and GitHub leaves open."""
+    repository = state.repositories[repo]
+    is_wanted = is_for_other_base or should_close_issues(state, repository.snapshot)
+    return is_wanted and repository.installation is not None
 
 
 def _is_visible_open_issue(item: IssueId, work: WorkModelForClosing) -> bool:

@@ -38,7 +38,7 @@ from bot.state.feature_tables.branch_inspections import (
     get_branch_inspection,
     list_delivered_work,
 )
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.repairs import is_repair_running
 from bot.state.model import State
 from bot.text.issue_commits import (
@@ -102,8 +102,8 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
     is_read = earlier.head == inspection.head
     whole = None if is_read else await history.compare(shown.base.sha, inspection.head)
     if not is_read:
-        branches = BRANCHES.of(state).get(pull)
-        inspection = replace(inspection, reach=find_comparison_reach(None if branches and branches.base else whole))
+        reach = find_comparison_reach(None if goes_into_side_branch(pull, state) else whole)
+        inspection = replace(inspection, reach=reach)
     if whole is None:
         return BranchWork(inspection, delivered)
     branch = _Branch(history, whole, inspection.head, delivered, is_in_repair=is_repair_running(pull, state))

@@ -19,7 +19,7 @@ from bot.orchestrator.sync.repository_import import Batch, RepositoryImport
 from bot.record.import_pages import ListedPull
 from bot.record.link import Link
 from bot.record.snapshots import Branches, ItemSnapshot
-from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
+from bot.state.feature_tables.branches import BRANCHES, has_only_side_branches, is_on_side_branch
 from bot.state.graph import find_inferred_proofs
 from bot.text.pull_names import may_title_name_issue
 
@@ -110,7 +110,8 @@ class PullImporter:
         repo = self._repo_import.repo
         links = self._repo_import.state.links_of.get(IssueId(repo, pull.number), ())
         issue = IssueId(repo, pull.branches.number)
-        return bool(pull.branches.base) or any(link.target == issue for link in links)
+        is_for_side_branch = has_only_side_branches(pull.branches, repo, self._repo_import.state)
+        return is_for_side_branch or any(link.target == issue for link in links)
 
     def _select_pulls_to_log(
         self, due: Sequence[ItemSnapshot], branches: Mapping[IssueId, Branches]
@@ -124,7 +125,7 @@ class PullImporter:
             change = changes.get(pull.id)
             if change and pull.id not in waiting and not self._must_wait_for_side_branch_merge(pull.id):
                 change = replace(change, base="", onward=())
-            row = change if change and change.base else None
+            row = change if change and has_only_side_branches(change, pull.id.repo, repo_import.state) else None
             has_moved = change is not None and row != BRANCHES.of(repo_import.state).get(pull.id)
             branches_to_log = change or branches.get(pull.id)
             if has_moved or self._may_name_issue(pull, branches_to_log):

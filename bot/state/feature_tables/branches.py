@@ -3,11 +3,12 @@
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
+from bot.state.base_branches import is_side_branch
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 BRANCHES = FeatureTable("branches", IssueId, Branches)
-"""The branches of open pull requests, and of merged ones whose change is not on the default branch."""
+"""The branches of open pull requests, and of merged ones whose change is only on side branches."""
 
 
 @kind("branches-observed")
@@ -16,7 +17,7 @@ class BranchesObserved(Fact):
 
     item: IssueId
     branches: Branches | None
-    """The branches, or None once the pull request's change is on the default branch or it was closed unmerged."""
+    """The branches, or None once the pull request's change has left the side branches or it was closed unmerged."""
 
 
 def find_base(pull: IssueId, state: State) -> str | None:
@@ -30,11 +31,21 @@ def is_same_base(first: str | None, second: str | None) -> bool:
     return first is None or second is None or first == second
 
 
+def has_only_side_branches(branches: Branches, repo: RepoId, state: State) -> bool:
+    """Return whether a pull request with ``branches`` leads neither into the base nor into the default branch."""
+    return all(is_side_branch(digest, repo, state) for digest in (branches.base, *dict(branches.onward)))
+
+
+def goes_into_side_branch(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is known to go, or to have gone, only into a side branch."""
+    branches = BRANCHES.of(state).get(pull)
+    return branches is not None and has_only_side_branches(branches, pull.repo, state)
+
+
 def is_on_side_branch(item: IssueId, state: State) -> bool:
-    """Return whether the pull request ``item`` is merged, but its change has not reached the default branch."""
-    branches = BRANCHES.of(state).get(item)
+    """Return whether the pull request ``item`` is merged, but has reached neither the base nor the default branch."""
     snapshot = state.items.get(item)
-    return bool(branches and branches.base and snapshot and snapshot.state is ItemState.MERGED)
+    return snapshot is not None and snapshot.state is ItemState.MERGED and goes_into_side_branch(item, state)
 
 
 def contains_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
@@ -52,7 +63,7 @@ def contains_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
 def list_base_pulls(pull: IssueId, state: State) -> list[IssueId]:
     """List the open pull requests that ``pull`` is stacked on: their head branch is its base. It scans the table."""
     table = BRANCHES.of(state)
-    if (own_branches := table.get(pull)) is None or not own_branches.base:
+    if (own_branches := table.get(pull)) is None or not is_side_branch(own_branches.base, pull.repo, state):
         return []
     candidates = (
         candidate

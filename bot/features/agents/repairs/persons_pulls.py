@@ -18,6 +18,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.base_branches import is_base_or_default
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
@@ -36,6 +37,7 @@ class PushObstacle(StrEnum):
     FORK = "fork"
     OUTSIDER = "outsider"
     DEFAULT_BRANCH = "default-branch"
+    """The pull request comes from the default branch, or from the base."""
     PROTECTED_BRANCH = "protected-branch"
     UNAPPROVED = "unapproved"
     """A bot has edited the description."""
@@ -94,7 +96,7 @@ async def fetch_push_obstacle(pull: IssueId, state: State, send: Send) -> PushOb
         return PushObstacle.FORK
     if not await remote.may_write(state.items[pull].author):
         return PushObstacle.OUTSIDER
-    if shown.head.ref == shown.base.repo.default_branch:
+    if is_base_or_default(shown.head.ref, shown.base.repo.default_branch or "", pull.repo, state):
         return PushObstacle.DEFAULT_BRANCH
     return PushObstacle.PROTECTED_BRANCH if await remote.is_protected(shown.head.ref) else None
 

@@ -69,7 +69,7 @@ from bot.orchestrator.say.dependency_report import DependencyEntry
 from bot.orchestrator.say.merge_sequence import MergeStep
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
@@ -250,7 +250,6 @@ def _describe_pull(
     """Return the review data of one pull request: its author, checks, dependencies and issues."""
     pull = step.item
     state = audience.state
-    branches = BRANCHES.of(state).get(pull)
     head = find_head_commit(pull, state)
     flaws = {request.flaw for request in list_open_repair_requests(pull, state)}
     delivered = list_delivered_commits(pull, state)
@@ -273,7 +272,7 @@ def _describe_pull(
         pin_commits=[
             _describe_pin_commit(result) for result in get_pull_tests(pull, state).results if result.moved_pins
         ],
-        side_branch=bool(branches and branches.base),
+        side_branch=goes_into_side_branch(pull, state),
         checks=summarize_stored_checks(pull, audience),
         stopped=is_stopped,
         left_out=strip_markup(stop) if stop else None,

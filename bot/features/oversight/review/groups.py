@@ -12,7 +12,7 @@ from bot.findings.kinds import Verdict
 from bot.findings.stored import list_issue_findings, read_proof
 from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.text.equal_diffs import group_equal, group_repeated
 
@@ -44,8 +44,7 @@ def remove_from_groups(groups: list[list[NamedItem]], pulls: Collection[NamedIte
 def _find_digest(pull: IssueId, head: str, audience: Audience) -> str:
     """Return the digest of the diff at ``head``, or "" if the pull request must be read by itself."""
     state = audience.state
-    branches = BRANCHES.of(state).get(pull)
-    if (branches and branches.base) or not audience.may_read_code(pull.repo):
+    if goes_into_side_branch(pull, state) or not audience.may_read_code(pull.repo):
         return ""
     newest = dict(list_pull_deliveries(pull, state))
     for issue in newest:

@@ -1,8 +1,8 @@
 """Closes the issues that a merge resolves but that GitHub leaves open.
 
 One kind are issues that the description closes with words which GitHub does not recognise, in repositories
-where ``close_issues`` is on. The other kind are issues whose holder named the pull request in ``done``, or
-that have joined the pull request.
+where ``close_issues`` is on, or with any words if the pull request went into another base than the default branch.
+The other kind are issues whose holder named the pull request in ``done``, or that have joined the pull request.
 """
 
 from collections.abc import Iterator
@@ -23,22 +23,22 @@ from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
+from bot.record.snapshots import Actor
 from bot.state import table
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_merge_unread
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import BRANCHES, find_base, has_only_side_branches
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
+from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.repo_settings import should_close_issues
 from bot.state.visibility import may_readers_know
 from bot.text.links import apply_github_closing_keywords
 from bot.text.templates import MessageTemplates
-from bot.work.closing import determine_closer_without_github_keyword, is_closed_by_github
-from bot.work.endings import is_done
+from bot.work.closing import determine_closer_without_github, is_closed_by_github, may_close_issues_in
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.status_inputs import find_items_to_read_for_status
 
@@ -88,10 +88,27 @@ def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: De
         if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, merged_at)
-        should_comment = get_silence_end(issue, state) <= situation.now and not is_closed_by_github(pull, issue, state)
+        is_told_by_github = is_closed_by_github(pull, issue, state) and not _is_merge_into_other_base(inbound, state)
+        should_comment = get_silence_end(issue, state) <= situation.now and not is_told_by_github
         if should_comment and reply_limit.has_room_for_reply(issue, situation):
             visible_pull = pull if may_readers_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(visible_pull),))
+
+
+def _is_merge_into_other_base(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` shows a merge into a base that is not the default branch."""
+    if not isinstance(inbound, ItemWritten) or (branches := inbound.branches) is None:
+        return False
+    is_done = branches.merged_at and not has_only_side_branches(branches, inbound.item.id.repo, state)
+    return bool(is_done and branches.base)
+
+
+def _has_landed(pull: IssueId, state: State) -> bool:
+    """Return whether ecos has seen the change of ``pull`` reach the base or the default branch.
+
+    A change on a branch that became the base only later is done. Its issues wait for the next merge of that branch.
+    """
+    return has_state(pull, ItemState.MERGED, state) and not find_base(pull, state)
 
 
 def _list_closings_from_description(
@@ -103,22 +120,23 @@ def _list_closings_from_description(
     closable = situation.observed.details.get(ClosableSeen)
     if closable is not None and isinstance(inbound, ItemWritten):
         work = build_work_for_readers(state, None)
+        is_for_other_base = _is_merge_into_other_base(inbound, state)
         for issue in closable.issues:
             record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
             is_link_removed = record is not None and not record.is_in_effect
             if (
                 issue in state.items
                 and not is_link_removed
-                and determine_closer_without_github_keyword(issue, work).closes_issue
+                and determine_closer_without_github(issue, work, is_for_other_base=is_for_other_base).closes_issue
             ):
                 yield issue, inbound.item.id
 
 
 def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
-    """Yield each issue whose holder named a pull request in ``done`` that is now on the default branch.
+    """Yield each issue whose holder named a pull request in ``done`` that has now landed.
 
     Each issue comes with that pull request. Only new cases count: the pull request was just named, or has
-    just reached the default branch.
+    just landed.
     """
     before = changes.before
     after = changes.after
@@ -127,9 +145,7 @@ def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId
         links.update(Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after))
 
     def is_promise_fulfilled(link: Link, state: State) -> bool:
-        pull = state.items.get(link.source)
-        is_merged = pull is not None and pull.state is ItemState.MERGED
-        return is_merged and is_declared_by_done(link, state) and is_done(link.source, state)
+        return _has_landed(link.source, state) and is_declared_by_done(link, state)
 
     for link in sorted(link for link in links if link.relation is Relation.CLOSES):
         if is_promise_fulfilled(link, after) and not is_promise_fulfilled(link, before):
@@ -137,7 +153,7 @@ def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId
 
 
 def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
-    """Yield each issue of a joint run whose commit has just reached the default branch, with its pull request.
+    """Yield each issue of a joint run whose commit has just landed, with its pull request.
 
     What the description says does not matter: a runner may have added the closing words only after the merge.
     """
@@ -154,9 +170,8 @@ def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[I
 
 
 def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
-    """Return the issues that joined ``pull``, or none until their work is known to be on the default branch."""
-    has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
-    members = list(list_pull_members(pull, state)) if has_landed else []
+    """Return the issues that joined ``pull``, or none until their work is known to have landed."""
+    members = list(list_pull_members(pull, state)) if _has_landed(pull, state) else []
     return [] if members and is_merge_unread(pull, state) else members
 
 
@@ -172,7 +187,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
-    """For the webhook of a merge into the default branch, find the issues that ecos is to close by the description.
+    """For the webhook of a merge that is done, find the issues that ecos is to close by the description.
 
     GitHub is asked whether the person who merged has triage rights in the repository of each issue.
     """
@@ -180,16 +195,17 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     state = request.state
     if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
         return (), ()
-    if merge.branches is None or merge.branches.base or not merge.branches.merged_at:
+    is_for_other_base = _is_merge_into_other_base(merge, state)
+    if merge.branches is None or (merge.branches.base and not is_for_other_base) or not merge.branches.merged_at:
         return (), ()
     closing_repos = {
         repo: (repository.installation, repository.snapshot.name)
         for repo, repository in state.repositories.items()
-        if repository.installation is not None and should_close_issues(state, repository.snapshot)
+        if repository.installation is not None and may_close_issues_in(repo, state, is_for_other_base=is_for_other_base)
     }
     named_issues = await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
     issues = [issue for issue in named_issues if issue.repo in closing_repos][:MAX_ISSUES_CLOSED_PER_PULL]
-    merger = merge.merged_by or merge.source.sender
+    merger = _find_merger(merge, state)
     repos = sorted({issue.repo for issue in issues})
     calls = tuple(reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos)
     outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
@@ -201,10 +217,17 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
 
+def _find_merger(merge: ItemWritten, state: State) -> Actor:
+    """Return whose rights count for ``merge``. GitHub names the App, which has no role, if ecos merged for a person."""
+    merger = merge.merged_by or merge.source.sender
+    requested = find_merge_request(merge.item.id, state) if merger.bot else None
+    return requested[0].by if requested and not requested[1].has_stopped else merger
+
+
 async def _find_issues_github_leaves_open(
     merge: ItemWritten, request: GatherRequest, fetcher: GatherSources
 ) -> list[IssueId]:
-    """Return the items that the description closes only with words which GitHub does not recognise.
+    """Return the items that the description closes, and that GitHub does not close at this merge.
 
     The description is taken from the merge's own webhook, since the state may already have a later one.
     """
@@ -218,11 +241,13 @@ async def _find_issues_github_leaves_open(
     text_request = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     parsed = (await fetcher.read_texts(text_request)).results.get(body, EMPTY_PARSED_TEXT)
     closed_by_other_words = set[IssueId]()
-    closed_by_github = set[IssueId]()
+    closed_by_keywords = set[IssueId]()
     for claim in apply_github_closing_keywords(parsed.claims):
         if claim.closes_mentioned_item and (resolved := name_lookup.look_up_mention(claim.mention, repository, state)):
-            (closed_by_github if claim.is_recognized_as_closing_by_github else closed_by_other_words).add(resolved[1])
-    return sorted(closed_by_other_words - closed_by_github)
+            (closed_by_keywords if claim.is_recognized_as_closing_by_github else closed_by_other_words).add(resolved[1])
+    if _is_merge_into_other_base(merge, state):
+        return sorted(closed_by_other_words | closed_by_keywords)
+    return sorted(closed_by_other_words - closed_by_keywords)
 
 
 MESSAGE_RENDERER = MessageRenderer(

@@ -1,4 +1,4 @@
-"""Records the branches of open pull requests, and follows the change of a merged one to the default branch.
+"""Records the branches of open pull requests, and follows the change of a merged one until it is done.
 
 No commits are compared, so a squash counts like any other merge.
 """
@@ -30,7 +30,7 @@ from bot.record.kind import kind
 from bot.record.observed import PullHeadSeen
 from bot.record.snapshots import Branches
 from bot.state.events import get_item_state
-from bot.state.feature_tables.branches import BRANCHES, BranchesObserved
+from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, has_only_side_branches
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -77,7 +77,7 @@ def _choose_branches_to_store(item: IssueId, branches: Branches, state: State) -
     """
     is_open = get_item_state(state, item) is ItemState.OPEN
     if branches.merged_at:
-        return branches if branches.base or is_open else None
+        return branches if is_open or has_only_side_branches(branches, item.repo, state) else None
     if is_open:
         return branches
     # A late webhook may show a merged pull request as open, so the stored branches stay.
@@ -215,7 +215,7 @@ def _describe_branches_observed(fact: BranchesObserved, log: LogFormatter) -> st
     branches = fact.branches
     if branches is None:
         return f"{name} waits on no branch any more"
-    target = "a side branch" if branches.base else "the default branch"
+    target = "another branch than the default one" if branches.base else "the default branch"
     return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {target}"
 
 

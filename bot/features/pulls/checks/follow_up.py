@@ -19,7 +19,7 @@ from bot.record.inbound import Inbound, ItemPollDue, ItemRefreshSweepDue, TextRe
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
 from bot.state.cycles import find_cycles, make_successor_function
-from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
+from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, goes_into_side_branch, is_on_side_branch
 from bot.state.model import State
 from bot.work.merge_dependencies import (
     find_merge_dependencies,
@@ -108,7 +108,7 @@ def _list_stacked_pulls(repos: set[RepoId], state: State) -> Iterator[IssueId]:
     if not repos:
         return
     for item, branches in BRANCHES.of(state).items():
-        if item.repo in repos and branches.base and not branches.merged_at:
+        if item.repo in repos and not branches.merged_at and goes_into_side_branch(item, state):
             yield item
 
 

@@ -22,7 +22,7 @@ from bot.features.pulls.merging.texts import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence, is_pull
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_merge_request
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
@@ -92,7 +92,6 @@ def render_step(
     # A wish for a plan needs words, and so does a doubt that names no fault.
     needs_words = step.kind is StepKind.MERGE or (doubt is not None and doubt.issue is None)
     repaired = doubt.act_on[0] if doubt else step.item
-    branches = BRANCHES.of(audience.state)
     return TEXTS[language].step(
         kind=step.kind.value,
         item=audience.render_item_link(step.item),
@@ -102,7 +101,7 @@ def render_step(
         has_conflict=step.halt is not None and step.halt.stage is MergeStage.CONFLICT,
         is_harm=step.is_harm,
         obstacle=_explain_wait(step, audience, language) or "",
-        is_for_side_branch=step.scope in branches and bool(branches[step.scope].base),
+        is_for_side_branch=goes_into_side_branch(step.scope, audience.state),
         can_merge=step.can_merge and doubt is not None,
         merge=render_command("merge", step.scope) if _can_reader_merge(audience) else "",
         cancel=render_command("merge", requested, "--cancel") if requested else "",
