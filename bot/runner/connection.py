@@ -10,6 +10,8 @@ from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
 from bot.basics.vocabulary import Duration
+from bot.messaging.jsonrpc import Nothing
+from bot.runner_api.operations import BASE_BRANCHES
 
 INITIAL_BACKOFF_SECONDS = 0.1
 MAX_BACKOFF_SECONDS = 5.0
@@ -90,6 +92,11 @@ class BotConnection:
             return None
         except (Misconfigured, UserMistake) as refusal:
             raise Outage(str(refusal)) from None
+
+    async def fetch_configured_base(self, repository_id: int) -> str:
+        """Fetch the base that the policy names for a repository, or "" if it names none. Raises Outage."""
+        bases = await self.call_if_offered(BASE_BRANCHES, Nothing())
+        return bases.by_repository.get(repository_id, "") if bases else ""
 
     async def _send(self, operation: Operation[Params, Result], params: Params, token: str) -> Result:
         bot_address = self._find_address()

@@ -135,6 +135,7 @@ class RunnerParts:
         self,
         job: RunnerJob,
         context: ContextReport,
+        base: str,
         conflicts: Sequence[str] = (),
         siblings: Sequence[SiblingNote] = (),
         unpublished: Sequence[UnpublishedChange] = (),
@@ -150,6 +151,7 @@ class RunnerParts:
         summary_file = str(self.get_agent_summary(job).file)
         situation = AttemptSituation(
             item=job.item,
+            base=base,
             turn=job.turn > 0,
             has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair),
             tests=tests,

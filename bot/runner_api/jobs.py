@@ -37,6 +37,8 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     fault: Output = ""
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
     is_script: bool = False
+    knows_bases: bool = False
+    """Whether the runner asks for ``BaseBranches``. An older bot ignores this field."""
 
 
 class TakeJob(Arguments, frozen=True, kw_only=True):

@@ -31,6 +31,7 @@ PRIVATE_DEPENDENCIES = Operation(
     right=RUNNER,
 )
 REPOSITORY_NAMES = Operation("runs.repository_names", Nothing, RepositoryNames, effect=READS, right=RUNNER)
+BASE_BRANCHES = Operation("runs.base_branches", Nothing, runs.BaseBranches, effect=READS, right=RUNNER)
 BEGIN_REVIEW = Operation(
     "runs.begin_review", reviews.BeginReview, reviews.ReviewAllowance, effect=IDEMPOTENT, right=RUNNER
 )

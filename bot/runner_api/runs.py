@@ -216,6 +216,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
     can_repair_persons_pulls: bool = False
     """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
+    knows_bases: bool = False
+    """Whether the runner asks for ``BaseBranches``. See ``NextResult.takes_bases``."""
     makes_copies: bool = False
     """Whether the profile is ``COPY_PROFILE`` as ecos ships it, and the runner knows ``RunnerJob.copy``."""
 
@@ -391,6 +393,15 @@ class NextResult(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts ``Next.lacks_disk_space``."""
     takes_persons_pulls: bool = False
     """Whether the bot accepts ``Next.can_repair_persons_pulls``."""
+    takes_bases: bool = False
+    """Whether the bot accepts ``Next.knows_bases``."""
+
+
+class BaseBranches(Struct, frozen=True):
+    """The bases that the policy names. Work in any other repository starts from its default branch."""
+
+    by_repository: dict[int, str]
+    """The name of each branch, by GitHub's id of its repository."""
 
 
 class DryRunResult(Struct, frozen=True):
@@ -543,7 +554,7 @@ class SiblingRepository(Struct, frozen=True):
     id: int
     """GitHub's id of the repository."""
     branch: str = ""
-    """The plan's branch in that repository, or empty for the default branch."""
+    """The plan's branch in that repository, or empty for the base."""
     pull_requests: tuple[int, ...] = ()
     """The pull requests there that the work builds on: that of ``branch``, and the merged ones of its blockers."""
     stand_ins: tuple[int, ...] = ()

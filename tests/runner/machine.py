@@ -132,7 +132,7 @@ async def open_machine(tmp_path: Path, story, variant=Variant()) -> AsyncIterato
         async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
             await bot.call(ENROLL, runs.Enroll(PROFILE))
             folder = Folder(tmp_path / "runner")
-            pulls = PullRequestClient(github, api_url, lambda: TOKEN)
+            pulls = PullRequestClient(github, api_url, lambda: TOKEN, bot.fetch_configured_base)
             parts = RunnerParts(
                 profile=AgentLaunchProfile(PROFILE),
                 bot=bot,

@@ -66,7 +66,7 @@ class Scene:
     def write_summary(self, job: RunnerJob, text: str) -> None:
         self.parts.get_agent_summary(job).begin_turn(job.turn)
         file = self.parts.get_agent_summary(job).file
-        assert str(file) in self.parts.build_prompt(job, {})
+        assert str(file) in self.parts.build_prompt(job, {}, "main")
         file.parent.mkdir(exist_ok=True)
         file.write_text(text, "utf-8")
 

@@ -43,7 +43,7 @@ async def open_runner_parts(
     api = settings.github_api_url
     limited_processes = LimitedProcessPool(MAX_IDLE_PROCESSES)
     async with aclosing(bot), aclosing(limited_processes), RunnerGitHub(api, auth) as github:
-        pulls = PullRequestClient(github, api, lambda: auth.token.value)
+        pulls = PullRequestClient(github, api, lambda: auth.token.value, bot.fetch_configured_base)
         yield RunnerParts(
             profile=profile,
             bot=bot,

@@ -122,20 +122,20 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
 async def _try_new_commands(terminal: Terminal, choices: StartChoices, tell: Callable[[str], None]) -> None:
     """Try the commands that were accepted before the bot ran, beside all other work."""
     if choices.agent and choices.untried_repositories:
-        run_on_default_branches = await asyncio.to_thread(_import_base_test)
+        run_on_base_branches = await asyncio.to_thread(_import_base_test)
 
         def show(text: str) -> None:
             for line in text.splitlines():
                 tell(line)
 
-        await run_on_default_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=show)
+        await run_on_base_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=show)
 
 
 def _import_base_test() -> Callable[..., Awaitable[object]]:
     """Call this in a thread: the import takes long, and the dashboard must answer meanwhile."""
-    from bot.cli.agents.repository_commands.trying import run_on_default_branches  # noqa: PLC0415
+    from bot.cli.agents.repository_commands.trying import run_on_base_branches  # noqa: PLC0415
 
-    return run_on_default_branches
+    return run_on_base_branches
 
 
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:

@@ -117,6 +117,8 @@ class Taker:
     stays: bool = True
     """Whether it goes on asking when nothing is left to do."""
     is_script: bool = False
+    unknown_bases: frozenset[RepoId] = frozenset()
+    """The repositories for which the policy names a base, if it is too old to ask for that."""
 
     @property
     def key(self) -> tuple[str, str, bool]:

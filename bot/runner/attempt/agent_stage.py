@@ -244,6 +244,7 @@ class AgentStage:
         prompt = self._parts.build_prompt(
             self._job,
             context,
+            workspace.base,
             conflicts,
             surroundings.describe_for_agent(),
             await workspace.list_unpublished(get_earlier_unpublished(self._job)),

@@ -50,5 +50,5 @@ async def describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context:
         ],
         "setup_folders": [setup.folder for setup in profile.setup_commands_for(job.repository)],
         "test_folders": [test.folder for test in profile.test_commands_for(job.repository)],
-        "prompt": parts.build_prompt(job, context, siblings=siblings),
+        "prompt": parts.build_prompt(job, context, workspace.base, siblings=siblings),
     }

@@ -12,7 +12,7 @@ from bot.basics.vocabulary import RepoName
 from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, BranchMissing
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.local_files.supply import supply_local_files
@@ -100,7 +100,7 @@ class BaseBranchWatcher:
         profile = self._parts.profile
         if name not in self._watched_bases:
             remote = await self._fetch_remote(name)
-            self.note_failure(BaseCommit(name, remote, remote.default_branch, commit=""), profile)
+            self.note_failure(BaseCommit(name, remote, remote.base_branch, commit=""), profile)
         watched = self._watched_bases[name]
         is_same_profile = profile == watched.profile
         if is_same_profile and time.monotonic() < watched.fetched + MIN_FETCH_INTERVAL_SECONDS:
@@ -110,9 +110,10 @@ class BaseBranchWatcher:
             watched.base = replace(watched.base, commit="")
         watched.fetched = time.monotonic()
         is_due = repository.is_due and repository.faults != watched.faults
-        # The default branch may have another name by now.
+        # The repository may have another base by now.
         remote = await self._fetch_remote(name) if is_due else watched.base.remote
-        base = await self._fetch_newest_base(replace(watched.base, remote=remote))
+        branch = remote.base_branch if watched.base.branch == watched.base.remote.base_branch else watched.base.branch
+        base = await self._fetch_newest_base(replace(watched.base, remote=remote, branch=branch))
         base = await supply_local_files(self._parts, base)
         programs = await asyncio.to_thread(digest_installed_programs, self._parts.environment, profile)
         watched.programs = watched.programs or programs
@@ -129,11 +130,13 @@ class BaseBranchWatcher:
         return await self._parts.pulls.fetch_repository(RepoName(*name.split("/")))
 
     async def _fetch_newest_base(self, base: BaseCommit) -> BaseCommit:
-        """Return ``base`` as GitHub has it now. The default branch stands in for one that was deleted."""
+        """Return ``base`` as GitHub has it now. The repository's base stands in for one that was deleted."""
         clone = self._parts.workspaces.get_clone(base.remote)
         clone.make_folder()  # A person may have removed the clone meanwhile.
         refs = await clone.fetch(base.remote, base.branch)
-        branch = base.branch if ORIGIN_REF_PREFIX + base.branch in refs else base.remote.default_branch
+        branch = base.branch if ORIGIN_REF_PREFIX + base.branch in refs else base.remote.base_branch
+        if ORIGIN_REF_PREFIX + branch not in refs:
+            raise BranchMissing(base.remote, branch)
         return replace(base, branch=branch, commit=refs[ORIGIN_REF_PREFIX + branch])
 
     async def _test_base_and_report(self, base: BaseCommit) -> bool:

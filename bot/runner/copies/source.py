@@ -24,7 +24,7 @@ _COMMIT_PATTERN = re.compile("[0-9a-f]{40,64}")
 
 
 async def load_source(parts: RunnerParts, repository: str, source: CopySource) -> SourceFiles:
-    """Fetch ``repository``, and read ``source`` at its commit, or else at the head of the default branch.
+    """Fetch ``repository``, and read ``source`` at its commit, or else at the head of the base branch.
 
     Raises Outage, and CopyRefused, of which SourceMissing and SourceTooLarge are kinds.
     """
@@ -41,11 +41,11 @@ async def load_source(parts: RunnerParts, repository: str, source: CopySource) -
     commit = source.commit or tip
     if commit != tip and not await _is_on_branch(clone, commit, tip):
         raise SourceMissing(
-            Obstacle(RefusalReason.COMMIT_GONE, path, repository, branch=remote.default_branch, commit=commit[:7])
+            Obstacle(RefusalReason.COMMIT_GONE, path, repository, branch=remote.base_branch, commit=commit[:7])
         )
     files = await _read_files(clone.git, repository, commit, path)
     if not files:
-        raise SourceMissing(Obstacle(RefusalReason.PATH_MISSING, path, repository, branch=remote.default_branch))
+        raise SourceMissing(Obstacle(RefusalReason.PATH_MISSING, path, repository, branch=remote.base_branch))
     return SourceFiles(replace(source, path=path, commit=commit), files, await read_versions(clone.git, commit, path))
 
 

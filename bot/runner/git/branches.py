@@ -5,18 +5,17 @@ import unicodedata
 from collections.abc import Iterable
 from itertools import chain, count
 
+from bot.basics.branch_names import is_usable_branch_name
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef
-from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
+from bot.basics.branch_names import BRANCH_PREFIX
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.program import sanitize_message
 from bot.runner.git.push_errors import PullClosed
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.remote import RemoteRepository
 
 MAX_SLUG_LENGTH = 40
-_INVALID_BRANCH_PATTERN = re.compile(
-    r'[\x00-\x20\x7f~^:?*\[\\<>|"]|\.\.|@\{|//|(^|/)\.|\.lock(/|$)|^[-/]|[/.]$|^@?$|^HEAD$'
-)
 
 
 def build_branch_name(number: int, title: str) -> str:
@@ -28,21 +27,21 @@ def build_branch_name(number: int, title: str) -> str:
 
 def check_branch_name(name: str, ref: IssueRef) -> None:
     """Raise Outage if git or a file system would read the branch name ``name`` as something else."""
-    if _INVALID_BRANCH_PATTERN.search(name):
+    if not is_usable_branch_name(name):
         raise Outage(f"the runner cannot use the branch {sanitize_message(name)} of {ref.repo}")
 
 
 async def find_base_branch(
-    pulls: PullRequestClient, ref: IssueRef, remote: RemoteRepository, branch: str
+    pulls: PullRequestClient, ref: IssueRef, branch: str, base_of_new_pull: str
 ) -> str | None:
-    """Return the base branch of the pull request of ``branch``, or the default branch if it has no pull request.
+    """Return the base branch of the pull request of ``branch``, or ``base_of_new_pull`` if it has none.
 
     The result is ``None`` if a person has merged or rejected the pull request.
     """
     pull = await pulls.find_branch_pull(ref.repo, branch)
     if pull is not None and pull.state != "open":
         return None
-    base = pull.base if pull else remote.default_branch
+    base = pull.base if pull else base_of_new_pull
     check_branch_name(base, ref)
     return base
 
@@ -76,7 +75,7 @@ def list_earlier_branches(refs: Iterable[str], number: int) -> list[str]:
 
 
 async def choose_branch(
-    pulls: PullRequestClient, ref: IssueRef, remote: RemoteRepository, earlier_branches: Iterable[str], name: str
+    pulls: PullRequestClient, ref: IssueRef, earlier_branches: Iterable[str], name: str, base_of_new_pull: str
 ) -> tuple[str, str]:
     """Return the first branch whose pull request has not ended, together with its base branch.
 
@@ -85,5 +84,5 @@ async def choose_branch(
     candidates = chain(dict.fromkeys((*earlier_branches, name)), (f"{name}-{suffix}" for suffix in count(2)))
     while True:
         branch = next(candidates)
-        if base := await find_base_branch(pulls, ref, remote, branch):
+        if base := await find_base_branch(pulls, ref, branch, base_of_new_pull):
             return branch, base

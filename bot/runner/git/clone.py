@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Iterable
 from pathlib import Path, PurePosixPath
 
+from bot.basics.branch_names import BRANCH_PREFIX
 from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
@@ -21,8 +22,6 @@ from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.private_files import make_private_folder
 from bot.text.secrets import SecretScanner
 
-BRANCH_PREFIX = "ecos/"
-"""The prefix of the branches that the runner names."""
 ORIGIN_REF_PREFIX = "refs/remotes/origin/"
 """The prefix of the refs that mirror GitHub's branches."""
 _PULL_TEMPLATE_PATTERN = re.compile(r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE)
@@ -83,6 +82,14 @@ async def read_remote(git: Git, *arguments: str) -> str:
     return await git(*arguments)
 
 
+class BranchMissing(GitFailed):
+    """GitHub has no branch of the name on which work is to be based."""
+
+    def __init__(self, remote: RemoteRepository, branch: str) -> None:
+        advice = ": push it, or correct `base_branches` in ecosystem.yml" if branch == remote.configured_base else ""
+        super().__init__(f"its repository has no branch {branch}{advice}")
+
+
 class PushRejected(GitFailed):
     """GitHub answered a push, and did not accept the commit."""
 
@@ -139,11 +146,11 @@ class BareClone:
     async def fetch(self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = "") -> dict[str, str]:
         """Fetch from GitHub, and return the commit of each ref of the clone.
 
-        The default branch, the runner's branches, ``branch`` and ``base`` are fetched. Slots that wait
-        together share one fetch.
+        The default branch, the repository's base, the runner's branches, ``branch`` and ``base`` are fetched.
+        Slots that wait together share one fetch.
         """
         # A pattern, unlike a name, may match nothing.
-        other_branches = (name for name in (branch, base) if name and name != remote.default_branch)
+        other_branches = (name for name in dict.fromkeys((remote.base_branch, branch, base)) if name and name != remote.default_branch)
         patterns = (f"{name}*" for name in other_branches if not name.startswith(BRANCH_PREFIX))
         branch_patterns = (remote.default_branch, f"{BRANCH_PREFIX}*", *patterns)
         requested_at = next(self._logical_clock)
@@ -157,19 +164,19 @@ class BareClone:
                     )
             refs = self._last_fetches[branch_patterns][1]
         if base and ORIGIN_REF_PREFIX + base not in refs:
-            raise GitFailed(f"its repository has no branch {base}")
+            raise BranchMissing(remote, base)
         return refs
 
     async def fetch_tip(self, remote: RemoteRepository, branch: str) -> str:
-        """Return the newest commit of ``branch``, or else of the default branch; empty if there is neither.
+        """Return the newest commit of ``branch``, or else of the repository's base; empty if it has no commits.
 
-        It fetches only if the clone is behind.
+        It fetches only if the clone is behind. Raises BranchMissing if the policy names a base that GitHub lacks.
         """
         self.make_folder()
         if not self.path.exists():
             async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
                 await self._create_if_missing(git)
-        branches_by_ref = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
+        branches_by_ref = {f"refs/heads/{name}": name for name in (branch, remote.base_branch) if name}
         output = await self._read_remote(
             self.unbound_git, remote, "ls-remote", "--", remote.clone_url, *branches_by_ref
         )
@@ -180,6 +187,8 @@ class BareClone:
                 if refs.get(ORIGIN_REF_PREFIX + name) != tips[ref]:
                     refs = await self.fetch(remote, name, name)
                 return refs[ORIGIN_REF_PREFIX + name]
+        if remote.configured_base:
+            raise BranchMissing(remote, remote.configured_base)
         return ""
 
     async def fetch_everything(self, remote: RemoteRepository) -> dict[str, str]:

@@ -119,7 +119,7 @@ async def check_out_fresh(
             # Tests may compare with the base, and builds may take their version from a tag.
             refs = await clone.read_refs() | {ORIGIN_REF_PREFIX + base.branch: base.commit}
             tree.write_remote_refs(refs, base.branch)
-            tree.write_default_branch(refs, base.remote.default_branch)
+            tree.write_base_branch(refs, base.remote)
             yield checkout
         finally:
             with suppress(OSError):  # The next checkout tries again.

@@ -42,18 +42,18 @@ async def rebase_work(
     return rebased_record
 
 
-async def recover_start_commit(tree: WorkingTree, record: WorkspaceRecord, default_tip: str) -> str:
+async def recover_start_commit(tree: WorkingTree, record: WorkspaceRecord, base_tip: str) -> str:
     """Work out from git's history the commit on which the work began.
 
-    This is needed if the record is lost, or was written by an earlier version of ecos. ``default_tip`` is the
-    tip of the default branch, which is the only branch that those versions merged in.
+    This is needed if the record is lost, or was written by an earlier version of ecos. ``base_tip`` is the
+    tip of the branch from which the work began.
     """
 
     async def find_merge_base(other: str) -> str:
         return (await tree.git("merge-base", record.commit, other)).strip()
 
     tip = await find_merge_base(record.pushed) if record.pushed else ""
-    start, _ = await _make_start_commit(tree, tip, await find_merge_base(default_tip), record.remote.default_branch)
+    start, _ = await _make_start_commit(tree, tip, await find_merge_base(base_tip), record.base_of_new_pull)
     return start
 
 

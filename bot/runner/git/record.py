@@ -85,6 +85,13 @@ class WorkspaceRecord:
     """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
     result_parents: tuple[str, ...] = ()
     """The parents for a script's result, whose ``start`` lacks the earlier result that it replaces."""
+    first_base: str = ""
+    """The name of the branch from which the work began. Earlier versions of ecos knew only the default branch."""
+
+    @property
+    def base_of_new_pull(self) -> str:
+        """The branch into which the work goes, unless it has a pull request that says otherwise."""
+        return self.first_base or self.remote.default_branch
 
     @property
     def parents(self) -> tuple[str, ...]:

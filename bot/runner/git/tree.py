@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import SUBMODULE_MODE, read_diff
@@ -154,9 +155,10 @@ class WorkingTree:
             if ref in refs:
                 self._write_git_file(ref, f"{refs[ref]}\n")
 
-    def write_default_branch(self, refs: Mapping[str, str], branch: str) -> None:
-        """Write the ref of GitHub's default ``branch``, and let ``origin/HEAD`` name it, as in any clone."""
-        self.write_remote_refs(refs, branch)
+    def write_base_branch(self, refs: Mapping[str, str], remote: RemoteRepository) -> None:
+        """Write the refs of the base and of the default branch. ``origin/HEAD`` names the base, as tools expect."""
+        branch = remote.base_branch
+        self.write_remote_refs(refs, branch, remote.default_branch)
         self._write_git_file(f"{ORIGIN_REF_PREFIX}HEAD", f"ref: {ORIGIN_REF_PREFIX}{branch}\n")
 
     def write_dependency_files(self, served: Iterable[ServedCopy], link_files: Mapping[str, str]) -> None:

@@ -47,9 +47,10 @@ class WorkspaceStore:
         own_branch = build_branch_name(ref.number, title)
         target_branch = (joint or own_branch) if branch is None else branch
         check_branch_name(remote.default_branch, ref)
+        check_branch_name(remote.base_branch, ref)
         check_branch_name(target_branch, ref)
-        if target_branch == remote.default_branch:
-            raise Outage(f"the branch of {ref} is the default branch, which is never pushed")
+        if remote.is_base_or_default(target_branch):
+            raise Outage(f"the branch of {ref} is the base or the default branch, which is never pushed")
         record = WorkspaceRecord(ref, remote, target_branch)
         if joint:
             record = WorkspaceRecord(ref, remote, own_branch, joint_branch=target_branch)

@@ -3,11 +3,13 @@
 https://docs.github.com/rest/pulls/pulls
 """
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Literal
 from urllib.parse import urlsplit
+
+from msgspec.structs import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
@@ -81,6 +83,10 @@ class PullBranches:
     base: str
 
 
+async def _assume_no_configured_base(_repository_id: int) -> str:
+    return ""
+
+
 @dataclass(frozen=True, slots=True)
 class PullRequestClient:
     """Reads repositories and issues, and opens and edits pull requests, with the user's token.
@@ -91,17 +97,19 @@ class PullRequestClient:
     github: GitHub
     api_url: str
     token: Callable[[], str]
+    fetch_configured_base: Callable[[int], Awaitable[str]] = _assume_no_configured_base
+    """Asks the bot for the base of the repository with an id. Whoever builds, tests or reads work must pass it."""
     _merge_commits: dict[IssueRef, str] = field(default_factory=dict)
 
     async def fetch_repository(self, repo: RepoName) -> RemoteRepository:
-        """Fetch ``repo``, and check that its clone address is on the host of the API."""
+        """Fetch ``repo`` with its base, and check that its clone address is on the host of the API."""
         outcome = await self.github.send(Call(None, "GET", build_repository_path(repo)))
         remote = parse_if_present(outcome, RemoteRepository, f"the repository {repo}")
         if remote is None:
             raise UnreadableRepository(f"cannot clone {repo}: it does not exist, or your token cannot read it")
         if not _is_safe_clone_url(self.api_url, remote.clone_url):
             raise Outage(f"cannot clone {repo}: its address is not on the host of {self.api_url}")
-        return remote
+        return replace(remote, configured_base=await self.fetch_configured_base(remote.id))
 
     async def find_last_pushed_repository(self) -> RepoName | None:
         """Find the user's own repository with the newest push that is not archived."""
@@ -137,15 +145,14 @@ class PullRequestClient:
         if answer.status != 200:
             raise Outage(f"GitHub refused {subject} with {answer.status}: {extract_error_message(answer.body)}")
 
-    async def find_or_open_pull(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
-        """Return the pull request of ``branch``, or open a draft if it has none.
+    async def find_or_open_pull(self, ref: IssueRef, branch: str, base: str, title: str, body: str) -> PullRequest:
+        """Return the pull request of ``branch``, or open a draft into ``base`` if it has none.
 
         A pull request that a person has closed or merged is returned too, so that the work is not proposed
         again.
         """
         if existing := await self.find_branch_pull(ref.repo, branch):
             return existing
-        base = (await self.fetch_repository(ref.repo)).default_branch
         payload = {"title": title, "body": body, "head": branch, "base": base}
         path = f"{build_repository_path(ref.repo)}/pulls"
         subject = f"a pull request for {ref}"

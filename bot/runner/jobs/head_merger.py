@@ -36,9 +36,9 @@ class HeadMerger:
         """The files of each repository so far, in the order of the calls."""
 
     async def add_unmerged_work(self, sibling: Sibling) -> Sibling:
-        """Return ``sibling``, which has its default branch, with the job's pull requests merged in."""
+        """Return ``sibling``, which has its base branch, with the job's pull requests merged in."""
         remote = sibling.remote
-        base = BaseCommit(sibling.repository, remote, remote.default_branch, sibling.commit)
+        base = BaseCommit(sibling.repository, remote, remote.base_branch, sibling.commit)
         numbers = [head.number for head in self._list_heads(base)]
         return replace(
             sibling,

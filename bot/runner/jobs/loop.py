@@ -126,7 +126,8 @@ class JobLoop:
         if time.monotonic() < self._paused_until:
             return TakeResult()
         profiles = await self._profiles.list_offered_profiles(self.waiting)
-        request = replace(self._request, profiles=tuple(profiles), held=tuple(self._tasks))
+        offered = tuple(replace(profile, knows_bases=True) for profile in profiles)
+        request = replace(self._request, profiles=offered, held=tuple(self._tasks))
         try:
             return await self._bot.call(TAKE_JOB, request)
         except (Misconfigured, OperationFailed, UserMistake) as refusal:

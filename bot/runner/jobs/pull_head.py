@@ -27,7 +27,7 @@ async def fetch_pull_head(parts: RunnerParts, job: PullJob, issues: tuple[int, .
     pull = IssueRef(RepoName(*job.repository.split("/")), job.number)
     remote = await parts.pulls.fetch_repository(pull.repo)
     branches = await parts.pulls.find_open_branches(pull, remote)
-    if branches is None or branches.head == remote.default_branch:
+    if branches is None or remote.is_base_or_default(branches.head):
         return None
     check_branch_name(branches.head, pull)
     check_branch_name(branches.base, pull)

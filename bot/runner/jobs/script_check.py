@@ -15,7 +15,7 @@ from bot.system.private_files import make_private_folder
 
 
 async def is_result_outdated(parts: RunnerParts, base: BaseCommit, merged: str, task: str, files: IssueFiles) -> bool:
-    """Return whether the script fails on the default branch ``base``, or changes it otherwise than ``merged`` does.
+    """Return whether the script fails on the base branch ``base``, or changes it otherwise than ``merged`` does.
 
     ``task`` is the text of the script's issue. Raises JobOutdated, CannotStart, Outage and OSError.
     """

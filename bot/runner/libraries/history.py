@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from typing import Self
 
 from bot.basics.vocabulary import IssueRef, PinKind, RepoName
-from bot.runner.git.clone import BRANCH_PREFIX, BareClone
+from bot.basics.branch_names import BRANCH_PREFIX
+from bot.runner.git.clone import BareClone
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 from bot.toolchains.tags import is_same_version, read_tag_version, sort_releases
@@ -23,10 +24,11 @@ class LibraryHistory:
     repository: RepoName
     mirror: BareClone
     refs: Mapping[str, str]
-    tip: str
-    """The newest commit of the default branch."""
+    default_branch: str
+    branch: str
+    """The branch that gets the work: the library's base, unless the work was merged only into its default branch."""
     merged_commit: str
-    """The commit of the default branch that has all the needed pull requests. It is empty if none is merged."""
+    """The commit of ``branch`` that has all the needed pull requests. It is empty if none is merged."""
 
     @classmethod
     async def fetch(cls, parts: RunnerParts, repository: str, remote: RemoteRepository, pulls: Iterable[int]) -> Self:
@@ -36,13 +38,19 @@ class LibraryHistory:
         commits = [await parts.pulls.find_merge_commit(IssueRef(name, number)) for number in pulls]
         mirror = parts.workspaces.get_mirror(remote)
         refs = await mirror.fetch_everything(remote)
-        tip = refs.get(f"refs/heads/{remote.default_branch}", "")
-        newest = ""
-        for commit in commits:
-            is_newer = not newest or await _contains(mirror, commit, newest)
-            if is_newer and await _contains(mirror, tip, commit):
-                newest = commit
-        return cls(name, mirror, refs, tip, newest)
+        for branch in dict.fromkeys((remote.base_branch, remote.default_branch)):
+            if newest := await _find_newest_on_branch(mirror, refs.get(f"refs/heads/{branch}", ""), commits):
+                return cls(name, mirror, refs, remote.default_branch, branch, newest)
+        return cls(name, mirror, refs, remote.default_branch, remote.base_branch, "")
+
+    @property
+    def tip(self) -> str:
+        """The newest commit of ``branch``."""
+        return self.refs.get(f"refs/heads/{self.branch}", "")
+
+    def resolve_ref(self, pin: Pin) -> str:
+        """Return the branch, tag or commit that ``pin`` asks for. ``HEAD`` is the default branch, whatever the base."""
+        return self.default_branch if pin.ref == "HEAD" else pin.ref
 
     @property
     def tags(self) -> dict[str, str]:
@@ -56,15 +64,15 @@ class LibraryHistory:
         return any(is_same_version(pin.current, version) for version in self._read_versions(self.tags, pin))
 
     async def is_merge_or_descendant(self, commit: str) -> bool:
-        """Return whether ``commit`` has the merged work, and is on the default branch."""
+        """Return whether ``commit`` has the merged work, and is on ``branch``."""
         has_work = await _contains(self.mirror, commit, self.merged_commit)
         return has_work and await _contains(self.mirror, self.tip, commit)
 
     async def find_commit(self, pin: Pin) -> str:
         """Return the commit that the git pin ``pin`` gives now, or "" if the library has no such commit."""
+        if not pin.current and pin.ref == "HEAD":
+            return self.refs.get(f"refs/heads/{self.default_branch}", "")
         name = pin.current or pin.ref
-        if name == "HEAD":
-            return self.tip
         name = self.refs.get(_TAG_PREFIX + name) or self.refs.get(f"refs/heads/{name}") or name
         if not _COMMIT_PATTERN.fullmatch(name):
             return ""
@@ -95,6 +103,16 @@ class LibraryHistory:
     def _read_versions(self, tags: Iterable[str], pin: Pin) -> list[str]:
         names = (pin.package, pin.package.rpartition("/")[2], self.repository.name, *filter(None, [pin.folder]))
         return [*filter(None, (read_tag_version(tag.removeprefix(_TAG_PREFIX), names) for tag in tags))]
+
+
+async def _find_newest_on_branch(mirror: BareClone, tip: str, commits: Iterable[str]) -> str:
+    """Return the newest of ``commits`` that ``tip`` has in its history, or "" if it has none."""
+    newest = ""
+    for commit in commits:
+        is_newer = not newest or await _contains(mirror, commit, newest)
+        if is_newer and await _contains(mirror, tip, commit):
+            newest = commit
+    return newest
 
 
 async def _contains(mirror: BareClone, newer: str, older: str) -> bool:

@@ -81,11 +81,12 @@ async def fetch_git_dependencies(
 
 
 async def serve_scratch_merge(
-    parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling, *, as_default_branch: bool = False
+    parts: RunnerParts, dependencies: GitDependencies, sibling: Sibling, *, as_branches: Iterable[str] = ()
 ) -> GitDependencies:
     """Return ``dependencies`` with a copy that has the commit of ``sibling``, which GitHub may lack. Raises Outage.
 
     A submodule is linked, and a pin is tried, by fetching that commit, also if its repository is public.
+    In the copy, the commit is the tip of each of ``as_branches``.
     """
     remote = sibling.remote
     names = {name for name, copy in dependencies.served.items() if copy.id == remote.id}
@@ -94,9 +95,10 @@ async def serve_scratch_merge(
         return dependencies
     mirror = parts.workspaces.get_mirror(remote)
     refs = await mirror.fetch_everything(remote) | {"refs/heads/ecos-trial-merge": sibling.commit}
-    if as_default_branch:
-        default = f"refs/heads/{remote.default_branch}"
-        refs |= {"refs/heads/ecos-newest": refs.get(default, sibling.commit), default: sibling.commit}
+    for position, branch in enumerate(dict.fromkeys(as_branches)):
+        # The commits of the real tip must stay reachable.
+        refs[f"refs/heads/ecos-newest-{position}"] = refs.get(f"refs/heads/{branch}", sibling.commit)
+        refs[f"refs/heads/{branch}"] = sibling.commit
     if sibling.clone.path != mirror.path:
         await mirror.copy_commit(sibling.clone, sibling.commit)
     copy = ServedCopy(remote.id, mirror.path / "objects", refs, remote.default_branch)

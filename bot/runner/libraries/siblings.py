@@ -32,7 +32,7 @@ class Sibling(Copy):
     repository: str
     remote: RemoteRepository
     is_unmerged: bool
-    """Whether ``commit`` is on a plan's branch, and not on the default branch."""
+    """Whether ``commit`` is on a plan's branch, and not on the base branch."""
     pull_numbers: tuple[int, ...]
     """The repository's pull requests that the work builds on."""
     is_scratch_merge: bool = False
@@ -55,7 +55,7 @@ class SiblingFetcher:
     """Fetches the sibling repositories for the work in one repository.
 
     It tells the user once why a sibling is left out, and never tells the agent. With ``is_quiet``, it
-    tells nobody. With ``merges_bases``, a plan's branch comes with the new commits of its default branch, as in
+    tells nobody. With ``merges_bases``, a plan's branch comes with the new commits of its base branch, as in
     the test before a merge.
     """
 
@@ -71,7 +71,7 @@ class SiblingFetcher:
     async def fetch(self, issues: Sequence[int], *, only_merged: bool = False) -> list[Sibling]:
         """Fetch the siblings that the work on ``issues`` needs. Raises SiblingsUnavailable.
 
-        With ``only_merged``, each has the files of its default branch.
+        With ``only_merged``, each has the files of its base branch.
         """
         copies = []
         try:
@@ -129,7 +129,7 @@ class SiblingFetcher:
         is_scratch_merge = bool(branch) and self._merges_bases
         if is_scratch_merge:
             tip = await clone.fetch_tip(remote, "")
-            base = BaseCommit(sibling.repository, remote, remote.default_branch, tip)
+            base = BaseCommit(sibling.repository, remote, remote.base_branch, tip)
             commit = await try_merge(self._parts.workspaces, base, [commit]) or commit
         return Sibling(
             name=name.name,

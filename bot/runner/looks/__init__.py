@@ -1,1 +1,1 @@
-"""Looks at default branches in scratch checkouts: searches them, or tries a script or a copy."""
+"""Looks at base branches in scratch checkouts: searches them, or tries a script or a copy."""

@@ -1,4 +1,4 @@
-"""Clones only the newest commit of a default branch, without a request that GitHub counts."""
+"""Clones only the newest commit of a base branch, without a request that GitHub counts."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -6,8 +6,10 @@ from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from bot.config.settings import build_github_web_url, derive_github_host
-from bot.runner.git.clone import BareClone, add_credentials, read_remote
+from bot.runner.git.clone import BareClone, BranchMissing, add_credentials, read_remote
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 from bot.runner_api.looks import LookTarget
@@ -19,9 +21,10 @@ from bot.system.private_files import make_private_folder
 class ScratchClone:
     target: LookTarget
     remote: RemoteRepository
+    """The repository as this clone has it, whose only branch is the base."""
     bare: BareClone
     commit: str
-    """The head of the default branch. An empty repository has none."""
+    """The head of the base branch. An empty repository has none."""
 
 
 @asynccontextmanager
@@ -37,13 +40,17 @@ async def clone_tip(
     bare = BareClone(folder, parts.workspaces.git, parts.pulls.token)
     try:
         make_private_folder(folder)
-        address = RemoteRepository(id=target.repo, clone_url=url, default_branch="")
+        base = await parts.pulls.fetch_configured_base(target.repo)
+        address = RemoteRepository(id=target.repo, clone_url=url, default_branch="", configured_base=base)
         git = add_credentials(bare.unbound_git.in_folder(folder), address, parts.pulls.token())
         options = ("--quiet", "--bare", "--depth=1", "--template=", *(() if has_contents else ("--filter=blob:none",)))
-        await read_remote(git, "clone", *options, "--", url, bare.path.name)
+        # `git clone` would also take a tag of that name.
+        if base and not await read_remote(git, "ls-remote", "--", url, f"refs/heads/{base}"):
+            raise BranchMissing(address, base)
+        await read_remote(git, "clone", *options, *([f"--branch={base}"] if base else []), "--", url, bare.path.name)
         heads = await bare.git("for-each-ref", "--count=1", "--format=%(objectname) %(refname:strip=2)", "refs/heads")
         commit, _, branch = heads.strip().partition(" ")
-        yield ScratchClone(target, RemoteRepository(id=target.repo, clone_url=url, default_branch=branch), bare, commit)
+        yield ScratchClone(target, replace(address, default_branch=branch), bare, commit)
     finally:
         with suppress(OSError):  # The end of the job tries again.
             await asyncio.to_thread(remove_tree, folder)

@@ -49,8 +49,8 @@ class TrialTree:
         self.path.parent.mkdir()
         tree = await self.open_tree()
         await tree.check_out(self.clone.commit, clean=False)
-        base = self.clone.remote.default_branch
-        tree.write_default_branch({ORIGIN_REF_PREFIX + base: self.clone.commit}, base)
+        remote = self.clone.remote
+        tree.write_base_branch({ORIGIN_REF_PREFIX + remote.base_branch: self.clone.commit}, remote)
         return tree
 
     async def open_tree(self, intent: WorkIntent = WorkIntent()) -> WorkingTree:

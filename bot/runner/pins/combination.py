@@ -110,7 +110,7 @@ class CombinationBuilder:
             return self._libraries[remote.id]
         self._libraries[remote.id] = sibling  # This ends a cycle.
         if sibling.is_unmerged and sibling.stand_ins:
-            base = BaseCommit(sibling.repository, remote, remote.default_branch, sibling.commit)
+            base = BaseCommit(sibling.repository, remote, remote.base_branch, sibling.commit)
             head = CheckoutTarget(_LIBRARY_CHECKOUT_NAME, base.branch, sibling.commit, base)
             combination = await self._move_pins(head, sibling.stand_ins)
             self._libraries[remote.id] = await _add_commit(sibling, combination.move.commit)

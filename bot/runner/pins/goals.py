@@ -33,15 +33,16 @@ class PinGoal:
         return self.pinned.pin
 
     @property
-    def follows_default_branch(self) -> bool:
-        return self.pin.ref in ("HEAD", self.pinned.sibling.remote.default_branch)
+    def follows_merged_branch(self) -> bool:
+        """Whether the pin asks for the branch into which the library's work is merged."""
+        return self.history.resolve_ref(self.pin) == self.history.branch
 
     @property
     def needs_no_change(self) -> bool:
         """Whether each new installation gets the target already."""
         if self.pin.current:
             return self.is_target(self.pin.current)
-        return self.follows_default_branch
+        return self.follows_merged_branch
 
     def is_target(self, version: str) -> bool:
         if self.pin.kind is PinKind.COMMIT:
@@ -53,7 +54,7 @@ class PinGoal:
             pin=self.pin,
             library=self.pinned.library,
             target=self.target,
-            follows_branch=self.follows_default_branch,
+            follows_branch=self.follows_merged_branch,
             is_published=self.is_published,
             sibling_name="" if self.target else self.pinned.sibling.name,
         )
@@ -87,7 +88,7 @@ async def list_chosen_targets(
 async def gather_for_goals(
     parts: RunnerParts, reader: str, head: CheckoutTarget, siblings: Sequence[Sibling], goals: Sequence[PinGoal]
 ) -> Surroundings:
-    """Gather the surroundings in which git finds each of ``goals`` on its default branch. Raises Outage.
+    """Gather the surroundings in which git finds each of ``goals`` on the branch that gets it. Raises Outage.
 
     They have only the private dependencies that the readers of the repository ``reader`` may see.
     """
@@ -97,7 +98,7 @@ async def gather_for_goals(
     dependencies = await fetch_git_dependencies(parts, reader, [(base.remote, files), *libraries])
     for goal in goals:
         if goal.pin.kind is PinKind.COMMIT:
-            dependencies = await serve_scratch_merge(parts, dependencies, goal.pinned.sibling, as_default_branch=True)
+            dependencies = await serve_scratch_merge(parts, dependencies, goal.pinned.sibling, as_branches=[goal.history.branch])
     return Surroundings(
         files=files,
         siblings=siblings,

@@ -49,7 +49,7 @@ async def fetch_outdated_pins(
         remote = await parts.pulls.fetch_repository(name)
         history = await LibraryHistory.fetch(parts, row.repository, remote, row.pull_requests)
         histories[row.repository] = history
-        # A library that was merged first has stood in with all that its default branch had by then.
+        # A library that was merged first has stood in with all that its base had by then.
         was_merged_first = await history.is_merge_or_descendant(row.tested_commit)
         sibling = Sibling(
             name=name.name,
@@ -74,7 +74,7 @@ async def fetch_outdated_pins(
             outdated.append(OutdatedPin(pinned, history, [named]))
         elif not named and await _is_outdated(pinned, history, base_files):
             outdated.append(OutdatedPin(pinned, history, await _list_targets(pinned, history, all_pinned)))
-        elif pinned.pin.is_indirect and pinned.pin.ref in ("HEAD", pinned.sibling.remote.default_branch):
+        elif pinned.pin.is_indirect and history.resolve_ref(pinned.pin) == history.branch:
             outdated.append(OutdatedPin(pinned, history, [pinned.sibling.commit]))
     return outdated
 
@@ -84,7 +84,7 @@ async def _is_outdated(pinned: PinnedSibling, history: LibraryHistory, base_file
     on_base = [old.current for old in find_pins(base_files, pinned.library) if old.package == pin.package]
     if history.merged_commit and pin.current and on_base and pin.current not in on_base:  # The pull request moved it.
         if pin.kind is PinKind.COMMIT and not history.is_lasting_branch(pin.ref):
-            # GitHub need not keep a commit that the default branch lacks.
+            # GitHub need not keep a commit that the base lacks.
             return not await history.is_merge_or_descendant(pin.current)
         if pin.kind is PinKind.RELEASE and not history.has_tag_for(pin):
             return False  # Only the person knows what such a release has.

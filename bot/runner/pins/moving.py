@@ -102,9 +102,10 @@ class PinMover:
             return f"Move the pin of {pin.package} yourself, or give the profile {profile.name} a `pin`."
         if commands and not goal.target:
             return f"The profile's `pin` cannot be tried for {pin.package} before its release."
-        if not (commands or goal.follows_default_branch) and goal.history.is_lasting_branch(pin.ref):
+        ref = goal.history.resolve_ref(pin)
+        if not (commands or goal.follows_merged_branch) and goal.history.is_lasting_branch(ref):
             return (
-                f"{pin.package} follows the branch {pin.ref}. Bring the work there, and renew the lock file yourself."
+                f"{pin.package} follows the branch {ref}. Bring the work there, and renew the lock file yourself."
             )
         return ""
 

@@ -65,7 +65,7 @@ def _list_fates(moved: Combination, kept: Combination | None, *, has_own_command
         elif goal.pin.is_indirect:
             continue
         else:
-            fate = PinFate.FOLLOWS if goal.follows_default_branch and not goal.pin.current else PinFate.MOVES
+            fate = PinFate.FOLLOWS if goal.follows_merged_branch and not goal.pin.current else PinFate.MOVES
         yield TriedPin(RepoId(goal.pinned.sibling.remote.id), goal.pin.package, fate)
 
 

@@ -6,7 +6,8 @@ from pathlib import Path
 
 from bot.basics.errors import UserMistake
 from bot.config.variables import is_credential
-from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
+from bot.basics.branch_names import BRANCH_PREFIX
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.program import Git, GitFailed, split_nul_separated
 from bot.runner.git.tree import UNFINISHED_OPERATION_FILES
 from bot.runner.plan_checkout.folder import CloneRecord, PlanFolder
@@ -95,7 +96,7 @@ class PersonalClone:
         git = self._bind_git(unfinished)
         await git("init", "--quiet")
         await git("config", "core.longpaths", "true")
-        await git("remote", "add", "-m", target.remote.default_branch, "origin", target.remote.clone_url)
+        await git("remote", "add", "-m", target.remote.base_branch, "origin", target.remote.clone_url)
         await self._fetch(git)
         self.record.generated = {}
         await self._check_out(git)
@@ -104,7 +105,7 @@ class PersonalClone:
     async def _fetch(self, git: Git) -> None:
         target = self.target
         other_heads = (name for name in target.heads.values() if not name.startswith(BRANCH_PREFIX))
-        branches = {target.remote.default_branch, f"{BRANCH_PREFIX}*", *other_heads}
+        branches = {target.remote.default_branch, target.remote.base_branch, f"{BRANCH_PREFIX}*", *other_heads}
         refspecs = (f"+{ORIGIN_REF_PREFIX}{name}:{ORIGIN_REF_PREFIX}{name}" for name in branches)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         await git("fetch", *options, "--", str(target.source.path), *refspecs, target.commit)

@@ -68,7 +68,7 @@ async def prepare_set_up(
 ) -> CloneSetUp:
     """Fetch what the set-up of ``clone`` needs, and run none of its code. Raises Outage."""
     target = clone.target
-    # A default branch must work with its own pins, and a stand-in would hide that it does not.
+    # A base branch must work with its own pins, and a stand-in would hide that it does not.
     surroundings = await gather_surroundings(
         parts, target.repository, target.remote, target.commit, siblings, with_stand_ins=bool(target.heads)
     )

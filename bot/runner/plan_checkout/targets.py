@@ -37,16 +37,16 @@ class CloneTarget:
     def branch(self) -> str:
         if self.is_combined:
             return COMBINED_BRANCH
-        return next(iter(self.heads.values()), self.remote.default_branch)
+        return next(iter(self.heads.values()), self.remote.base_branch)
 
 
 async def fetch_target(parts: RunnerParts, repository: str, numbers: Sequence[int]) -> CloneTarget:
-    """Fetch the open ones of the pull requests ``numbers``, or else the default branch. Raises Outage and OSError."""
+    """Fetch the open ones of the pull requests ``numbers``, or else the base branch. Raises Outage and OSError."""
     name = RepoName(*repository.split("/"))
     remote = await parts.pulls.fetch_repository(name)
     source = parts.workspaces.get_clone(remote)
     source.make_folder()
-    commit = (await source.fetch(remote))[ORIGIN_REF_PREFIX + remote.default_branch]
+    commit = (await source.fetch(remote, base=remote.base_branch))[ORIGIN_REF_PREFIX + remote.base_branch]
     heads: dict[int, str] = {}
     left_out = {}
     for number in numbers:
@@ -57,7 +57,7 @@ async def fetch_target(parts: RunnerParts, repository: str, numbers: Sequence[in
             continue
         check_branch_name(branches.head, pull)
         head = await source.fetch_tip(remote, branches.head)
-        base = BaseCommit(repository, remote, remote.default_branch, commit)
+        base = BaseCommit(repository, remote, remote.base_branch, commit)
         combined = await try_merge(parts.workspaces, base, [head]) if heads else head
         if combined is None:
             left_out[number] = f"it conflicts with the others. `ecos checkout '{pull}'` gives it a folder of its own"

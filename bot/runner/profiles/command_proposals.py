@@ -75,7 +75,7 @@ class _BranchReader:
 async def fetch_proposal(
     github: GitHub, repo: RepoName, has_program: Callable[[str], bool], accepted: CommandList
 ) -> Selection:
-    """Propose further commands for ``repo``, by its default branch and its open branches of plans. Raises Outage."""
+    """Propose further commands for ``repo``, by its base branch and its open branches of plans. Raises Outage."""
     reader = _BranchReader(github, repo)
     branches = [await reader.fetch_branch("HEAD")]
     if not branches[0].entries:

@@ -33,6 +33,6 @@ def render_siblings_section(siblings: Sequence[SiblingNote]) -> str:
 
 
 def _describe_sibling(sibling: SiblingNote) -> str:
-    content = "unmerged work" if sibling.is_unmerged else "its default branch"
+    content = "unmerged work" if sibling.is_unmerged else "its base branch"
     sentence = f"`../{sibling.name}` has {content} at commit {sibling.commit[:12]}."
     return f"{sentence} {_LINKED_RULE.format(package=sibling.package)}" if sibling.package else sentence

@@ -63,7 +63,7 @@ async def open_or_update_pull(
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
-            workspace.ref, workspace.branch, title, joined.add_missing_sections(frame)
+            workspace.ref, workspace.branch, workspace.base, title, joined.add_missing_sections(frame)
         )
         if not pull.created:
             ref = IssueRef(workspace.ref.repo, pull.number)
@@ -72,7 +72,7 @@ async def open_or_update_pull(
                 await _describe_redone_work(parts, job, report, ref)
         return pull
     body = render_pull_description(_mask_title(parts, job), report, issue, template)
-    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, title, mark_own_title(body, title))
+    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, workspace.base, title, mark_own_title(body, title))
     ref = IssueRef(workspace.ref.repo, pull.number)
     if job.is_redone and not pull.created:
         await _describe_redone_work(parts, job, report, ref)

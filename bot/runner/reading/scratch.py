@@ -34,7 +34,7 @@ class ScratchFolder:
         self._attachments = attachments
         self.copies: dict[int, Copy] = {}
         """The clone and the commit of each checkout, by its repository's id."""
-        self.default_tips: dict[int, str] = {}
+        self.base_tips: dict[int, str] = {}
         self.missing_checkouts: list[int] = []
 
     async def fill(self, max_missing: int = 0) -> None:
@@ -88,7 +88,7 @@ class ScratchFolder:
         if not is_valid_copy_name(checkout.folder):
             raise Outage(f"no folder on this machine can be called {checkout.folder}")
         clone = self._parts.workspaces.get_clone(remote)
-        tip = self.default_tips[checkout.id] = await clone.fetch_tip(remote, "")
+        tip = self.base_tips[checkout.id] = await clone.fetch_tip(remote, "")
         if checkout.commit:
             await clone.fetch(remote)
         return Copy(checkout.folder, clone, checkout.commit or tip)

@@ -1,4 +1,4 @@
-"""Runs a profile's commands on a default branch, and describes the result for a preflight."""
+"""Runs a profile's commands on a base branch, and describes the result for a preflight."""
 
 import asyncio
 import time
@@ -32,17 +32,17 @@ SHOWN_FAILURES = 3
 MAX_NAME_CHARACTERS = 200
 
 
-async def fetch_default_branch(parts: RunnerParts, repository: str) -> BaseCommit:
-    """Fetch the newest commit of the default branch into the runner's clone. Raises UserMistake and Outage."""
+async def fetch_base_tip(parts: RunnerParts, repository: str) -> BaseCommit:
+    """Fetch the newest commit of the base branch into the runner's clone. Raises UserMistake and Outage."""
     remote = await parts.pulls.fetch_repository(RepoName(*repository.split("/")))
-    commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.default_branch)
+    commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.base_branch)
     if not commit:
         raise UserMistake(f"{repository} is empty, so it has nothing to test yet")
-    return BaseCommit(repository, remote, remote.default_branch, commit)
+    return BaseCommit(repository, remote, remote.base_branch, commit)
 
 
 def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
-    """Return whether anything would run on the default branch of ``repository``."""
+    """Return whether anything would run on the base branch of ``repository``."""
     has_tests = bool(profile.test_commands_for(repository)) and not profile.tests_first
     return has_tests or bool(profile.setup_commands_for(repository) or profile.local_files_for(repository))
 

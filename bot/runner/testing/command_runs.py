@@ -60,13 +60,13 @@ async def record_proven_commands(
 ) -> None:
     """Remember that ``proposals`` have worked on ``target``, unless they may need unmerged work. Raises Outage.
 
-    Such a command may fail on the default branch, and all other issues would then wait.
+    Such a command may fail on the base branch, and all other issues would then wait.
     """
     if not proposals:
         return
     base = target.base
-    default_branch = base.remote.default_branch
-    merged = base.commit if base.branch == default_branch else ORIGIN_REF_PREFIX + default_branch
+    is_merged = base.remote.is_base_or_default(base.branch)
+    merged = base.commit if is_merged else ORIGIN_REF_PREFIX + base.remote.base_branch
     if merged != target.commit:
         changed = await read_diff(git, merged, target.commit)
         before, after = await read_project_files(git, merged), await read_project_files(git, target.commit)

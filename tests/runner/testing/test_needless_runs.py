@@ -11,7 +11,7 @@ from bot.lab.sandbox import acts
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_unproven_commands
-from bot.runner.testing.base_results import fetch_default_branch
+from bot.runner.testing.base_results import fetch_base_tip
 from bot.runner.testing.baselines import prepare_base, run_suite_on_base
 from bot.runner.testing.judging import CommitJudge
 from bot.toolchains.project_command import place_in_root
@@ -136,7 +136,7 @@ async def test_base_that_lacked_a_program_excuses_no_failure_of_a_run_that_has_f
     add_build(machine, tmp_path, f"PATH={tmp_path}/tools:$PATH; absent-builder && test ! -e wrong.py")
     assert await machine.run_once("echo '# work' > wrong.py", []) == ["pull-request"]
     (tmp_path / "tools/absent-builder").symlink_to("/bin/true")
-    base = await prepare_base(machine.parts, await fetch_default_branch(machine.parts, "shop/api"), tmp_path / "log")
+    base = await prepare_base(machine.parts, await fetch_base_tip(machine.parts, "shop/api"), tmp_path / "log")
     work = replace(base.target, commit=list_deliveries(machine)[-1].commit)
 
     judgement = await CommitJudge(replace(base.tester, is_asked=True), work, base.surroundings, is_merge=True).judge()
@@ -148,10 +148,10 @@ async def test_base_that_lacked_a_program_excuses_no_failure_of_a_run_that_has_f
 async def test_work_is_not_blamed_for_its_old_lack_of_a_program_that_the_base_has_found(machine, tmp_path):
     (tmp_path / "tools").mkdir()
     add_build(machine, tmp_path, f"PATH={tmp_path}/tools:$PATH; absent-builder", is_proposed=False)
-    before = await fetch_default_branch(machine.parts, "shop/api")
+    before = await fetch_base_tip(machine.parts, "shop/api")
     push_to_base(machine, {"shop.py": "# work\n"})
     base = await prepare_base(machine.parts, before, tmp_path / "log")
-    work = replace(base.target, commit=(await fetch_default_branch(machine.parts, "shop/api")).commit)
+    work = replace(base.target, commit=(await fetch_base_tip(machine.parts, "shop/api")).commit)
     judge = CommitJudge(base.tester, work, base.surroundings, is_merge=True)
     assert (await judge.judge()).run.missing_programs == ("absent-builder",)
     (tmp_path / "tools/absent-builder").symlink_to("/bin/true")

@@ -12,7 +12,7 @@ from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.output.formatting import print_safe_text
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.recorded import load_local_profile
-from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, run_base_test
+from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, run_base_test
 from bot.runner_api.preflight import BaseTest
 
 _FIRST_USE = "They are tried at their first use."
@@ -30,7 +30,7 @@ def try_saved_commands(environment: Mapping[str, str], profile: str, repositorie
 
     try:
         tests = asyncio.run(
-            run_on_default_branches(environment, profile, repositories, show=print_safe_text, announce=announce)
+            run_on_base_branches(environment, profile, repositories, show=print_safe_text, announce=announce)
         )
     except KeyboardInterrupt:
         print_safe_text("\nAll commands stay saved. The rest are tried at their first use.")
@@ -38,7 +38,7 @@ def try_saved_commands(environment: Mapping[str, str], profile: str, repositorie
     return any(test.has_problem for test in tests)
 
 
-async def run_on_default_branches(
+async def run_on_base_branches(
     environment: Mapping[str, str],
     profile: str,
     repositories: Sequence[str],
@@ -54,7 +54,7 @@ async def run_on_default_branches(
     async def test_repository(parts: RunnerParts, repository: str) -> None:
         announce(repository)
         try:
-            test = await run_base_test(parts, await fetch_default_branch(parts, repository))
+            test = await run_base_test(parts, await fetch_base_tip(parts, repository))
         except (EcosError, OSError) as error:
             show_obstacle(f"The commands of {repository}", error)
         else:

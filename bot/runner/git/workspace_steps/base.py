@@ -44,7 +44,8 @@ class WorkspaceBase:
         self._author = UserCommitMaker(self._git, self._clone.path, record.remote.clone_url)
         self._untracked_before_set_up = set[str]()
         self.ref = record.ref
-        self.base = record.remote.default_branch
+        self.wanted_base = record.remote.base_branch
+        """The branch from which :meth:`prepare` starts work that has not begun."""
         self._work_folder = WorkFolder(self._clone, self.ref.number, self.ref.repo.name)
         self._path_stem = self._clone.folder / str(self.ref.number)
         """The path that, with different suffixes, names the files about the workspace.
@@ -71,6 +72,8 @@ class WorkspaceBase:
         self._record_file = self._path_stem.with_suffix(".json")
         self._trash_folder = self._path_stem.with_suffix(".old")
         self._load_record()
+        self.base = self._record.base_of_new_pull if self._record.commit else self.wanted_base
+        """The branch into which the work goes. Each look at GitHub sets it to that of its pull request."""
 
     @property
     def path(self) -> Path:

@@ -12,6 +12,7 @@ from bot.runner.git.branches import (
     list_earlier_branches,
 )
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
+from bot.runner.git.diff import read_diff
 from bot.runner.git.issue_trailers import find_joined_issues
 from bot.runner.git.program import Git
 from bot.runner.git.push_errors import (
@@ -34,9 +35,11 @@ class PreparingSteps(RemovalSteps):
         Raises PullClosed as well as Outage.
         """
         async with self._run_locked_step("clone and check out") as git:
+            await self._choose_first_base(git)
             branch, refs = await self._choose_branch()
             if self._record.commit and self._record.branch != branch:
                 await self._remove_while_locked(git)
+                self._record.first_base = self.wanted_base
             if not self._record.commit:
                 self._initialize_record(branch, refs)
             tree = await self._sync_tree_and_record(git)
@@ -48,6 +51,25 @@ class PreparingSteps(RemovalSteps):
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
             return tuple(self._record.conflicts)
+
+    async def _choose_first_base(self, git: Git) -> None:
+        """Let the workspace start from ``wanted_base``, unless its work has begun on another branch."""
+        if self._record.base_of_new_pull != self.wanted_base and not await self._must_keep_first_base(git):
+            self._record.first_base = self.wanted_base
+
+    async def _must_keep_first_base(self, git: Git) -> bool:
+        """Return whether there is work that has no pull request yet, and whose base still exists."""
+        if not self._record.commit:
+            return False
+        await self._sync_tree_and_record(git)
+        record = self._record
+        if ORIGIN_REF_PREFIX + record.base_of_new_pull not in await self._clone.fetch(record.remote, record.first_base):
+            return False
+        has_changes = not record.start or bool(await read_diff(self._clone.git, record.start, record.commit))
+        if has_changes and record.joint_branch:  # It may have to open the pull request of the plan's next round.
+            return True
+        has_pull = await self._pulls.find_branch_pull(self.ref.repo, record.joint_branch or record.branch) is not None
+        return (has_changes or bool(record.pushed)) and not has_pull
 
     async def _choose_branch(self) -> tuple[str, Refs]:
         """Choose the workspace's branch, set ``base``, and return the branch together with the fetched refs."""
@@ -61,8 +83,12 @@ class PreparingSteps(RemovalSteps):
         refs = await self._clone.fetch(remote)
         current_branches = [self._record.branch] if self._record.commit else []
         earlier_branches = (*current_branches, *list_earlier_branches(refs, self.ref.number))
-        branch, self.base = await choose_branch(self._pulls, self.ref, remote, earlier_branches, self._wanted_branch)
-        if self.base != remote.default_branch or branch != self._wanted_branch:
+        branch, self.base = await choose_branch(
+            self._pulls, self.ref, earlier_branches, self._wanted_branch, self._record.base_of_new_pull
+        )
+        # A base that GitHub lacks is refused by the second fetch.
+        is_fetched = remote.is_base_or_default(self.base) and ORIGIN_REF_PREFIX + self.base in refs
+        if not is_fetched or branch != self._wanted_branch:
             refs = await self._clone.fetch(remote, branch, self.base)
         return branch, refs
 
@@ -74,13 +100,14 @@ class PreparingSteps(RemovalSteps):
         """
         pulls = self._pulls
         remote = self._record.remote
+        base_of_new_pull = self._record.base_of_new_pull
         base: str | None
         if self._joint_branch and not self._is_repair:
-            self._joint_branch, base = await choose_branch(pulls, self.ref, remote, (), self._wanted_branch)
+            self._joint_branch, base = await choose_branch(pulls, self.ref, (), self._wanted_branch, base_of_new_pull)
         elif self.is_persons_pull:
             base = await find_base_of_pull(pulls, self.ref, remote, self.branch)
         else:
-            base = await find_base_branch(pulls, self.ref, remote, self.branch)
+            base = await find_base_branch(pulls, self.ref, self.branch, base_of_new_pull)
         if base is None:
             raise PullClosed("its pull request was closed meanwhile")
         self.base = base
@@ -111,8 +138,8 @@ class PreparingSteps(RemovalSteps):
         if was_received or is_result_given_up or (tip, base) != (record.pushed, record.base):
             self._save_record(busy=True)
             if not record.start:
-                default_tip = refs[ORIGIN_REF_PREFIX + record.remote.default_branch]
-                record.start = await rebasing.recover_start_commit(tree, record, default_tip)
+                first_tip = refs.get(ORIGIN_REF_PREFIX + record.base_of_new_pull, base)
+                record.start = await rebasing.recover_start_commit(tree, record, first_tip)
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
                 record.intent = replace(record.intent, restarts_checks=False)
@@ -122,5 +149,5 @@ class PreparingSteps(RemovalSteps):
                 record = replace(record, commit=record.start, result_parents=())
             await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
         tree.write_remote_refs(refs, self.base, self.branch)
-        tree.write_default_branch(refs, record.remote.default_branch)
+        tree.write_base_branch(refs, record.remote)
         self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)

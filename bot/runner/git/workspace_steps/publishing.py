@@ -61,8 +61,8 @@ class PublishingSteps(PreparingSteps):
             return True
 
     async def read_diff_digest(self, commit: str) -> str:
-        """Return the digest of what ``commit`` would bring into the default branch; empty for another base."""
-        if self.base != self.remote.default_branch:
+        """Return the digest of what ``commit`` would bring into its base; empty for a side branch."""
+        if not self.remote.is_base_or_default(self.base):
             return ""
         return await read_diff_digest(self._clone.git, self._record.base, commit)
 
@@ -128,8 +128,8 @@ class PublishingSteps(PreparingSteps):
     async def _push(self, git: Git, changes: CheckedChanges, commit: str) -> bool:
         """Push ``commit``. Return False if the branch changed or its pull request ended meanwhile."""
         record = self._record
-        if self.branch == record.remote.default_branch:
-            raise GitFailed("it is the default branch")
+        if record.remote.is_base_or_default(self.branch):
+            raise GitFailed("it is the base or the default branch")
         record.sent = commit
         self._save_record(busy=record.busy)
         if guarded := await find_guarded_changes(self._clone.git, commit, changes.unpublished):
@@ -151,7 +151,7 @@ class PublishingSteps(PreparingSteps):
                     f"GitHub refused the push: {rejection.describe_reason(self._rules.secrets)}"
                 ) from None
             raise
-        if self._joint_branch and not await find_base_branch(self._pulls, self.ref, record.remote, self.branch):
+        if self._joint_branch and not await find_base_branch(self._pulls, self.ref, self.branch, self.base):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
             record,

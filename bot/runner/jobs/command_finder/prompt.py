@@ -16,7 +16,7 @@ Coding agents will change this repository while nobody watches. Before a change 
 commands on it. Find that list. A good one lets each harmless change through, and stops each change that breaks a test,
 the build, the types or the lint of any project in the repository.
 
-The current folder is a scratch checkout of the default branch. Read, run and edit what you like here: only your answer
+The current folder is a scratch checkout of the base branch. Read, run and edit what you like here: only your answer
 is kept. So you cannot repair the repository, and the commands must work on its files as they are. Nobody can answer
 questions. You have about {minutes} minutes: write a first answer early, and improve it.
 
@@ -27,7 +27,7 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
 - The `setup` commands run first, in order. **If one of them fails, work goes unchecked, or waits.** So put
   there only what the checks need, and what you have seen succeed.
 - Then each `test` command runs, even if an earlier one has failed. The exit code 0 means that it passes.
-- ecos compares the results with those of the default branch, test by test. **Tests that fail today are fine.** They
+- ecos compares the results with those of the base branch, test by test. **Tests that fail today are fine.** They
   hold nothing up, so do not deselect, skip or ignore them, and never hide an exit code.
 - A command that fails today without naming single tests checks nothing. Get it to start, or else leave it out. The
   errors of `tsc` and mypy count as names. Those of a linter do not: leave it out if it fails as the project runs it.

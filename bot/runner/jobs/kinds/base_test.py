@@ -1,4 +1,4 @@
-"""Tests a default branch for a preflight, or looks whether the cause of a known problem may have gone."""
+"""Tests a base branch for a preflight, or looks whether the cause of a known problem may have gone."""
 
 import asyncio
 from dataclasses import dataclass, replace
@@ -7,7 +7,7 @@ from bot.basics.errors import EcosError
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.session import JobSession
 from bot.runner.profiles.recorded import load_local_profile
-from bot.runner.testing.base_results import digest_conditions, fetch_default_branch, has_base_commands, run_base_test
+from bot.runner.testing.base_results import digest_conditions, fetch_base_tip, has_base_commands, run_base_test
 from bot.runner_api.jobs import MACHINE_PROFILE
 from bot.runner_api.preflight import BaseTest
 from bot.runner_api.preflight_jobs import BaseState, BaseTestResult
@@ -34,10 +34,10 @@ async def run_job(session: JobSession) -> None:
         last_poll = session.recall(_LastPoll)
         if (remote := last_poll.remote) and not known.test.is_running:
             # Ask git alone, since hours of looks would use up the rate limit of GitHub's API.
-            commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.default_branch)
+            commit = await parts.workspaces.get_clone(remote).fetch_tip(remote, remote.base_branch)
             if await digest_conditions(parts, repository, commit) == known.conditions:
                 return
-        base = await fetch_default_branch(parts, repository)
+        base = await fetch_base_tip(parts, repository)
         last_poll.remote = base.remote
         conditions = await digest_conditions(parts, repository, base.commit)
         if conditions != known.conditions:

@@ -19,7 +19,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
-from bot.runner.testing.base_results import fetch_default_branch, has_base_commands, list_unrun_commands, run_base_test
+from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, list_unrun_commands, run_base_test
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner_api.preflight import CommandResult
@@ -48,7 +48,7 @@ async def _find_commands(session: JobSession, repository: str) -> FoundCommands:
     replace(parts, profile=parts.profile.without_steps()).check_programs()
     files = parts.folder.get_command_finder_files(repository)
     async with session.use_files(files):
-        base = await fetch_default_branch(parts, repository)
+        base = await fetch_base_tip(parts, repository)
         base = await supply_local_files(parts, base)
         current = await _try_current_commands(parts, base)
         agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)

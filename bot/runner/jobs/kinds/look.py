@@ -1,4 +1,4 @@
-"""Looks at the default branches of many repositories, as many at once as there are slots. Nothing is pushed."""
+"""Looks at the base branches of many repositories, as many at once as there are slots. Nothing is pushed."""
 
 import asyncio
 from dataclasses import replace

@@ -96,7 +96,7 @@ def _describe_outcome(report: ReportMergeTest) -> str:
 
 
 class _MergeTestRun:
-    """One try of a job, with the newest commits of the base and of the siblings' default branches."""
+    """One try of a job, with the newest commits of the base and of the siblings' base branches."""
 
     def __init__(self, parts: RunnerParts, job: MergeTestJob) -> None:
         self._parts = parts
@@ -210,8 +210,8 @@ class _MergeTestRun:
         """Return whether the pull request has a script's result, and ``base`` has moved so that it gives another."""
         job = self._job
         has_moved = merged != job.heads[-1].commit
-        is_on_default_branch = base.branch == base.remote.default_branch
-        if job.script_task is None or not (self._parts.profile.script and has_moved and is_on_default_branch):
+        is_done_there = base.remote.is_base_or_default(base.branch)
+        if job.script_task is None or not (self._parts.profile.script and has_moved and is_done_there):
             return False
         return await is_result_outdated(self._parts, base, merged, job.script_task, self._files)
 

@@ -49,7 +49,7 @@ _REFUSAL_PATTERN = re.compile(r"error: 40[13]|authentication failed|not found", 
 
 
 async def run_job(session: JobSession) -> None:
-    """Report the obstacles, and the default branches that can be tested.
+    """Report the obstacles, and the base branches that can be tested.
 
     No code of a repository runs. Raises Outage.
     """
@@ -108,7 +108,7 @@ def _load_likely_profiles(parts: RunnerParts, job_input: MachineCheckInput) -> l
 
 
 class _ProfileChecker:
-    """Checks profiles in the repositories of ``job_input``, and collects the default branches to test."""
+    """Checks profiles in the repositories of ``job_input``, and collects the base branches to test."""
 
     def __init__(self, job_input: MachineCheckInput, empty_clone: BareClone) -> None:
         self.bases: list[BaseState] = []
@@ -139,12 +139,12 @@ class _ProfileChecker:
         ]
 
     async def _check_repository(self, parts: RunnerParts, name: str) -> list[PreflightObstacle]:
-        """Check that git may push to the repository ``name``, and note its default branch."""
+        """Check that git may push to the repository ``name``, and note its base branch."""
         profile = parts.profile
         try:
             async with self._request_slots:
                 remote = await parts.pulls.fetch_repository(RepoName(*name.split("/")))
-                branch = remote.default_branch
+                branch = remote.base_branch
                 is_to_be_tested = self._input.test_bases and has_base_commands(profile, name)
                 if is_to_be_tested and (commit := await _fetch_tip(parts, name, branch)):
                     test = BaseTest(profile.name, name, branch)

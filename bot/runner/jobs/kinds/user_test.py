@@ -71,7 +71,7 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     libraries = [await fetch_with_merges(library) for library in job.libraries]
     siblings = await fetcher.fetch((), only_merged=True)
     surroundings = await _surround_with_libraries(parts, job, user, libraries, siblings)
-    base = BaseCommit(user.repository, user.remote, user.remote.default_branch, user.commit)
+    base = BaseCommit(user.repository, user.remote, user.remote.base_branch, user.commit)
     base = await supply_local_files(parts, base, siblings=(*libraries, *siblings))
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
     linked = await gather_surroundings(parts, user.repository, user.remote, user.commit, libraries)
@@ -115,7 +115,9 @@ async def _surround_with_libraries(
     projects = [(copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (user, *libraries)]
     dependencies = await fetch_git_dependencies(parts, user.repository, projects)
     for library in libraries:
-        dependencies = await serve_scratch_merge(parts, dependencies, library, as_default_branch=True)
+        # What is merged into the base reaches the default branch later, without another test.
+        branches = (library.remote.base_branch, library.remote.default_branch)
+        dependencies = await serve_scratch_merge(parts, dependencies, library, as_branches=branches)
     surroundings = replace(surroundings, dependencies=dependencies)
     reached = {copy.id for copy in surroundings.served_copies} | {
         row.sibling.remote.id for row in surroundings.stand_ins

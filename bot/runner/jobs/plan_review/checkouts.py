@@ -39,13 +39,13 @@ class PlanCheckouts:
                 change = self._changes[checkout.id] = await self._prepare_change(checkout)
                 diff = mask_secrets(change.diff).encode(errors="replace")
                 (self.scratch.workspace / checkout.diff_file).write_bytes(diff)
-            elif tip := self.scratch.default_tips[checkout.id]:
+            elif tip := self.scratch.base_tips[checkout.id]:
                 self._changes[checkout.id] = ReviewedChange(tip, tip, "")
 
     async def _prepare_change(self, checkout: ReadingCheckout) -> ReviewedChange:
         """Read what the pull request changes, and reset the files with which an author could instruct the reviewer."""
         git = self.scratch.copies[checkout.id].clone.git.with_settings({"core.quotePath": "false"})
-        start = (await git("merge-base", self.scratch.default_tips[checkout.id], checkout.commit)).strip()
+        start = (await git("merge-base", self.scratch.base_tips[checkout.id], checkout.commit)).strip()
         changed = await read_diff(git, start, checkout.commit)
         if agent_files := [*filter(is_agent_file, changed)]:
             base_entries = await read_entries(git, start)

@@ -92,7 +92,7 @@ def _describe_checkouts(job: PlanReviewJob, author: AgentLaunchProfile) -> Itera
         version = (
             f"with its pull request, whose diff is `{checkout.diff_file}`"
             if checkout.commit
-            else "at its default branch"
+            else "at its base branch"
         )
         yield f"- `{checkout.folder}/` is {checkout.repository} {version}."
         if tests := author.test_commands_for(checkout.repository):

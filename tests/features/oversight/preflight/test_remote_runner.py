@@ -20,7 +20,7 @@ from bot.runner.connection import BotConnection
 from bot.runner.jobs.kinds import base_test
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.jobs.session import JobSession
-from bot.runner.testing.base_results import digest_conditions, fetch_default_branch
+from bot.runner.testing.base_results import digest_conditions, fetch_base_tip
 from bot.runner_api.jobs import JobInput, LeasedJob
 from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem, SearchRequest
 from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput
@@ -70,7 +70,7 @@ async def test_remote_runner_checks_its_machine_and_tests_the_base_only_with_the
 
 async def test_repeated_look_at_a_failing_base_asks_only_git(planner, monkeypatch):
     parts = planner.machine.parts
-    base = await fetch_default_branch(parts, "shop/api")
+    base = await fetch_base_tip(parts, "shop/api")
     test = BaseTest(parts.profile.name, "shop/api", base.branch, "failed")
     order = JobInput(1, to_plain(BaseState(test, await digest_conditions(parts, "shop/api", base.commit))))
     session = JobSession(parts.bot, LeasedJob(lease="1", kind="", subject="", profile="", order=order), {}, print)

@@ -19,6 +19,7 @@ from bot.orchestrator.jobs.job import Job, Readiness, Taker, TakerReviewer
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.plain import from_plain, to_plain
 from bot.record.readings import PLANNING_KIND, PlanningInput
+from bot.state.base_branches import map_configured_bases
 from bot.runner_api.drops import ReportRevert
 from bot.runner_api.jobs import LeasedJob, ReportJob
 from bot.runner_api.merge_tests import ReportMergeTest
@@ -196,6 +197,7 @@ async def _describe_taker(caller: Caller, profile: str) -> Taker:
         kinds=frozenset([*_FIELD_BY_KIND, *([PLANNING_KIND] if agent.for_terminal else [])]),
         works=agent.works,
         is_operators=agent.for_terminal,
+        unknown_bases=frozenset(map_configured_bases(caller.state)),
     )
 
 

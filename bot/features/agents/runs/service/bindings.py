@@ -9,6 +9,8 @@ from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import operations
 from bot.runner_api.repository_names import RepositoryNames
+from bot.runner_api.runs import BaseBranches
+from bot.state.base_branches import map_configured_bases
 
 
 def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[HandlerBinding]:
@@ -23,6 +25,7 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.BASE, runs.record_base_result),
         bind_handler(operations.REPORT_RATE_LIMIT, record_runner_limit),
         bind_handler(operations.REPOSITORY_NAMES, _list_visible_names),
+        bind_handler(operations.BASE_BRANCHES, _list_visible_bases),
         bind_handler(operations.SIBLINGS, runs.list_sibling_repositories),
         bind_handler(operations.PRIVATE_DEPENDENCIES, runs.list_private_dependencies),
         bind_handler(operations.BEGIN_REVIEW, runs.begin_review),
@@ -36,3 +39,8 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
 
 async def _list_visible_names(caller: Caller, _: Nothing) -> RepositoryNames:
     return list_repository_names(caller.state, caller.sees)
+
+
+async def _list_visible_bases(caller: Caller, _: Nothing) -> BaseBranches:
+    bases = map_configured_bases(caller.state)
+    return BaseBranches({repo: branch for repo, branch in bases.items() if repo in caller.sees})

@@ -40,6 +40,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         declared_limits=convert_limits_to_settings(request.limits),
         can_join=request.can_join,
         can_repair_persons_pulls=request.can_repair_persons_pulls,
+        knows_bases=request.knows_bases,
         lacks_disk_space=request.lacks_disk_space,
         is_script=request.is_script,
     )

@@ -42,6 +42,7 @@ from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.turns.live_facts import Runner
+from bot.features.agents.runs.turns.start import involves_configured_base
 from bot.features.agents.runs.watcher import build_vanished_end_call
 from bot.features.agents.split.filing_pace import Filing, estimate_filing
 from bot.features.agents.tools.backlog import RankedBacklog
@@ -157,7 +158,7 @@ class AttemptStarter:
         members = [*((slot.caller, slot.request) for slot in fallbacks), (caller, params)]
         for member, _ in members:
             # A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
-            if self._may_slot_start(caller, params) and self._must_wait_to_resume(member):
+            if self._may_slot_start(caller, params) and self._must_wait_to_resume(member, params):
                 return None
             if job := await self._resume_attempt(member):
                 return job
@@ -167,10 +168,17 @@ class AttemptStarter:
                 return job
         return None
 
-    def _must_wait_to_resume(self, caller: Caller) -> bool:
-        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue."""
-        booking = self._find_slot_booking(caller)
-        return booking is not None and self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
+    def _must_wait_to_resume(self, caller: Caller, params: types.Next) -> bool:
+        """Return whether the slot's running attempt cannot be resumed yet.
+
+        Either ecos is behind on its issue, or the runner has yet to say that it knows bases.
+        """
+        if (booking := self._find_slot_booking(caller)) is None:
+            return False
+        work = caller.build_work_model()
+        if not params.knows_bases and involves_configured_base(booking.item, work):
+            return True
+        return self._backlog.stale_work.is_stale(booking.item, work)
 
     def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
         """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
@@ -204,6 +212,7 @@ class AttemptStarter:
                 takes_can_join=True,
                 takes_disk_space=True,
                 takes_persons_pulls=True,
+                takes_bases=True,
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
@@ -236,6 +245,7 @@ class AttemptStarter:
             takes_can_join=True,
             takes_disk_space=True,
             takes_persons_pulls=True,
+            takes_bases=True,
             waiting=waiting_repositories,
         )
 

@@ -11,8 +11,15 @@ from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_ob
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.state.repo_settings import find_configured_base
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.status import WorkModel
+
+
+def involves_configured_base(issue: IssueId, work: WorkModel) -> bool:
+    """Return whether the policy names a base for the repository of ``issue``, or for that of one of its blockers."""
+    items = (issue, *(dependency.item for dependency in work.find_own_and_inherited_dependencies(issue)))
+    return any(find_configured_base(work.state, item.repo) for item in items)
 
 
 class StartChecker:
@@ -46,6 +53,8 @@ class StartChecker:
         if obstacle := self.eligibility.find_obstacle(issue):
             return obstacle
         if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
+            return TurnCause.OLD_RUNNER
+        if not self.runner.knows_bases and involves_configured_base(issue, self._work):
             return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):

@@ -15,6 +15,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Taker, TakerReviewer
 from bot.record.merge_tests import MergeTestRegistration
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, TakeJob
+from bot.state.base_branches import map_configured_bases
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 
@@ -59,6 +60,7 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         only=frozenset(request.only),
         stays=request.stays,
         is_script=profile.is_script,
+        unknown_bases=frozenset(() if profile.knows_bases else map_configured_bases(caller.state)),
     )
 
 
