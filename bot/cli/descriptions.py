@@ -49,7 +49,7 @@ DESCRIPTIONS = {
         issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one proposal is open.
 
         For issues, it first shows the agent, its limits and test commands, and what would stop the work or the
-        merge. On a terminal, it also tests the default branches, and asks whether the issues run together.
+        merge. On a terminal, it also tests the base branches, and asks whether the issues run together.
     """,
     "reject": """
         Discard a proposal of ecos that waits for a person.

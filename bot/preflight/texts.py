@@ -106,7 +106,7 @@ def classify_base_test(test: BaseTest) -> str:
 
 
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
-    """Say how the test of a default branch has ended, or that it has not."""
+    """Say how the test of a base branch has ended, or that it has not."""
     outcome = classify_base_test(test)
     detail = test.detail
     if outcome == "checks-nothing":
@@ -146,7 +146,7 @@ def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) 
 
 
 def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
-    """Say how the test of a default branch has ended. Of mere advice, say only where to read it."""
+    """Say how the test of a base branch has ended. Of mere advice, say only where to read it."""
     if test.has_problem and not test.stops_work:
         return _render(
             "base_advice", language, repository=test.repository, log=test.log, programs=_format_programs(test)
@@ -157,7 +157,7 @@ def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -
 def describe_command_outcome(
     result: CommandResult, language: Language = Language.ENGLISH, *, is_program_named: bool = False
 ) -> str:
-    """Say how a command does on the default branch, such as "251 pass, 2 fail already".
+    """Say how a command does on the base branch, such as "251 pass, 2 fail already".
 
     The failures of a command in which no test passes are called errors, since it may be a type checker.
     ``is_program_named`` means that a sentence beside this one names the missing program.
@@ -201,14 +201,26 @@ def list_accepting_words(search: CommandSearch) -> list[str]:
     return words
 
 
+def group_by_base(preflight: Preflight) -> dict[str, list[str]]:
+    """Return the repositories of each base branch, the rarest first. The last group needs no names, and has none."""
+    groups: dict[str, list[str]] = {}
+    for base in preflight.bases:
+        groups.setdefault(base.branch, []).append(base.repository)
+    groups = dict(sorted(groups.items(), key=lambda group: len(group[1])))
+    if groups and len(preflight.bases) == len(preflight.repositories):
+        groups[next(reversed(groups))] = []
+    return groups
+
+
 def describe_settings(preflight: Preflight, language: Language = Language.ENGLISH) -> list[str]:
-    """Return a text for each agent with its limits, and for each repository whose commands have no results yet."""
+    """Return a text for each agent with its limits, for the bases, and for commands that have no results yet."""
     connected = [agent for agent in preflight.agents if agent.is_connected]
     lines = [_describe_agent(agent, language, is_script=agent.profile in preflight.scripts) for agent in connected]
     lines += (
         _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
         for planned in preflight.reviewers
     )
+    lines += (_render("base", language, branch=branch, repositories=", ".join(names), is_for_others=bool(position)) for position, (branch, names) in enumerate(group_by_base(preflight).items()))
     profiles = {commands.profile for commands in preflight.commands}
     lines += (
         _describe_commands(commands, language, names_profile=len(profiles) > 1)

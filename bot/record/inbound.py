@@ -236,7 +236,7 @@ class MergeGroupChanged:
 class CommitsPushed:
     """The event that commits were pushed which matter to ecos.
 
-    If ``numbers`` is empty, they went to the default branch.
+    If ``numbers`` is empty, they went to the base or the default branch.
     """
 
     source: Source

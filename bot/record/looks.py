@@ -1,6 +1,6 @@
 """Defines what a look asks and finds.
 
-In a *look*, a runner reads the default branches of some repositories in scratch checkouts. It writes nothing on GitHub.
+In a *look*, a runner reads the base branches of some repositories in scratch checkouts. It writes nothing on GitHub.
 """
 
 from enum import StrEnum
@@ -20,7 +20,7 @@ class CopySource:
     repo: RepoId
     path: str
     commit: str = ""
-    """The commit that has the version to copy. A look that gets none takes the head of the default branch."""
+    """The commit that has the version to copy. A look that gets none takes the head of the base branch."""
 
 
 @dataclass(frozen=True, slots=True)

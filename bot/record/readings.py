@@ -21,7 +21,7 @@ class ReadingCheckout:
     id: int
     folder: str
     commit: str = ""
-    """A commit on a runner's branch, which comes with its diff. Without it, the default branch is read."""
+    """A commit on a runner's branch, which comes with its diff. Without it, the base branch is read."""
 
     @property
     def diff_file(self) -> str:

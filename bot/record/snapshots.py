@@ -187,7 +187,7 @@ class RunSnapshot:
     attempt: int
     commit: str
     on_default: bool
-    """Whether it counts for the default branch, of which ``commit`` is or was the newest commit."""
+    """Whether it counts for ``branch``, of which ``commit`` is or was the newest commit."""
     of_pull: bool
     """Whether a pull request started the run, so that it tested the result of merging."""
     failed: bool
@@ -217,6 +217,8 @@ class RunSnapshot:
     """GitHub's reason for not starting it, if ecos may read that."""
     skips_pulls: bool = False
     """Whether ecos has found that no pull request starts its workflow, or that its file is gone."""
+    branch: str = ""
+    """With ``on_default``: the digest of a base that the policy names, or empty for the default branch."""
 
     @property
     def page_path(self) -> str:

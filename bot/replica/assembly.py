@@ -8,6 +8,7 @@ from dataclasses import replace
 from enum import Enum, auto
 from functools import partial
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, InstallationId, TextId
@@ -294,7 +295,7 @@ class Replica:
             settings,
             self._append_proposal,
             admits,
-            Texts(self._salt, find_stored_text, lambda bot, repo: is_registered_bot(bot, repo, self.state)),
+            Texts(self._salt, find_stored_text, lambda bot, repo: is_registered_bot(bot, repo, self.state), lambda repo: find_configured_base(self.state, repo)),
             lambda *_: None,
             encode=self._context.payload_cache.encode,
             attributed=self._ports.attributed,

@@ -14,7 +14,7 @@ class PreflightRequest(Arguments, frozen=True):
 
     plan: str | None = None
     test_bases: bool = True
-    """Whether to start the tests of the default branches."""
+    """Whether to start the tests of the base branches."""
     repository: str | None = None
     """The only repository to check, for an issue that is about to be filed there."""
 
@@ -31,6 +31,7 @@ class Problem(StrEnum):
     NO_SCRIPT = "no-script"
     NO_TESTS = "no-tests"
     NO_PUSH = "no-push"
+    NO_BASE = "no-base"
     NO_REPO_SCOPE = "no-repo-scope"
     PUBLIC_SCOPE_ONLY = "public-scope-only"
     NO_WORKFLOW_SCOPE = "no-workflow-scope"
@@ -90,6 +91,14 @@ class PlannedAgent:
     profile: str
     limits: ProfileLimits
     is_connected: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedBase:
+    """The branch of ``repository`` from which new work will start, and into which it will be merged."""
+
+    repository: str
+    branch: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -178,7 +187,7 @@ class ProposedCommands:
 
 
 class CommandOutcome(StrEnum):
-    """How a set-up or test command does on a default branch."""
+    """How a set-up or test command does on a base branch."""
 
     PASSES = "passes"
     OLD_FAILURES = "old-failures"
@@ -192,7 +201,7 @@ class CommandOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class CommandResult:
-    """The result of one command on a default branch, without secrets."""
+    """The result of one command on a base branch, without secrets."""
 
     command: str
     is_set_up: bool
@@ -218,7 +227,7 @@ class CommandResult:
 
 @dataclass(frozen=True, slots=True)
 class BaseTest:
-    """A run of a profile's set-up and tests on a repository's default branch."""
+    """A run of a profile's set-up and tests on a repository's base branch."""
 
     profile: str
     repository: str
@@ -289,6 +298,7 @@ class Preflight:
     reviewers: tuple[PlannedReviewer, ...] = ()
     scripts: tuple[str, ...] = ()
     """The profiles that the work names as its scripts."""
+    bases: tuple[PlannedBase, ...] = ()
 
     def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
         key = planned.profile, planned.repository

@@ -1,6 +1,6 @@
 """Defines the inputs and results of the three jobs that need a runner's machine. They never reach the log."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, field
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
@@ -27,11 +27,13 @@ class MachineCheckInput:
     """The scripts that the work names. They need not run yet."""
     is_asked: bool = False
     """Whether a person has asked for the checks themselves, as with ``ecos doctor``, and not for an approval."""
+    configured_bases: dict[str, str] = field(default_factory=dict)
+    """The base of each of ``repositories`` for which the policy names one."""
 
 
 @dataclass(frozen=True, slots=True)
 class BaseState:
-    """The test of a default branch, with a digest of the commit and the profile for which it holds."""
+    """The test of a base branch, with a digest of the commit and the profile for which it holds."""
 
     test: BaseTest
     conditions: str
@@ -47,12 +49,12 @@ class MachineReport:
     findings: tuple[PreflightObstacle, ...] = ()
     reviewers: tuple[PlannedReviewer, ...] = ()
     bases: tuple[BaseState, ...] = ()
-    """The default branches that it can test."""
+    """The base branches that it can test."""
 
 
 @dataclass(frozen=True, slots=True)
 class BaseTestResult:
-    """The news about a default branch. The input of such a job is the ``BaseState`` that the bot knows."""
+    """The news about a base branch. The input of such a job is the ``BaseState`` that the bot knows."""
 
     base: BaseState | None
     """None if the profile has nothing to run there any more."""

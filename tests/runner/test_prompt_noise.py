@@ -33,7 +33,7 @@ def build_filed_issue(title, language):
 
 
 def render_quoted_part(context):
-    return render_prompt(AttemptSituation("acme/web#7"), context).partition("## The issue\n")[2]
+    return render_prompt(AttemptSituation("acme/web#7", "main"), context).partition("## The issue\n")[2]
 
 
 @pytest.mark.parametrize("language", Language)

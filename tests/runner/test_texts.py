@@ -70,7 +70,7 @@ def test_prompt_quotes_every_line_of_untrusted_text() -> None:
     blocker = {"item": "acme/api#3", "pull_request": "acme/api#5", "last_note": {"text": forged}}
     context = texts | {"reviews": [review], "failed_checks": [check], "blockers": [blocker | texts]}
 
-    prompt = render_prompt(AttemptSituation("acme/web#7", conflicts=[forged], output=forged), context)
+    prompt = render_prompt(AttemptSituation("acme/web#7", "main", conflicts=[forged], output=forged), context)
 
     lines = [line for line in prompt.splitlines() if "FORGED" in line]
     assert [line[:2] for line in lines] == ["> "] * 3 * 15
@@ -81,7 +81,7 @@ def test_prompt_is_rendered_from_an_older_answer_that_lacks_fields() -> None:
     lists = ("failed_checks", "reviews", "questions", "blockers", "pull_requests")
     context = {name: [{"text": f"Only {name}"}] for name in lists}
 
-    prompt = render_prompt(AttemptSituation("acme/web#7"), context)
+    prompt = render_prompt(AttemptSituation("acme/web#7", "main"), context)
 
     assert [name for name in lists if f"> Only {name}\n" not in prompt] == []
 
@@ -194,7 +194,7 @@ def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
 
 
 def test_remark_comes_right_after_the_issue_and_before_old_failures():
-    situation = AttemptSituation("acme/web#7", turn=True, has_remarks=True, old_failures="- test_old")
+    situation = AttemptSituation("acme/web#7", "main", turn=True, has_remarks=True, old_failures="- test_old")
 
     prompt = render_prompt(situation, {"text": "Add a table", "reviews": [{"text": "Use oak"}]})
 

@@ -135,7 +135,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/oversight/awareness/next_step:step:kind": StepKind,
     "features/oversight/awareness/stage:label:condition": PlanCondition,
     "features/oversight/preflight/in_proposal:base_test:outcome": _BASE_TESTS,
-    "features/oversight/preflight/in_proposal:finding:problem": without(Problem, *_GITHUB_PROBLEMS),
+    "features/oversight/preflight/in_proposal:finding:problem": without(Problem, Problem.NO_BASE, *_GITHUB_PROBLEMS),
     "features/oversight/review:plan_wait:state": ("", *_DEPENDENCY_STATES),
     "features/plans/drafts:activity:stage": without(DraftStage, DraftStage.STARTING, *AGENT_STAGES),
     "features/plans/drafts:agent_activity:stage": AGENT_STAGES,

@@ -51,7 +51,7 @@ def tests_command(
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
     for that repository. Commands that you have accepted earlier stay.
 
-    While the bot runs, accepted commands are tried on the default branch at once, and otherwise at their first use.
+    While the bot runs, accepted commands are tried on the base branch at once, and otherwise at their first use.
     A proposal that has never worked makes no work wait.
 
     A COMMAND is written as in "cd frontend && CI=true npm test", although no shell runs it. "none" empties a list.

@@ -15,7 +15,7 @@ from bot.github.objects import GitHubShape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.model import State
-from bot.state.repo_settings import get_check_level
+from bot.state.repo_settings import find_configured_base, get_check_level
 
 _FREE_PLAN_WARNING = (
     "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "
@@ -52,6 +52,8 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Diagn
             name = repository.snapshot.name
             if is_adopted(repo, state):
                 yield _check_gate(ask, app, name, repository.installation)
+                if base := find_configured_base(state, repo):
+                    yield _check_gate(ask, app, name, repository.installation, base)
             else:
                 yield report_warning(
                     f"gate {name}",
@@ -60,16 +62,14 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Diagn
                 )
 
 
-def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId) -> Diagnosis:
-    """Check that a ruleset requires the dependency check on the repository's default branch, with ecos as its
-    source.
-    """
+def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId, base: str = "") -> Diagnosis:
+    """Check that a ruleset requires the dependency check on ``base`` or the default branch, from ecos."""
     subject = f"gate {name}"
     try:
         repository = parse_shape(
             require_answer_body(ask(f"/repos/{name}", installation)), _GateRepository, "a repository"
         )
-        branch = repository.default_branch
+        branch = base or repository.default_branch
         path = f"/repos/{name}/rules/branches/{quote(branch, safe='')}"
         answer = ask(path, installation)
         if answer.get("status") == 403 and extract_error_message(answer.get("body")).startswith("Upgrade to GitHub"):

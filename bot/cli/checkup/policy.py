@@ -65,6 +65,9 @@ def check_policy(
     for repo in dict.fromkeys(row.repo for row in current.aliases):
         if state.resolve_repository_name(repo) is None:
             yield report_warning(f"repository {repo}", "not known, so its aliases mean nothing: " + _REMEDY)
+    for base in current.base_branches:
+        if state.resolve_repository_name(base.repo) is None:
+            yield report_warning(f"base of {base.repo}", f"that repository is not known: {_REMEDY}")
     for ref in current.masters:
         yield _check_master_issue(ref, state)
     for subject, problem in list_invalid_config_files(state):

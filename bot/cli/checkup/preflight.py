@@ -31,10 +31,10 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
         yield from _report_base_tests(test for test in preflight.base_tests if not test.is_running)
         try:
             if any(test.is_running for test in preflight.base_tests):
-                print_safe_text("Testing the default branches. Ctrl-C skips that.", err=True)
+                print_safe_text("Testing the base branches. Ctrl-C skips that.", err=True)
             yield from _report_base_tests(client.wait_for_base_tests(preflight))
         except KeyboardInterrupt:
-            yield report_skipped("base", "not all tests of the default branches have ended")
+            yield report_skipped("base", "not all tests of the base branches have ended")
 
 
 def report_preflight_obstacle(obstacle: PreflightObstacle) -> Diagnosis:

@@ -9,6 +9,7 @@ from typing import Any
 
 import click
 
+from bot.cli.checkup.base_branches import check_base_branches
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.checkup import deliveries, machine, polling, registration, runners
 from bot.cli.checkup.crews import check_crews
@@ -74,7 +75,7 @@ _NOT_SET_UP = """wrong  ecos is not set up here.
     help="Also check this member's file. A PBFT replica needs it before its first start.",
 )
 @click.option("--all", "everything", is_flag=True, help="Also show each check that passed.")
-@click.option("--quick", is_flag=True, help="Do not run the tests of the default branches.")
+@click.option("--quick", is_flag=True, help="Do not run the tests of the base branches.")
 @click.option(
     "--trial",
     nargs=2,
@@ -92,7 +93,7 @@ def doctor_command(
     Each problem gets a line that begins with `wrong` or `warn`, and says how to fix it. Lines with `skip` name what
     could not be checked, and `ok` counts the checks that passed. The exit code is 1 if anything is wrong.
 
-    Where work awaits agents, it makes the checks of `ecos approve`, which run your tests on the default branch.
+    Where work awaits agents, it makes the checks of `ecos approve`, which run your tests on the base branch.
 
     On a runner's machine, with ECOS_URL and ECOS_TOKEN, it checks that machine and what the bot has for runners.
 
@@ -241,11 +242,13 @@ def _check_github(
     try:
         if run_mode.token:
             yield from polling.check_user_token(ask, state or State())
+            yield from check_base_branches(ask, state or State())
             yield from check_gates(ask, None, state or State())
             return
         yield from registration.check_app_registration(ask, owners, wall_clock, keyless=keyless, polls=run_mode.polls)
         app = fetch_registered_app(ask, keyless=keyless)
         if app is not None and state is not None and not keyless:
+            yield from check_base_branches(ask, state)
             yield from check_gates(ask, app.number, state)
             if not run_mode.polls:
                 with open_ledger_reader(environment) as history:

@@ -195,7 +195,7 @@ def _describe_preview(preview: TypedPlanPreview, *, will_ask: bool) -> Iterator[
     if preview.is_plan:
         yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
     else:
-        yield f'ecos will file "{preview.title}" in {home}. An agent does it at once, starting from the default branch.'
+        yield f'ecos will file "{preview.title}" in {home}. An agent does it at once, starting from the base branch.'
     if preview.passed_over:
         names = ", ".join(preview.passed_over)
         all_names = ", ".join((*preview.repositories, *preview.passed_over))

@@ -144,7 +144,7 @@ class PlanReport:
         repositories = self._state.repositories
         pages = self._audience.pages
         return [
-            describe_plan_file(repositories[repo].snapshot.name, path, pages)
+            describe_plan_file(repositories[repo].snapshot, path, self._state, pages)
             for repo, path in list_plan_files(self._state, self._repos, self._audience.words)
         ]
 

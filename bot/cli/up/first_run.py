@@ -95,6 +95,6 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profi
     if proposals.steps:
         print_safe_text("")
         if confirm_test_proposals(proposals, terminal.environment):
-            print_safe_text("Once ecos runs, it tries them on the default branches. You need not wait for that.")
+            print_safe_text("Once ecos runs, it tries them on the base branches. You need not wait for that.")
             return [*proposals.steps]
     return []

@@ -20,9 +20,9 @@ tools:
   search_items: Finds issues and pull requests, open or closed, in all repositories. It compares words, so use those that a title would have.
   read_item: Gives the text, status and links of one issue or pull request.
   list_files: >-
-    Lists the files of a repository's default branch, or of one folder, as deep as fits. Begin with the whole repository.
+    Lists the files of a repository's base branch, or of one folder, as deep as fits. Begin with the whole repository.
   search_code: >-
-    Finds lines and file names in a repository's default branch. It compares text in any case, also within words, and
+    Finds lines and file names in a repository's base branch. It compares text in any case, also within words, and
     takes no regular expression. A line must have all the words; | separates alternatives, as in "gift card|voucher".
     If a result says that it is incomplete or cut, a missing match proves nothing.
   read_file: >-

@@ -9,6 +9,7 @@ from functools import partial
 from hashlib import sha256
 from typing import Any, TypeVar, cast
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
@@ -38,7 +39,7 @@ MAX_CACHED_BYTES = 32_000_000
 """The size of the cache, by estimate. The least recently used results are evicted first."""
 MAX_PATCH_BYTES = 4_000_000
 """How much of one comparison is kept. Further files have an empty patch."""
-DEFAULT_BRANCH_CACHE_MS = 600_000
+BASE_BRANCH_CACHE_MS = 600_000
 HEAD_CACHE_MS = 60_000
 """For this long GitHub is not asked again for a pull request's head, unless ecos hears of a push."""
 CHECKS_CACHE_MS = 10_000
@@ -136,21 +137,22 @@ class DiffFetcher:
         return FileChanges(files, first.changes.more_files)
 
     async def fetch_attribute_rules(self, repo: RepoId) -> tuple[AttributeRule, ...]:
-        """Fetch which files the default branch declares as generated."""
-        return await self._read_default_branch(repo, ".gitattributes", parse_attribute_rules)
+        """Fetch which files the base branch declares as generated."""
+        return await self._read_base_branch(repo, ".gitattributes", parse_attribute_rules)
 
     async def has_generated_header(self, repo: RepoId, path: str) -> bool:
-        """Tell whether the file says on the default branch that it is generated."""
-        return await self._read_default_branch(repo, path, has_generated_header)
+        """Tell whether the file says on the base branch that it is generated."""
+        return await self._read_base_branch(repo, path, has_generated_header)
 
-    async def _read_default_branch(self, repo: RepoId, path: str, parse: Callable[[bytes], Result]) -> Result:
-        """Parse a file of the default branch. One that GitHub does not give counts as empty."""
+    async def _read_base_branch(self, repo: RepoId, path: str, parse: Callable[[bytes], Result]) -> Result:
+        """Parse a file of the base branch. One that GitHub does not give counts as empty."""
+        base = find_configured_base(self._parts.state, repo)
 
         async def fetch() -> Result:
-            call = build_contents_call(*self._locate_repository(repo), path)
+            call = build_contents_call(*self._locate_repository(repo), path, base)
             return parse(read_contents(await self._parts.calls.ports.github.send(call)) or b"")
 
-        version = repo, path, parse, self._parts.now() // DEFAULT_BRANCH_CACHE_MS
+        version = repo, base, path, parse, self._parts.now() // BASE_BRANCH_CACHE_MS
         try:
             return await self._get_or_fetch(version, fetch)
         except Outage:

@@ -1,6 +1,6 @@
 """Decides which files of a diff are folded, because a tool wrote them.
 
-Attributes and headers must come from the default branch: else a pull request could fold any source.
+Attributes and headers must come from the repository's base: else a pull request could fold any source.
 """
 
 import re

@@ -25,7 +25,7 @@ from bot.system.terminal import shell_join
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ResultRow:
-    """One command with its result on the default branch."""
+    """One command with its result on the base branch."""
 
     command: str
     is_set_up: bool
@@ -58,7 +58,7 @@ class RepositoryRow:
     repository: str
     profile: str
     base: str
-    """The sentence on the test of the default branch, if there is such a test."""
+    """The sentence on the test of the base branch, if there is such a test."""
     has_problem: bool
     needs_mending: bool
     """Whether the repository has no test command, or one that fails."""

@@ -120,7 +120,7 @@ async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | 
     may_split = is_here and await viewer.has_permission(REQUIRED_PERMISSION, repo)
     confirmation = f"{PLAN_FILES_ROUTE}?{urlencode({'repository': str(name), 'path': path})}"
     return {
-        **describe_plan_file(name, path, audience.pages),
+        **describe_plan_file(audience.state.repositories[repo].snapshot, path, audience.state, audience.pages),
         "master": viewer.describe_item(master) if master else None,
         "split": confirmation if may_split else None,
     }

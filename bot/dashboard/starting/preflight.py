@@ -32,7 +32,7 @@ class PreflightCard(TypedDict):
     settings: list[str]
     warnings: list[str]
     bases: list[str]
-    """The tests of default branches that have no problem."""
+    """The tests of base branches that have no problem."""
     is_testing: bool
     test_offer: ProposedCommands | None
     without_commands: list[str]
@@ -112,7 +112,7 @@ async def _fetch_proposed_commands(repositories: list[str], parts: BotParts) -> 
 
 @dataclass(frozen=True)
 class BaseTestNotice:
-    """A sentence on the test of a default branch, or on an agent's search for its commands."""
+    """A sentence on the test of a base branch, or on an agent's search for its commands."""
 
     text: str
     has_problem: bool
@@ -121,7 +121,7 @@ class BaseTestNotice:
 
 
 async def list_base_test_notices(viewer: Viewer, parts: BotParts) -> list[BaseTestNotice]:
-    """List for an operator the tests of default branches that run or have a problem, and the searches of agents."""
+    """List for an operator the tests of base branches that run or have a problem, and the searches of agents."""
     if not (viewer.operates and parts.preflight):
         return []
     results = await parts.preflight.fetch_later_results(await act_as_operator(parts))

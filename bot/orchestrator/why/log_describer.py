@@ -123,7 +123,7 @@ class LogDescriber(LogFormatter):
                 verb = "tries out" if present else "no longer tries out"
                 return f"the merge queue {verb} {self.format_item(pull)} as {commit[:7]}"
             case CommitsPushed(source, files, numbers):
-                changed = files or [f"#{number}" for number in numbers] or ["the default branch"]
+                changed = files or [f"#{number}" for number in numbers] or ["the default branch or the base"]
                 return f"{_get_sender_name(source)} pushed changes of {', '.join(changed)}"
             case CiRunEnded(_, run, cancelled=cancelled):
                 name = f" {self.quote_text(run.name)}" if run.name else ""

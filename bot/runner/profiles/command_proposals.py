@@ -73,13 +73,17 @@ class _BranchReader:
 
 
 async def fetch_proposal(
-    github: GitHub, repo: RepoName, has_program: Callable[[str], bool], accepted: CommandList
+    github: GitHub, repo: RepoName, has_program: Callable[[str], bool], accepted: CommandList, other_base: str = ""
 ) -> Selection:
-    """Propose further commands for ``repo``, by its base branch and its open branches of plans. Raises Outage."""
+    """Propose further commands for ``repo``, by its base and its open branches of plans. Raises Outage.
+
+    The base is ``other_base``, or else the default branch.
+    """
     reader = _BranchReader(github, repo)
-    branches = [await reader.fetch_branch("HEAD")]
+    branches = [await reader.fetch_branch(other_base or "HEAD")]
     if not branches[0].entries:
-        raise UnreadableRepository("it is empty, does not exist, or is hidden from your token")
+        lack = f"has no branch {other_base}" if other_base else "is empty"
+        raise UnreadableRepository(f"it {lack}, does not exist, or is hidden from your token")
     plan_heads = await list_open_heads(github, repo, JOINT_BRANCH_PREFIX)
     branches += [await reader.fetch_branch(commit) for commit in plan_heads[:_MAX_PLAN_BRANCHES]]
     selection = select_commands([branch.files for branch in branches], has_program, accepted)

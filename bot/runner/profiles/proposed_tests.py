@@ -4,10 +4,14 @@ import asyncio
 import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractAsyncContextManager
+from contextlib import AbstractAsyncContextManager, suppress
+from pathlib import Path
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 
+from bot.basics.errors import Misconfigured
+from bot.config.policy import read_policy
+from bot.config.variables import read_variables_with_defaults
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.github.port import GitHub
@@ -131,15 +135,24 @@ def describe_unrun_tests(repository: str, paths: Sequence[str]) -> str:
     return f"{repository} has files of tests that no command runs: {listed}. --ask-agent looks for one."
 
 
+def _read_configured_bases(environment: Mapping[str, str]) -> dict[RepoName, str]:
+    """Read the bases from this machine's policy, since commands are also proposed while no bot runs."""
+    path = read_variables_with_defaults(environment)["ECOS_ECOSYSTEM"]
+    with suppress(Misconfigured):  # The bot reports a wrong file.
+        return {base.repo.casefold(): base.branch for base in read_policy(Path(path)).base_branches} if path else {}
+    return {}
+
+
 async def _fetch_selections(
     open_github: GitHubOpener, accepted: Mapping[RepoName, CommandList], environment: Mapping[str, str]
 ) -> dict[RepoName, Selection | Outage]:
     """Fetch the proposal for each repository, or the reason why it cannot be read."""
     has_program = cache(partial(is_program_usable, environment=environment))
+    bases = _read_configured_bases(environment)
 
     async def fetch_or_explain(github: GitHub, repository: RepoName) -> Selection | Outage:
         try:
-            return await fetch_proposal(github, repository, has_program, accepted[repository])
+            return await fetch_proposal(github, repository, has_program, accepted[repository], bases.get(repository.casefold(), ""))
         except Outage as outage:
             return outage
 

@@ -6,6 +6,7 @@
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
+from bot.state.base_branches import is_side_branch
 from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
@@ -19,8 +20,8 @@ MAX_WAIT_FOR_CHECKS = Duration(30 * 60_000)
 CI_RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
 """For each pull request, the newest run of each workflow, check and status on its newest commit, sorted.
 
-The number 0, which no item has, stands for the repository. Its row holds the newest runs on the default
-branch, and recent runs on other commits, since the webhook about their pull request may come later.
+The number 0, which no item has, stands for the repository. Its row holds the newest runs on the base and the
+default branch, and recent runs on other commits, since the webhook about their pull request may come later.
 """
 
 
@@ -77,7 +78,7 @@ def make_repository_item_id(repo: RepoId) -> IssueId:
 
 
 def may_be_on_default_branch(run: RunSnapshot, repo: RepoId, state: State) -> bool:
-    """Return whether a new ``run`` may count for the default branch. A status says so only on its newest commit."""
+    """Return whether a new ``run`` may count for the base or default branch. A status says so only on its tip."""
     if run.on_default or run.kind is not RunKind.STATUS:
         return run.on_default
     return not any(head == run.commit and pull.repo == repo for pull, head in state.head_commits.items())
@@ -86,11 +87,19 @@ def may_be_on_default_branch(run: RunSnapshot, repo: RepoId, state: State) -> bo
 def list_latest_failed_runs(state: State, item: IssueId) -> tuple[RunSnapshot, ...]:
     """Return the newest CI runs at ``item`` that failed.
 
-    ``item`` is a pull request or, with the number 0, a repository. For a repository, only runs on the default
-    branch count.
+    ``item`` is a pull request or, with the number 0, a repository. For a repository, only runs on the base
+    and the default branch count.
     """
     ci_runs = CI_RUNS.of(state).get(item, ())
-    return tuple(run for run in ci_runs if run.failed and (item.number or run.on_default))
+    if not item.number:  # A former base keeps its last runs.
+        ci_runs = tuple(run for run in ci_runs if run.on_default and not is_side_branch(run.branch, item.repo, state))
+    return tuple(run for run in ci_runs if run.failed)
+
+
+def list_branch_runs(repo: RepoId, digest: str, state: State) -> list[RunSnapshot]:
+    """List the newest CI runs on the base or the default branch. ``digest`` is as ``Branches.base`` has it."""
+    ci_runs = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
+    return [run for run in ci_runs if run.on_default and run.branch == digest]
 
 
 def list_head_runs(pull: IssueId, state: State) -> list[RunSnapshot]:

@@ -40,7 +40,7 @@ class Use:
 
 @dataclass(frozen=True, slots=True)
 class ManifestSummary:
-    """What ecos keeps of the manifests on a repository's default branch."""
+    """What ecos keeps of the manifests on a repository's base."""
 
     uses: tuple[Use, ...] = ()
     packages: tuple[tuple[str, str], ...] = ()
@@ -49,13 +49,15 @@ class ManifestSummary:
     """Short checksums of the manifests' words. They tell whether a new library may concern this repository."""
     default_branch: str = ""
     head: str | None = None
-    """The newest commit of that branch. It is read only if another repository pins a commit."""
+    """The newest commit of the base. It is read only if another repository pins a commit."""
     listing_digest: str = ""
-    """A digest that changes with each push to that branch."""
+    """A digest that changes with each push to the base."""
     files_digest: str = ""
     """A digest of the manifests, lock files and submodules."""
     uses_digest: str = ""
     """A digest of the files and the libraries from which ``uses`` was computed."""
+    configured_base: str = ""
+    """The branch that was read, if the policy named one."""
 
 
 MANIFEST_SUMMARIES = FeatureTable("manifest-summaries", RepoId, ManifestSummary, whole=True)

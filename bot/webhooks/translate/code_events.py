@@ -1,6 +1,7 @@
 """Defines and translates the webhooks about code: requests for checks, merge queues, pushes, and results of CI."""
 
 import re
+from collections.abc import Collection
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -51,6 +52,13 @@ class WorkflowRunEvent(RepositoryEnvelope, kw_only=True):
     workflow_run: Run
 
 
+def _find_watched_branch(
+    collector: TextCollector, repository: RepositoryWithDefaultBranch, names: Collection[str | None]
+) -> str | None:
+    """Return ``RunSnapshot.branch`` if ``names`` has the base or else the default branch, and otherwise None."""
+    return next((digest for name, digest in collector.map_base_and_default(repository).items() if name in names), None)
+
+
 def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
     """Translate the webhook of a completed workflow run.
 
@@ -65,6 +73,7 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
     if failed is None or run.event == DYNAMIC_EVENT:
         return None
     of_pull = run.event.startswith("pull_request")
+    branch = None if of_pull else _find_watched_branch(collector, repository, [run.head_branch])
     return CiRunEnded(
         collector.build_source(event),
         RunSnapshot(
@@ -73,7 +82,8 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
             number=run.run_number,
             attempt=run.run_attempt,
             commit=run.head_sha,
-            on_default=not of_pull and run.head_branch == repository.default_branch,
+            on_default=branch is not None,
+            branch=branch or "",
             of_pull=of_pull,
             failed=failed,
             at=to_instant(run.updated_at),
@@ -194,7 +204,7 @@ def _translate_completed_check_run(collector: TextCollector, event: CheckRunEven
         or find_run_of_job(check.id, check.app, check.details_url)
     ):
         return None
-    on_default = check.check_suite is not None and check.check_suite.head_branch == repository.default_branch
+    branch = _find_watched_branch(collector, repository, [check.check_suite.head_branch] if check.check_suite else [])
     completed_at = to_instant(check.completed_at)
     run = RunSnapshot(
         id=check.id,
@@ -202,7 +212,8 @@ def _translate_completed_check_run(collector: TextCollector, event: CheckRunEven
         number=check.id,
         attempt=1,
         commit=check.head_sha,
-        on_default=on_default,
+        on_default=branch is not None,
+        branch=branch or "",
         of_pull=False,
         failed=failed,
         at=completed_at,
@@ -215,7 +226,8 @@ def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> In
     """Translate the webhook of a commit status. Return ``None`` if it neither passed nor failed."""
     if (failed := IS_FAILURE_BY_CONCLUSION.get(event.state)) is None:
         return None
-    on_default = BranchTip(event.repository.default_branch, GitHubCommit(event.sha)) in event.branches
+    tips = [tip.name for tip in event.branches if tip.commit.sha == event.sha]
+    branch = _find_watched_branch(collector, event.repository, tips)
     updated_at = to_instant(event.updated_at)
     run = RunSnapshot(
         id=event.id,
@@ -223,7 +235,8 @@ def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> In
         number=event.id,
         attempt=1,
         commit=event.sha,
-        on_default=on_default,
+        on_default=branch is not None,
+        branch=branch or "",
         of_pull=False,
         failed=failed,
         at=updated_at,
@@ -273,10 +286,12 @@ def _translate_merge_group(collector: TextCollector, event: MergeGroupEvent, *, 
 def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | None:
     """Translate the webhook of a push.
 
-    Return ``None`` for a push to a branch that is not the default one, and names no issue.
+    Return ``None`` for a push to a branch that is neither the base nor the default one, and names no issue.
     """
     if event.ref != f"refs/heads/{event.repository.default_branch}":
         branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
+        if branch and branch.removeprefix("refs/heads/") in collector.map_base_and_default(event.repository):
+            return CommitsPushed(collector.build_source(event), ())  # Settings count only in the default branch.
         numbers = tuple(map(int, _ISSUE_NUMBER_PATTERN.findall(branch)[:3]))
         return CommitsPushed(collector.build_source(event), (), numbers) if numbers else None
     changed_files = {file for commit in event.commits for file in (*commit.added, *commit.removed, *commit.modified)}

@@ -5,6 +5,7 @@ The salts come from a callable.
 
 from collections.abc import Callable
 
+from bot.record.snapshots import hash_branch_name
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DeliveryId, InstallationId, ItemKind, RepoId, RepoName, TextId, UserId
 from bot.github.objects import NOBODY, GitHubItem, GitHubRepository, resolve_visibility, to_actor
@@ -19,6 +20,7 @@ from bot.webhooks.translate.shapes import (
     RepositoryChanges,
     RepositoryEnvelope,
     RepositoryEvent,
+    RepositoryWithDefaultBranch,
 )
 
 
@@ -35,6 +37,8 @@ class Texts:
     """
     is_agent: Callable[[Actor, RepoId], bool] = lambda bot, repo: False
     """Returns whether a bot is an agent in a repository, so that its comments count."""
+    find_base: Callable[[RepoId], str | None] = lambda repo: None
+    """Returns the base that the policy names for a repository, so that its pushes and its CI count."""
 
 
 class TextCollector:
@@ -56,6 +60,11 @@ class TextCollector:
     def is_ignored_bot(self, author: Actor, repo: RepoId) -> bool:
         """Return whether ``author`` is a bot that is not an agent in ``repo``."""
         return author.bot and not self._callbacks.is_agent(author, repo)
+
+    def map_base_and_default(self, repository: RepositoryWithDefaultBranch) -> dict[str, str]:
+        """Map the names of the repository's base and default branch to what ``RunSnapshot.branch`` has for them."""
+        base = self._callbacks.find_base(repository.id)
+        return {**({base: hash_branch_name(base)} if base else {}), repository.default_branch: ""}
 
     def build_source(self, event: RepositoryEnvelope) -> Source:
         """Return the envelope of the delivery: its installation, repository and sender."""

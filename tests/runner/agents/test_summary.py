@@ -61,7 +61,7 @@ async def test_plain_output_is_used_as_summary_only_between_the_summary_markers(
     SummaryStore(job.folder).begin_turn(0)
     issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
 
-    await run_agent(job, render_prompt(AttemptSituation("acme/api#1"), issue), ProgramProgress())
+    await run_agent(job, render_prompt(AttemptSituation("acme/api#1", "main"), issue), ProgramProgress())
 
     assert SummaryStore(job.folder).read_text(0) == expected
 
@@ -101,7 +101,7 @@ def test_summary_file_that_is_a_symlink_is_not_read(summary: SummaryStore, tmp_p
 
 @pytest.mark.parametrize(("language", "words"), [("en", "sensible default"), ("fr", "option raisonnable")])
 def test_prompt_asks_for_a_default_in_the_language_of_the_repository(language, words):
-    assert words in render_prompt(AttemptSituation("acme/api#1", language=Language(language)), {})
+    assert words in render_prompt(AttemptSituation("acme/api#1", "main", language=Language(language)), {})
 
 
 @pytest.mark.parametrize(("turn", "continues_work", "kept"), [(0, True, ("Cents.",)), (0, False, ()), (1, True, ())])

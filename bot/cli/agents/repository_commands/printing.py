@@ -1,4 +1,4 @@
-"""Formats the test of a default branch for the terminal."""
+"""Formats the test of a base branch for the terminal."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Tries the commands that were just saved on the default branches, and shows each result."""
+"""Tries the commands that were just saved on the base branches, and shows each result."""
 
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
@@ -22,7 +22,7 @@ def try_saved_commands(environment: Mapping[str, str], profile: str, repositorie
     """Try the commands while the user waits, until Ctrl-C. Return whether a result is a warning."""
     follow_renames_of_ledger(environment)  # This ties the new commands to the repositories that have these names now.
     if not profile:  # No code runs without a profile, which may have a wrapper.
-        print_safe_text(f"They were not tried on the default branch: no --agent names a profile. {_FIRST_USE}")
+        print_safe_text(f"They were not tried on the base branch: no --agent names a profile. {_FIRST_USE}")
         return False
 
     def announce(repository: str) -> None:
@@ -49,7 +49,7 @@ async def run_on_base_branches(
     """Test one repository after the other, and ``show`` each result, or why there is none."""
 
     def show_obstacle(subject: str, error: Exception) -> None:
-        show(f"{subject} were not tried on the default branch: {str(error).removesuffix('.')}. {_FIRST_USE}")
+        show(f"{subject} were not tried on the base branch: {str(error).removesuffix('.')}. {_FIRST_USE}")
 
     async def test_repository(parts: RunnerParts, repository: str) -> None:
         announce(repository)

@@ -1,6 +1,6 @@
-"""Checks whether the rules of a default branch let ecos merge an agent's pull request."""
+"""Checks whether the rules of a base branch let ecos merge an agent's pull request."""
 
-from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
+from bot.features.pulls.merging.remote.branch_rules import MergeSettings, list_merge_methods
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.runner_api.preflight import PreflightObstacle, Problem
 
@@ -8,11 +8,12 @@ _FORBIDDING_RULE_TYPES = ("update", "lock_branch", "merge_queue", "required_depl
 """The rules that a pull request does not meet just by passing its checks."""
 
 
-async def check_branch_rules(remote: RemoteRepository) -> list[PreflightObstacle]:
-    """Return the rules that would stop a merge into the default branch. Raises Outage."""
+async def check_branch_rules(remote: RemoteRepository, settings: MergeSettings, base: str) -> list[PreflightObstacle]:
+    """Return the rules that would stop a merge into ``base``, or the lack of that branch. Raises Outage."""
     name = str(remote.name)
-    settings = await remote.fetch_merge_settings()
-    rules = await remote.fetch_rules_if_protected(settings.default_branch)
+    if base != settings.default_branch and not await remote.fetch_branch_tip(base):
+        return [PreflightObstacle(Problem.NO_BASE, name, base)]
+    rules = await remote.fetch_rules_if_protected(base)
     rule_types = {rule.type for rule in rules}
     obstacles = [
         PreflightObstacle(Problem.FORBIDDING_RULE, name, rule_type)

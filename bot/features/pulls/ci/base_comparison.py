@@ -2,11 +2,12 @@
 
 from collections.abc import Iterable
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId
-from bot.record.snapshots import BaseRun, RunSnapshot
-from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
-from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
+from bot.record.snapshots import BaseRun, RunSnapshot, hash_branch_name
+from bot.state.feature_tables.branches import find_base, goes_into_side_branch, list_base_pulls
+from bot.state.feature_tables.ci_runs import CI_RUNS, list_branch_runs
 from bot.state.model import State
 
 
@@ -15,10 +16,10 @@ def rank_run(run: RunSnapshot | BaseRun) -> tuple[int, int, Instant]:
     return run.number, run.attempt, run.at
 
 
-def has_side_base(pull: IssueId, state: State) -> bool:
-    """Return whether the base of ``pull`` is known to be another branch than the default branch."""
-    branches = BRANCHES.of(state).get(pull)
-    return branches is not None and bool(branches.base)
+def assume_base(pull: IssueId, state: State) -> str:
+    """Return the base of ``pull`` as ``Branches`` has it. While that is unknown, it is taken to be its repository's."""
+    base = find_base(pull, state)
+    return hash_branch_name(find_configured_base(state, pull.repo)) if base is None else base
 
 
 def list_base_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
@@ -27,9 +28,9 @@ def list_base_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
     The runs of a side branch are known only through the pull request of that branch.
     """
     table = CI_RUNS.of(state)
-    if has_side_base(pull, state):
+    if goes_into_side_branch(pull, state):
         return [run for base_pull in list_base_pulls(pull, state) for run in table.get(base_pull, ())]
-    return [run for run in table.get(make_repository_item_id(pull.repo), ()) if run.on_default]
+    return list_branch_runs(pull.repo, assume_base(pull, state), state)
 
 
 def compare_with_base(run: RunSnapshot, base_runs: Iterable[RunSnapshot]) -> RunSnapshot:

@@ -1,4 +1,4 @@
-"""Orders the results of another CI on the default branch by their commits, and not by their arrival. Pure."""
+"""Orders the results of another CI on a base or default branch by their commits, and not by their arrival. Pure."""
 
 from collections.abc import Sequence
 
@@ -22,7 +22,7 @@ def list_own_commits(listed: Sequence[ComparedCommit]) -> list[str]:
 def place_on_default_branch(run: RunSnapshot, stored: RunSnapshot | None, commits: Sequence[str]) -> RunSnapshot:
     """Return ``run`` such that it replaces the ``stored`` result of its check exactly if it is the newer one.
 
-    ``commits`` are the last ones of the default branch, newest first.
+    ``commits`` are the last ones of the branch of ``run``, newest first.
     """
     if run.commit not in commits:
         return run
@@ -30,7 +30,7 @@ def place_on_default_branch(run: RunSnapshot, stored: RunSnapshot | None, commit
     if stored is None or stored.commit not in commits:
         return run
     if (commits.index(run.commit), -run.id) > (commits.index(stored.commit), -stored.id):
-        return replace(run, on_default=False)
+        return replace(run, on_default=False, branch="")
     if rank_run(run) > rank_run(stored) or (run.id == stored.id and run.at <= stored.at):
         return run
     return replace(run, number=stored.number, attempt=stored.attempt + 1)

@@ -8,6 +8,8 @@ import dataclasses
 from datetime import datetime
 from typing import TypeVar
 
+from bot.state.feature_tables.branches import find_base
+from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
@@ -22,9 +24,9 @@ from bot.orchestrator.inputs.decision_needs import GatheredDetails, GatherReques
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
-from bot.record.snapshots import RunKind, RunSnapshot
+from bot.record.snapshots import RunKind, RunSnapshot, hash_branch_name
 from bot.record.text import Place, make_salted_text
-from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id, may_be_on_default_branch
+from bot.state.feature_tables.ci_runs import list_branch_runs, may_be_on_default_branch
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.model import State
@@ -109,18 +111,36 @@ async def examine_run(request: GatherRequest, fetcher: GatherSources) -> Gathere
         return (RunExamined(replace(run, why_unstarted=reason.id)),), (reason,)
     if run and run.failed and run.started and not run.on_default and _are_agents_at_work(request.state):
         # The log may lack the base's result: it came before ecos's first start, or its event is still on the way.
-        run = compare_with_base(run, await _fetch_base_runs(run, repository))
+        base = _find_other_base_of_run(run, event.source.repository.id, request.state)
+        run = compare_with_base(run, await _fetch_base_runs(run, base, repository))
     return () if run == event.run else (RunExamined(run),), ()
 
 
 async def _place_check(run: RunSnapshot, repo: RepoId, state: State, repository: _RepositoryReader) -> RunSnapshot:
-    """Return a result of another CI with its place on the default branch. It may come after a newer one."""
-    stored_runs = CI_RUNS.of(state).get(make_repository_item_id(repo), ())
-    stored = next((other for other in stored_runs if other.on_default and other.workflow == run.workflow), None)
-    is_in_sequence = run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id))
-    if is_in_sequence or not may_be_on_default_branch(run, repo, state):
+    """Return a result of another CI with its place on the base or default branch. It may come after a newer one."""
+    if not may_be_on_default_branch(run, repo, state):
         return run
-    return place_on_default_branch(run, stored, list_own_commits(await repository.fetch_list(_DEFAULT_BRANCH_COMMITS)))
+    listings = {"": _DEFAULT_BRANCH_COMMITS}
+    if (base := find_configured_base(state, repo)) and base != await repository.fetch_default_branch():
+        listings = {hash_branch_name(base): dataclasses.replace(_DEFAULT_BRANCH_COMMITS, query=(("sha", base),))} | listings
+    for branch, listing in listings.items():
+        if run.on_default and run.branch != branch:
+            continue
+        stored = next((other for other in list_branch_runs(repo, branch, state) if other.workflow == run.workflow), None)
+        if run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id)):
+            break  # It is in sequence.
+        commits = list_own_commits(await repository.fetch_list(listing))
+        if run.commit in commits:
+            return place_on_default_branch(replace(run, branch=branch), stored, commits)
+    return run
+
+
+def _find_other_base_of_run(run: RunSnapshot, repo: RepoId, state: State) -> str | None:
+    """Return the base that the policy names for ``repo``, unless the run's pull request is for the default branch."""
+    if (base := find_configured_base(state, repo)) is None:
+        return None
+    pulls = (pull for pull, head in state.head_commits.items() if pull.repo == repo and head == run.commit)
+    return None if any(find_base(pull, state) == "" for pull in pulls) else base
 
 
 def _are_agents_at_work(state: State) -> bool:
@@ -170,9 +190,9 @@ async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> 
     return any(ci.JOB_TIMEOUT_MESSAGE in (annotation.message or "") for annotation in annotations)
 
 
-async def _fetch_base_runs(run: RunSnapshot, repository: _RepositoryReader) -> list[RunSnapshot]:
-    """Fetch the results of the same check on the default branch, back to its last failure."""
-    branch = await repository.fetch_default_branch()
+async def _fetch_base_runs(run: RunSnapshot, other_base: str | None, repository: _RepositoryReader) -> list[RunSnapshot]:
+    """Fetch the results of the same check on ``other_base`` or else the default branch, back to its last failure."""
+    branch = other_base or await repository.fetch_default_branch()
     if not branch:
         return []
     if run.kind is not RunKind.WORKFLOW:

@@ -6,6 +6,7 @@ A file is read only for such a wait: at once if pull requests have not had the w
 from contextlib import suppress
 from functools import partial
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.pulls.ci.worker import MIN_SCAN_INTERVAL
@@ -56,7 +57,8 @@ class PullTriggerWatcher(FeatureWorker):
         send = partial(context.send, background=True)
         run_call = Call(installation, "GET", f"{reader.build_repository_path(name)}/actions/runs/{run_id}")
         run = reader.parse_answer(await send(run_call), ci.WorkflowRun, "a workflow run")
-        file = read_contents(await send(build_contents_call(installation, name, run.path)))
+        base = find_configured_base(context.state, pull.repo)
+        file = read_contents(await send(build_contents_call(installation, name, run.path, base)))
         if file is None:
             # The file may also be in another repository, or hidden from ecos. Then the old one is missing too.
             can_run = read_contents(await send(build_contents_call(installation, name, run.path, run.head_sha))) is None

@@ -1,4 +1,4 @@
-"""Records the newest workflow runs, checks and statuses of the default branch and of each pull request's head.
+"""Records the newest workflow runs, checks and statuses of bases, default branches and heads of pull requests.
 
 Runs may arrive in any order, so passed runs are kept too: they override an older failed run that arrives
 later.
@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
-from bot.features.pulls.ci.base_comparison import compare_with_base, has_side_base, list_base_runs, rank_run
+from bot.features.pulls.ci.base_comparison import compare_with_base, list_base_runs, rank_run
 from bot.features.pulls.ci.examination import RunExamined, examine_run
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -18,7 +18,7 @@ from bot.record.fact import Fact, PullHeadObserved
 from bot.record.inbound import CiRunEnded, CommentWritten, FeatureInbound, Inbound, ItemWritten, RunSnapshot
 from bot.record.kind import kind
 from bot.state import keys
-from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.branches import goes_into_side_branch, list_base_pulls
 from bot.state.feature_tables.ci_runs import (
     CI_RUNS,
     RunObserved,
@@ -81,10 +81,10 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
         newest = [other for other in newest if other.commit == run.commit]
     else:
         on_default = [other for other in newest if other.on_default]
-        last_run_at = max((other.at for other in on_default), default=0)
+        last_run_at = {other.branch: other.at for other in sorted(on_default, key=lambda run: run.at)}
         unmatched = sorted((other for other in newest if not other.on_default), key=lambda run: run.at)
         newest = [
-            *(other for other in on_default if other.at > last_run_at - UNUSED_WORKFLOW_AGE),
+            *(other for other in on_default if other.at > last_run_at[other.branch] - UNUSED_WORKFLOW_AGE),
             *unmatched[-MAX_UNMATCHED_RUNS_PER_REPO:],
         ]
     CI_RUNS.put(branch, item, tuple(sorted(newest, key=_build_workflow_key)), index)
@@ -188,9 +188,9 @@ def build_result_update_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
 def _compare_with_base_of_pull(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
     """Return ``run``, which is new for ``pull``, compared with the base branch of ``pull``.
 
-    Until now it has only been compared with the default branch.
+    Until now it has only been compared with the repository's base or default branch.
     """
-    if has_side_base(pull, state):
+    if goes_into_side_branch(pull, state):
         run = replace(run, base_failure=None, base_fix=None)
     return compare_with_base(_add_dependency_merge_time(run, pull, state), list_base_runs(pull, state))
 
@@ -236,7 +236,7 @@ def _build_workflow_key(run: RunSnapshot) -> tuple[int, bool, str]:
 
     One commit may have separate runs for the push and for the pull request.
     """
-    return run.workflow, run.of_pull, "" if run.on_default else run.commit
+    return run.workflow, run.of_pull, run.branch if run.on_default else run.commit
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

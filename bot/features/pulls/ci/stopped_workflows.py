@@ -1,4 +1,4 @@
-"""Finds the workflows and checks that no longer run on the default branch, so that their last failure stops counting.
+"""Finds the workflows and checks that no longer run on a base or default branch, so that their failure stops counting.
 
 That a workflow skips commits proves nothing, since it may have a schedule or a filter of paths. So ecos reads its
 state and its file. A check of another CI has neither, so there the commits are all that ecos can go by.
@@ -11,9 +11,11 @@ from functools import partial
 from itertools import pairwise
 from typing import NamedTuple, TypeVar
 
+from bot.state.feature_tables.branches import goes_into_side_branch
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, HOUR, InstallationId, Instant, IssueId, RepoId, RepoName
-from bot.features.pulls.ci.base_comparison import has_side_base
+from bot.features.pulls.ci.base_comparison import assume_base
 from bot.features.pulls.ci.worker import MIN_SCAN_INTERVAL
 from bot.features.pulls.ci.workflow_events import can_run_again
 from bot.github import ci, reader
@@ -36,7 +38,7 @@ COMMITS_SEARCHED_FOR_FILTER = 20
 
 
 class BaseFailure(NamedTuple):
-    """A failed CI run on the default branch of a repository. The fields are those of ``RunSnapshot``."""
+    """A failed CI run on a base or default branch. The fields are those of ``RunSnapshot``."""
 
     repo: RepoId
     run: int
@@ -44,6 +46,7 @@ class BaseFailure(NamedTuple):
     commit: str
     kind: RunKind
     workflow: int
+    branch: str
 
     @property
     def is_workflow(self) -> bool:
@@ -109,15 +112,16 @@ class StoppedWorkflowWatcher(FeatureWorker):
         if workflow.is_disabled:
             return True
         path = run.path if run else workflow.path
-        file = await self._fetch_file(build_contents_call(installation, repo, path))
+        file = await self._fetch_file(build_contents_call(installation, repo, path, self._find_other_base(failure)))
         if file is None:
             # The file may also be in another repository, or hidden from ecos. Then the old one is missing too.
             return await self._fetch_file(build_contents_call(installation, repo, path, failure.commit)) is not None
-        return not can_run_again(file, await self._fetch_default_branch(installation, repo), run.event if run else "")
+        branch = await self._fetch_branch_name(installation, repo, failure)
+        return not can_run_again(file, branch, run.event if run else "")
 
     async def _has_check_stopped(self, installation: InstallationId, repo: RepoName, failure: BaseFailure) -> bool:
         """Return whether the newest commits lack a check or status that did not skip commits before. Raises Outage."""
-        branch = await self._fetch_default_branch(installation, repo)
+        branch = await self._fetch_branch_name(installation, repo, failure)
         newest = await self._fetch_commits(installation, repo, branch, COMMITS_WITHOUT_CHECK)
         if not newest or failure.commit in newest:
             return False
@@ -139,7 +143,13 @@ class StoppedWorkflowWatcher(FeatureWorker):
             names = [status.context for status in statuses]
         return any(ci.hash_name(failure.kind, name) == failure.workflow for name in names)
 
-    async def _fetch_default_branch(self, installation: InstallationId, repo: RepoName) -> str:
+    def _find_other_base(self, failure: BaseFailure) -> str | None:
+        """Return the name of the branch of ``failure``, unless that is the default branch."""
+        return find_configured_base(self._context.state, failure.repo) if failure.branch else None
+
+    async def _fetch_branch_name(self, installation: InstallationId, repo: RepoName, failure: BaseFailure) -> str:
+        if base := self._find_other_base(failure):
+            return base
         call = reader.build_repository_call(installation, repo)
         return (await self._fetch_object(call, PushedRepository, "a repository")).default_branch
 
@@ -162,12 +172,13 @@ class StoppedWorkflowWatcher(FeatureWorker):
 
 
 def _find_base_failures(state: State) -> dict[BaseFailure, set[IssueId]]:
-    """Return the failed CI runs of default branches, each with the rows of ``CI_RUNS`` in which it counts."""
+    """Return the failed CI runs of bases and default branches, each with the rows of ``CI_RUNS`` in which it counts."""
     failures = defaultdict[BaseFailure, set[IssueId]](set)
     for item in sorted(CI_RUNS.of(state)):
         for run in list_latest_failed_runs(state, item):
             if not item.number:
-                failures[BaseFailure(item.repo, run.id, run.at, run.commit, run.kind, run.workflow)].add(item)
-            elif (base := run.base_failure) and not run.base_fix and not has_side_base(item, state):
-                failures[BaseFailure(item.repo, base.id, base.at, base.commit, run.kind, run.workflow)].add(item)
+                failures[BaseFailure(item.repo, run.id, run.at, run.commit, run.kind, run.workflow, run.branch)].add(item)
+            elif (base := run.base_failure) and not run.base_fix and not goes_into_side_branch(item, state):
+                branch = assume_base(item, state)
+                failures[BaseFailure(item.repo, base.id, base.at, base.commit, run.kind, run.workflow, branch)].add(item)
     return failures

@@ -27,7 +27,7 @@ class ListGapReason(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FileList:
-    """The list of the plan files on a repository's default branch."""
+    """The list of the plan files on a repository's base branch."""
 
     pushed_at: Instant
     """GitHub's time of the last push before the files were listed."""

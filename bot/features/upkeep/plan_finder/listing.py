@@ -3,9 +3,10 @@
 import json
 from dataclasses import replace
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, FileList, ListGapReason, PlanFilesListed
-from bot.github.files.tree import FileTree, build_tree_call, read_tree
+from bot.github.files.tree import DEFAULT_BRANCH, FileTree, build_tree_call, read_tree
 from bot.github.reader import NotOffered, require_answer
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.survey import Send
@@ -49,7 +50,8 @@ async def update_file_list(
     stored = FILE_LISTS.of(context.state).get(repo)
     # Even with an empty ETag the client does not keep the answer, which is large.
     etag = stored.etag if stored and is_file_list_current(repo, stored.pushed_at, context) else ""
-    call = replace(build_tree_call(repository.installation, repository.snapshot.name), etag=etag)
+    base = find_configured_base(context.state, repo) or DEFAULT_BRANCH
+    call = replace(build_tree_call(repository.installation, repository.snapshot.name, base), etag=etag)
     answer = require_answer(await send(call), "a list of files")
     if stored and answer.status == 304:
         await _log_file_list(repo, replace(stored, pushed_at=pushed_at), context)

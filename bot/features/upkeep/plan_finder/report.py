@@ -4,6 +4,8 @@ from collections.abc import Collection, Iterator
 from typing import TypedDict
 from urllib.parse import quote
 
+from bot.record.snapshots import RepositorySnapshot
+from bot.state.repo_settings import find_configured_base
 from bot.basics.vocabulary import RepoId, RepoName
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, FileList
 from bot.record.text import TextLookup
@@ -31,11 +33,13 @@ def list_plan_files(state: State, repos: Collection[RepoId], words: TextLookup) 
     return [(repo, path) for repo, files in lists for path in files.read_paths(words)]
 
 
-def describe_plan_file(repo: RepoName, path: str, github_url: str) -> PlanFileLink:
+def describe_plan_file(repository: RepositorySnapshot, path: str, state: State, github_url: str) -> PlanFileLink:
     """Return the repository, the path and the web address of a plan file. ``github_url`` is the address of
     GitHub's site.
     """
-    return {"repository": str(repo), "path": path, "url": f"{github_url}/{repo}/blob/HEAD/{quote(path)}"}
+    name = str(repository.name)
+    branch = find_configured_base(state, repository.id) or "HEAD"
+    return {"repository": name, "path": path, "url": f"{github_url}/{name}/blob/{quote(branch)}/{quote(path)}"}
 
 
 def list_incomplete_repositories(state: State, repos: Collection[RepoId]) -> list[FileListGap]:

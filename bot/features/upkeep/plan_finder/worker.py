@@ -4,6 +4,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, HOUR, Duration, Instant, RepoId
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
@@ -56,6 +57,7 @@ class PlanFinder(FeatureWorker):
             return
         context.catch_up_on_uses = self._wait_for_pass
         context.watch_state(lambda state: state.repositories, self._wake)
+        context.watch_state(lambda state: state.policy.base_branches, self._wake)
         context.watch_state(lambda state: state.installations, self._wake)
         await self._await_survey()
         failures = 0
@@ -124,7 +126,8 @@ class PlanFinder(FeatureWorker):
             pushed_at = to_instant(listed.pushed_at) if listed.pushed_at else FOREVER
             is_known = self._last_listed_push.get(repo) == pushed_at or is_file_list_current(repo, pushed_at, context)
             summary = MANIFEST_SUMMARIES.of(context.state).get(repo)
-            has_other_branch = summary is not None and summary.default_branch != listed.default_branch
+            branches = listed.default_branch, find_configured_base(context.state, repo) or ""
+            has_other_branch = summary is not None and (summary.default_branch, summary.configured_base) != branches
             if repo in self._pushed_repos or has_other_branch or not is_known:
                 await self._try_step(repo, partial(self._list_files, repo, pushed_at))
         for repo, step in updater.UseUpdater(context, self._manifests, traits).iter_steps():

@@ -1,7 +1,7 @@
 """Polls check runs and commit statuses, which GitHub lists only for one commit at a time.
 
-Only the results that ecos shows or acts on are read: those of linked pull requests, and those of default
-branches with work of a plan or of agents. When a job of GitHub Actions has changed there, the commit's
+Only the results that ecos shows or acts on are read: those of linked pull requests, and those of the base and default
+branches of repositories with work of a plan or of agents. When a job of GitHub Actions has changed there, the commit's
 workflow runs are read too, since the repository's list does not show that a run far down was repeated.
 While another CI fails on a default branch, the commits since then are read too, since a fix may report late.
 """
@@ -23,11 +23,11 @@ from bot.github.port import Call, GitHubAnswer
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.sync.repository_import import RepositoryImport
-from bot.record.snapshots import RunKind
-from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
+from bot.record.snapshots import RunKind, hash_branch_name
+from bot.state.feature_tables.ci_runs import list_branch_runs
 from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
-from bot.state.repo_settings import find_master_issues
+from bot.state.repo_settings import find_configured_base, find_master_issues
 
 T = TypeVar("T")
 CiResult = ci.Check | ci.RestCommitStatus | ci.WorkflowRun
@@ -43,7 +43,9 @@ class PolledCommit(NamedTuple):
 
     repo: RepoId
     commit: str
-    """The SHA of the commit, or an empty string for the newest commit of the default branch."""
+    """The SHA of the commit, or an empty string for the newest commit of a branch."""
+    other_base: str = ""
+    """The name of that branch, unless it is the default branch."""
 
 
 @dataclass(slots=True)
@@ -111,10 +113,11 @@ class CiResultPoll:
         """
         watch = self._commit_states[target]
         now = repo_import.context.now
-        ref = target.commit or reader.quote_path_segment(poll.default_branch)
+        branch = target.other_base or poll.default_branch
+        ref = target.commit or reader.quote_path_segment(branch)
         watch.asked = now
-        if not target.commit and _list_commits_failed_by_other_ci(target.repo, repo_import.context.state):
-            await _read_last_commits(repo_import, watch)
+        if not target.commit and _list_commits_failed_by_other_ci(target, repo_import.context.state):
+            await _read_last_commits(repo_import, target, watch)
         await self._poll_list_unless_refused(repo_import, poll, target, ci.build_statuses_endpoint(ref))
         checks = await self._poll_list_unless_refused(repo_import, poll, target, ci.build_check_runs_endpoint(ref))
         watch.record_actions_jobs([check for check in checks or () if check.app and check.app.is_actions])
@@ -123,7 +126,7 @@ class CiResultPoll:
             listing = (
                 ci.build_commit_workflow_runs_endpoint(ref)
                 if target.commit
-                else ci.build_branch_workflow_runs_endpoint(poll.default_branch)
+                else ci.build_branch_workflow_runs_endpoint(branch)
             )
             await self._poll_list_unless_refused(repo_import, poll, target, listing)
         elif watch.runs_on:
@@ -161,7 +164,6 @@ class CiResultPoll:
         page.
         """
         watch = self._commit_states[target]
-        branch = "" if target.commit else poll.default_branch
         known_etag = watch.etags.get(kind.name, "")
         first_call = kind.build_call(repo_import.installation, repo_import.repository.snapshot.name)
         is_endless = "branch" in dict(kind.query)
@@ -175,7 +177,7 @@ class CiResultPoll:
                 return None
             page = kind.parse_page(answer)
             entries += page
-            hooks += (_build_result_webhook(entry, answer, branch) for entry in _select_finished_results(page))
+            hooks += (_build_result_webhook(entry, answer, target, poll.default_branch) for entry in _select_finished_results(page))
             etags.append(answer.headers.get("etag", ""))
             call = None if is_endless else reader.build_next_page_call(first_call, answer)
         await poll.log_webhooks(repo_import, hooks)
@@ -185,17 +187,18 @@ class CiResultPoll:
         return [entry.read for entry in entries]
 
 
-async def _read_last_commits(repo_import: RepositoryImport, watch: _CommitPollState) -> None:
-    call = _LAST_COMMITS.build_call(repo_import.installation, repo_import.repository.snapshot.name)
+async def _read_last_commits(repo_import: RepositoryImport, tip: PolledCommit, watch: _CommitPollState) -> None:
+    listing = replace(_LAST_COMMITS, query=(("sha", tip.other_base),)) if tip.other_base else _LAST_COMMITS
+    call = listing.build_call(repo_import.installation, repo_import.repository.snapshot.name)
     answer = await repo_import.send_request(replace(call, etag=watch.etags.get(_LAST_COMMITS.name, "")))
     if isinstance(answer, GitHubAnswer) and answer.status == 200:
         watch.last_commits = tuple(entry.read.sha for entry in _LAST_COMMITS.parse_page(answer))
         watch.etags[_LAST_COMMITS.name] = answer.headers.get("etag", "")
 
 
-def _list_commits_failed_by_other_ci(repo: RepoId, state: State) -> list[str]:
-    failed = list_latest_failed_runs(state, make_repository_item_id(repo))
-    return [run.commit for run in failed if run.kind in (RunKind.CHECK, RunKind.STATUS)]
+def _list_commits_failed_by_other_ci(tip: PolledCommit, state: State) -> list[str]:
+    runs = list_branch_runs(tip.repo, hash_branch_name(tip.other_base), state)
+    return [run.commit for run in runs if run.failed and run.kind in (RunKind.CHECK, RunKind.STATUS)]
 
 
 def _select_commits_since(failed: Collection[str], last_commits: Sequence[str]) -> Sequence[str]:
@@ -217,10 +220,19 @@ def _list_commits_to_poll(
     repos = {get_other_end(*pair).repo for pair in links}
     repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
-        if polls[repo].default_branch:
-            last_commits = watches.get(PolledCommit(repo, ""), _CommitPollState()).last_commits
-            for commit in ("", *_select_commits_since(_list_commits_failed_by_other_ci(repo, state), last_commits)):
+        for tip in _list_branch_tips(repo, polls[repo].default_branch, state):
+            yield tip, polls[repo].changed_at, False
+            last_commits = watches.get(tip, _CommitPollState()).last_commits
+            for commit in _select_commits_since(_list_commits_failed_by_other_ci(tip, state), last_commits):
                 yield PolledCommit(repo, commit), polls[repo].changed_at, False
+
+
+def _list_branch_tips(repo: RepoId, default_branch: str, state: State) -> list[PolledCommit]:
+    """List the tips of the default branch and of another base, or none until the default branch is known."""
+    if not default_branch:
+        return []
+    base = find_configured_base(state, repo)
+    return [PolledCommit(repo, ""), *([PolledCommit(repo, "", base)] if base and base != default_branch else [])]
 
 
 def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEntry[CiResult]]:
@@ -238,16 +250,14 @@ def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEn
                 decided_workflows.add((result.workflow_id, result.event))
 
 
-def _build_result_webhook(entry: ListEntry[CiResult], page: GitHubAnswer, branch: str) -> PolledWebhook:
-    """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run.
-
-    ``branch`` is the name of the default branch if the result is of its newest commit, and otherwise empty.
-    """
+def _build_result_webhook(entry: ListEntry[CiResult], page: GitHubAnswer, target: PolledCommit, default_branch: str) -> PolledWebhook:
+    """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run."""
+    branch = "" if target.commit else target.other_base or default_branch
     result = entry.read
     if isinstance(result, ci.WorkflowRun):
         return webhooks.build_workflow_run_webhook(ListEntry(result, entry.json))
-    # A result of a pull request's commit is news again when that commit becomes the default branch.
-    name_suffix = "/default" if branch else ""
+    # A result of a pull request's commit is news again when that commit becomes the tip of the branch.
+    name_suffix = f"/{hash_branch_name(target.other_base) or 'default'}" if branch else ""
     if isinstance(result, ci.RestCommitStatus):
         commit = {"sha": page.body.get("sha")}
         branches = [{"name": branch, "commit": commit}] if branch else []

@@ -8,6 +8,7 @@ import json
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.features.upkeep.polling import comparing, threads, webhooks
@@ -148,6 +149,7 @@ class RepositoryPoll:
             repo_import.around.salt,
             context.find_existing_text,
             lambda bot, repo: is_registered_bot(bot, repo, context.state),
+            lambda repo: find_configured_base(context.state, repo),
         )
         for hook in hooks:
             if _is_change_logged(repo_import, hook.name):

@@ -159,7 +159,8 @@ class _ProfileChecker:
 
     async def _note_lack_of_tests(self, parts: RunnerParts, repository: str) -> PreflightObstacle:
         """Return the obstacle for a repository without a test command. If GitHub lists no files, it has code."""
-        call = Call(None, "GET", f"/repos/{repository}/git/trees/HEAD", (("recursive", "1"),))
+        base = self._input.configured_bases.get(repository) or "HEAD"
+        call = Call(None, "GET", f"/repos/{repository}/git/trees/{reader.quote_path_segment(base)}", (("recursive", "1"),))
         paths: list[str] = []
         with suppress(Outage, TimeoutError):
             async with asyncio.timeout(self._seconds), self._request_slots:
@@ -184,7 +185,8 @@ class _ProfileChecker:
         repo = RepoName(*repository.split("/"))
         with suppress(Outage, TimeoutError):
             async with asyncio.timeout_at(self._deadline), self._proposal_slots:
-                return await fetch_proposal(parts.pulls.github, repo, has_program, CommandList((), ()))
+                base = self._input.configured_bases.get(repository, "")
+                return await fetch_proposal(parts.pulls.github, repo, has_program, CommandList((), ()), base)
         return None
 
 

@@ -62,7 +62,7 @@ def test_context_includes_only_maintainer_comments_from_the_plan_issue():
     comments = [(comment["on"], comment["text"]) for comment in context["plan_comments"]]
     own_remark = "/ecos repair #31 another\n/ecos why"  # It has made no request, since #31 has no pull request.
     assert comments == [("gerivdb/WAZAA#29", own_remark), ("gerivdb/WAZAA#29", "Decided: postcards.")]
-    assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE), context)
+    assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE, "main"), context)
 
 
 def test_context_is_truncated_even_if_the_plan_comments_were_fetched_only_in_part(monkeypatch):

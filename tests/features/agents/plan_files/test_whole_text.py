@@ -62,7 +62,7 @@ class World(AgentHarness, SplitHarness):
         """Return the prompt of the runner's agent for ``ISSUE``, without the marks of quotation."""
         grant = replace(build_grant("ada"), only=self.get_item_id(ISSUE))
         context = self.run(self.request(grant, Context(ISSUE, size)))
-        return re.sub(r"(?m)^> ?", "", render_prompt(AttemptSituation(ISSUE), context))
+        return re.sub(r"(?m)^> ?", "", render_prompt(AttemptSituation(ISSUE, "main"), context))
 
 
 def test_agent_gets_a_huge_passage_whole_and_the_rest_only_while_its_readers_may_see_the_plan():

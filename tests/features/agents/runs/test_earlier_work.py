@@ -39,7 +39,7 @@ def read_next_context(crew, expected_issue):
 
 
 def read_next_prompt(crew, expected_issue):
-    return render_prompt(AttemptSituation(expected_issue), read_next_context(crew, expected_issue))
+    return render_prompt(AttemptSituation(expected_issue, "main"), read_next_context(crew, expected_issue))
 
 
 @pytest.mark.parametrize("repo", [API, WEB])
@@ -159,7 +159,7 @@ def test_repair_prompt_has_what_its_own_earlier_agents_said_and_decided():
     join_next_issue(crew, "Renames half() to halve()")
     crew.comment_and_settle("anna", crew.issue, "/ecos repair take floats too")
 
-    prompt = render_prompt(AttemptSituation(crew.issue, turn=True), read_next_context(crew, crew.issue))
+    prompt = render_prompt(AttemptSituation(crew.issue, "main", turn=True), read_next_context(crew, crew.issue))
 
     assert (
         f"### Summary of gerivdb/{crew.issue}, agent\n\n> DECISION: it rounds down\n>\n> Adds half()\n\n"

@@ -21,7 +21,7 @@ class TalkHarness(JointHarness):
         holder = CLAIMS.of(self.state)[item].holder
         grant = replace(build_grant(PROFILE), only=item, instance=holder.instance)
         context = self.run(self.request(grant, Context(job.item, 4_000)))
-        return render_prompt(AttemptSituation(job.item), context)
+        return render_prompt(AttemptSituation(job.item, "main"), context)
 
     def start_agent(self):
         self.settle()

@@ -3,6 +3,8 @@
 import asyncio
 from collections.abc import Iterator
 
+from bot.state.model import State
+from bot.state.repo_settings import find_configured_base
 from bot.basics.vocabulary import RepoId
 from bot.config.plain_text import NotTextError, decode_text
 from bot.features.agents.plan_files.master_issue import PlanFile
@@ -18,9 +20,9 @@ MAX_REF_SEGMENTS = 5
 
 
 async def read_plan_file(
-    github: GitHub, source_repo: Repository, path: str, target: RepoId, *, has_ref: bool = False
+    github: GitHub, state: State, source_repo: Repository, path: str, target: RepoId, *, has_ref: bool = False
 ) -> PlanFile:
-    """Fetch the plan file ``path`` from ``source_repo`` at the newest commit, for a master issue in ``target``.
+    """Fetch the plan file ``path`` from ``source_repo`` at the tip of its base, for a master issue in ``target``.
 
     With ``has_ref``, ``path`` begins with the branch, tag or commit to read. Raises UserMistake or Outage.
     """
@@ -32,7 +34,8 @@ async def read_plan_file(
         raise FileRefused(
             path, FileRefusalReason.NOT_FOUND, "write the path from the repository's root, such as plans/cards.md"
         )
-    candidates = _list_ref_and_path_splits(path) if has_ref else ((None, path),)
+    base = find_configured_base(state, source_repo.snapshot.id)
+    candidates = _list_ref_and_path_splits(path) if has_ref else ((base, path),)
     for ref, file_path in candidates:
         commit = read_newest_commit(await github.send(build_newest_commit_call(installation, name, ref)))
         if commit is None:

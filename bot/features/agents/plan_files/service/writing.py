@@ -46,7 +46,7 @@ async def split_file(calls: Calls, by: Actor, get_permission: PermissionLookup, 
     if not (await get_permission(repo)).is_at_least(REQUIRED_PERMISSION):
         raise FileRefused(path, FileRefusalReason.NO_RIGHT, "that needs write rights in its repository")
     state = calls.replica.state
-    file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
+    file = await read_plan_file(calls.ports.github, state, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.get_text)
     if issue is None:
         await asyncio.to_thread(require_work, file, state, has_planner=has_planner(calls.ports))

@@ -1,4 +1,4 @@
-"""Fetches the files of default branches for one split: each repository at one commit, and in few requests.
+"""Fetches the files of base branches for one split: each repository at one commit, and in few requests.
 
 GitHub's own search is not used, since it misses fresh and private code.
 """
@@ -6,6 +6,7 @@ GitHub's own search is not used, since it misses fresh and private code.
 import codecs
 from collections.abc import Iterable, Iterator, Mapping
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.github.files import tree
@@ -61,7 +62,8 @@ class CodeFetcher:
         if repo not in self._checkouts:
             send = self._context.send
             if commit is None:
-                newest = await send(tree.build_newest_commit_call(installation, name))
+                base = find_configured_base(self._context.state, repo)
+                newest = await send(tree.build_newest_commit_call(installation, name, base))
                 commit = tree.read_newest_commit(newest)
             whole_tree = FileTree({})
             if commit is not None:

@@ -72,7 +72,7 @@ def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
 
 
 async def fetch_neighbours(source: SourceFile, plan_text: str, context: WorkerContext) -> list[InputFile]:
-    """Fetch the neighbours of the plan's file at its commit, which the default branch may lack. Raises Outage."""
+    """Fetch the neighbours of the plan's file at its commit, which the base branch may lack. Raises Outage."""
     repository = context.state.repositories[source.repo]
     if repository.installation is None:
         return []

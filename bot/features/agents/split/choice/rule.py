@@ -145,7 +145,7 @@ def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts
     for search in searches:
         if not any(str(search) in facts.found.get(repo, ()) for repo in usable):
             word = to_plain_line(str(search), _MAX_SHOWN_CHARS)
-            raise NothingFound(f'"{word}" finds nothing on the default branches{details}', word)
+            raise NothingFound(f'"{word}" finds nothing on the base branches{details}', word)
     chosen = tuple(
         repo for repo in usable if repo in candidates.named_in_prose or _passes(searches, facts.found.get(repo, ()))
     )

@@ -23,7 +23,7 @@ from bot.work.listing import build_plan_entry_listing
 
 _MAX_REMARKS_ON_NEW_FILE = 2
 FilesByRepo = Mapping[RepoId, Collection[str]]
-"""The paths on the default branch of each repository whose files are known."""
+"""The paths on the base branch of each repository whose files are known."""
 
 
 @dataclass(frozen=True, slots=True)

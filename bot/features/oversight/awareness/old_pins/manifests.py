@@ -17,11 +17,11 @@ class ManifestReader:
         self._contents: dict[str, bytes] = {}
         """The files of the last read, by their ids in git."""
 
-    async def fetch_files(self, remote: RemoteRepository) -> ProjectFiles | None:
-        """Return the files of the default branch, or ``None`` if GitHub does not show them. Raises Outage."""
+    async def fetch_files(self, remote: RemoteRepository, base: str | None) -> ProjectFiles | None:
+        """Return the files of ``base`` or else the default branch, or None if GitHub hides them. Raises Outage."""
         from bot.toolchains.table import is_manifest  # noqa: PLC0415 it loads all toolchains
 
-        entries = await remote.fetch_tree_entries("HEAD")
+        entries = await remote.fetch_tree_entries(base or "HEAD")
         if entries is None:
             return None
         manifests = [entry for entry in entries if entry.is_regular_file and is_manifest(entry.path)]

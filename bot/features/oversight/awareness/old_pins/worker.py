@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import product
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.features.oversight.awareness.old_pins.facts import OldPinsRead
@@ -89,7 +90,7 @@ class OldPinWatcher(FeatureWorker):
         remote = find_remote_repository(repo, context.state, partial(context.send, background=True))
         if remote is None or not can_repo_change(repo, context.state):
             return None
-        return await self._readers[repo].fetch_files(remote)
+        return await self._readers[repo].fetch_files(remote, find_configured_base(self._context.state, repo))
 
     async def _lacks_merged_work(self, pull: IssueId, library: RepoId, versions: Iterable[str]) -> bool:
         """Return whether one of ``versions`` is a commit or has a tag, and that lacks the work which ``pull`` needs."""

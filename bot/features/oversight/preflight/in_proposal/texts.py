@@ -1,7 +1,7 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.basics.vocabulary import Language
-from bot.preflight.texts import classify_base_test, describe_obstacle, join_repeated_obstacles
+from bot.preflight.texts import classify_base_test, describe_obstacle, group_by_base, join_repeated_obstacles
 from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -29,7 +29,7 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
     warnings = [_render_obstacle(obstacle, names, language) for obstacle in obstacles if not obstacle.is_advice]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
-    results = list[Markdown]()
+    results = [texts.base(branch=branch, repositories=group, is_for_others=bool(position)) for position, (branch, group) in enumerate(group_by_base(preflight).items())]
     for test in sorted(preflight.base_tests, key=lambda test: test.repository):
         if test.repository in names:
             sentence = texts.base_test(
@@ -57,6 +57,8 @@ def _render_obstacle(obstacle: PreflightObstacle, repositories: tuple[str, ...],
     if obstacle.problem in _GITHUB_PROBLEMS:
         quoted = PreflightObstacle(obstacle.problem, f"`{obstacle.subject}`", obstacle.detail)
         return Markdown(describe_obstacle(quoted, language))
+    if obstacle.problem is Problem.NO_BASE:
+        return TEXTS[language].no_base(repository=obstacle.subject, branch=obstacle.detail)
     named = [name for name in obstacle.subject.split(", ") if name in repositories]
     if obstacle.has_only_documents:
         return TEXTS[language].only_documents(repositories=named)

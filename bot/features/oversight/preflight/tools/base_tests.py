@@ -1,4 +1,4 @@
-"""Has runners test default branches, and keeps each result until its conditions change. Only the leader runs this."""
+"""Has runners test base branches, and keeps each result until its conditions change. Only the leader runs this."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -134,4 +134,4 @@ class BaseTestJobs(JobKind[BaseTestResult]):
 
 
 def _name_test(profile: str, repository: str) -> str:
-    return f"the default branch of {repository} ({profile})"
+    return f"the base branch of {repository} ({profile})"

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Sequence
 
+from bot.state.repo_settings import find_configured_base
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
@@ -48,7 +49,8 @@ async def _may_touch_workflows(caller: Caller, repos: Sequence[RepoId], plan: Is
             return True
         async with slots:
             try:
-                outcome = await remote.send(build_contents_call(remote.installation, remote.name, WORKFLOW_FOLDER))
+                base = find_configured_base(caller.state, repo)
+                outcome = await remote.send(build_contents_call(remote.installation, remote.name, WORKFLOW_FOLDER, base))
                 return require_answer(outcome, "a folder").status != 404
             except Outage:
                 return True

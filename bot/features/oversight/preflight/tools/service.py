@@ -6,6 +6,7 @@ from contextlib import suppress
 from itertools import chain
 from typing import Protocol
 
+from bot.state.repo_settings import find_configured_base
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
@@ -40,6 +41,7 @@ from bot.runner_api.preflight import (
     CommandSearch,
     LaterResults,
     PlannedAgent,
+    PlannedBase,
     Preflight,
     PreflightObstacle,
     PreflightRequest,
@@ -129,6 +131,7 @@ class PreflightService:
             profiles=tuple(agent.profile for agent in agents),
             are_connected=bool(connected) or not needs_agent,
             scripts=tuple(sorted(filter(None, scripts))),
+            configured_bases={str(state.repositories[repo].snapshot.name): base for repo in repos if (base := find_configured_base(state, repo))},
             is_asked=not (params.plan or params.repository),
         )
         if connected or self.editor or leaves_job:
@@ -142,7 +145,7 @@ class PreflightService:
         obstacles = (
             *(() if starts_by_itself else _check_agents(connected, repos, caller)),
             *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),
-            *of_github,
+            *of_github.findings,
             *_check_adoption(repos, state),
             *(check_steps_between(caller, plan) if plan else ()),
             # A script's change seldom reaches a library's users. If it can, the review names them.
@@ -154,6 +157,7 @@ class PreflightService:
             repositories=job_input.repositories,
             agents=agents,
             scripts=job_input.scripts,
+            bases=of_github.bases,
             findings=tuple(await drop_unneeded_rights([*dict.fromkeys(obstacles)], caller, repos, plan)),
         )
 
@@ -237,25 +241,29 @@ def _check_adoption(repos: Sequence[RepoId], state: State) -> list[PreflightObst
     return [PreflightObstacle(Problem.NOT_ADOPTED, owner) for owner in sorted(owners)]
 
 
-async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> list[PreflightObstacle]:
-    """Ask GitHub whether the bot's own token or App could merge in ``repos``."""
+async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> Preflight:
+    """Ask GitHub for the bases of ``repos``, and whether the bot's own token or App could merge into them."""
     state = caller.state
     send = caller.ports.github.send
-    remotes = [remote for repo in repos if (remote := find_remote_repository(repo, state, send))]
+    remotes = {repo: remote for repo in repos if (remote := find_remote_repository(repo, state, send))}
+    bases: dict[str, str] = {}
     slots = asyncio.Semaphore(MAX_READERS_AT_ONCE)
 
-    async def check_in_turn(remote: RemoteRepository) -> list[PreflightObstacle]:
+    async def check_in_turn(repo: RepoId, remote: RemoteRepository) -> list[PreflightObstacle]:
         async with slots:
-            return await check_branch_rules(remote)
+            settings = await remote.fetch_merge_settings()
+            base = bases[str(remote.name)] = find_configured_base(state, repo) or settings.default_branch
+            return await check_branch_rules(remote, settings, base)
 
     seconds = compute_check_seconds(len(remotes))
-    checks = [run_quick_check(str(remote.name), check_in_turn(remote), seconds) for remote in remotes]
+    checks = [run_quick_check(str(remote.name), check_in_turn(repo, remote), seconds) for repo, remote in remotes.items()]
     if _acts_as_user(state):
         checks.append(run_quick_check("GitHub", check_token_scopes(send)))
     else:
-        owners = {remote.installation: remote.name.owner for remote in remotes}
+        owners = {remote.installation: remote.name.owner for remote in remotes.values()}
         checks += (
             run_quick_check(owner, check_app_permissions(send, installation, owner))
             for installation, owner in owners.items()
         )
-    return [*chain.from_iterable(await asyncio.gather(*checks))]
+    obstacles = tuple(chain.from_iterable(await asyncio.gather(*checks)))
+    return Preflight(findings=obstacles, bases=tuple(PlannedBase(name, base) for name, base in sorted(bases.items()) if base))

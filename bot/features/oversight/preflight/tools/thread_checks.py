@@ -43,7 +43,7 @@ class ThreadChecks:
         return await self.service.check_work(reader, request, leaves_job=False)
 
     def add_later_results(self, preflight: Preflight) -> Preflight:
-        """Return ``preflight`` with the newest tests of its default branches. A result that has expired stays."""
+        """Return ``preflight`` with the newest tests of its base branches. A result that has expired stays."""
         planned = {(commands.profile, commands.repository) for commands in preflight.commands}
         ended = (test for test in preflight.base_tests if test.outcome)
         tests = {(test.profile, test.repository): test for test in (*ended, *self.service.base_tests.list_tests())}

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from posixpath import dirname
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
@@ -34,10 +35,10 @@ async def fetch_copy_findings(pulls: Iterable[IssueId], audience: Audience, send
 
 
 async def _has_source_changed(source: CopySource, state: State, send: Send) -> bool:
-    """Return whether the default branch has other content at the path of ``source``, or none. Raises Outage."""
+    """Return whether the base branch has other content at the path of ``source``, or none. Raises Outage."""
     remote = find_remote_repository(source.repo, state, send)
     if remote is None:
         return False
     approved = await remote.fetch_folder(dirname(source.path), source.commit)
-    newest = await remote.fetch_folder(dirname(source.path), None)
+    newest = await remote.fetch_folder(dirname(source.path), find_configured_base(state, source.repo))
     return source.path in approved and approved[source.path] != newest.get(source.path)

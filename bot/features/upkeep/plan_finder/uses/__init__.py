@@ -1,1 +1,1 @@
-"""Reads from the manifests of the default branches which repository uses which."""
+"""Reads from the manifests of the base branches which repository uses which."""

@@ -1,4 +1,4 @@
-"""Fetches the manifests of default branches, and keeps them in memory. They may have credentials, so none is logged."""
+"""Fetches the manifests of base branches, and keeps them in memory. They may have credentials, so none is logged."""
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha1
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
@@ -52,12 +53,13 @@ class ManifestCache:
     async def fetch_tree(self, repo: RepoId) -> FileTree:
         """Return the list of the manifests, lock files and submodules of ``repo``."""
         if repo not in self._trees:
-            call = replace(build_tree_call(*self._locate(repo)), etag="")
+            call = replace(build_tree_call(*self._locate(repo), self._find_base(repo) or DEFAULT_BRANCH), etag="")
             await self.store_tree(repo, read_tree(await self._send(call)))
         return self._trees[repo]
 
     async def fetch_head(self, repo: RepoId) -> str:
-        return read_newest_commit(await self._send(build_newest_commit_call(*self._locate(repo)))) or ""
+        call = build_newest_commit_call(*self._locate(repo), self._find_base(repo))
+        return read_newest_commit(await self._send(call)) or ""
 
     async def fetch_files(self, repo: RepoId, lock_files: Collection[str] = ()) -> ProjectFiles:
         """Return the manifests of ``repo``. Lock files are large, so only ``lock_files`` have their text."""
@@ -82,7 +84,7 @@ class ManifestCache:
 
     async def _prefetch_texts(self, repo: RepoId, paths: Sequence[str]) -> None:
         """Cache many files with one request. One that was recoded, or has changed since the tree, gets another id."""
-        call = build_file_texts_call(*self._locate(repo), DEFAULT_BRANCH, paths)
+        call = build_file_texts_call(*self._locate(repo), self._find_base(repo) or DEFAULT_BRANCH, paths)
         for text in read_file_texts(await self._send(call), paths).values():
             content = (text or "").encode(errors="replace")
             blob = sha1(b"blob %d\0%b" % (len(content), content), usedforsecurity=False).hexdigest()
@@ -96,6 +98,9 @@ class ManifestCache:
                 raise Outage("GitHub does not show a manifest that it has listed")
             self._contents.put(blob, content)
         return content
+
+    def _find_base(self, repo: RepoId) -> str | None:
+        return find_configured_base(self._context.state, repo)
 
     def _locate(self, repo: RepoId) -> tuple[InstallationId, RepoName]:
         repository = self._context.state.repositories.get(repo)

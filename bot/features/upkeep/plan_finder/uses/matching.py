@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import PinKind, RepoId
 from bot.state.feature_tables.uses import Use
 from bot.toolchains.go.workspace import is_module_of
@@ -28,6 +28,12 @@ class Candidate:
     """Its ``owner/name``, followed by the former ones, which GitHub redirects."""
     packages: tuple[str, ...]
     default_branch: str
+    configured_base: str = field(default="", repr=False)
+    """The base that the policy names. Stored digests are made of the ``repr``, which must stay as it is without one."""
+
+    def is_followed_by(self, ref: str) -> bool:
+        """Return whether a requirement of ``ref`` gets what is merged into the base or the default branch."""
+        return ref.removeprefix("refs/heads/") in ("HEAD", self.default_branch, self.configured_base or "HEAD")
 
 
 Match = tuple[Candidate, DirectPin]
@@ -102,7 +108,7 @@ def build_uses(user: RepoId, matches: Iterable[Match]) -> tuple[Use, ...]:
             current=pin.current if _REF_PATTERN.fullmatch(pin.current) else "",
             ref=pin.ref if _REF_PATTERN.fullmatch(pin.ref) else "",
             folder=direct.folder,
-            follows_branch=is_floating and pin.ref.removeprefix("refs/heads/") in ("HEAD", library.default_branch),
+            follows_branch=is_floating and library.is_followed_by(pin.ref),
         )
         uses.append(use)
     return tuple(dict.fromkeys(uses))[:MAX_USES]

@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 
+from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, ListGapReason
@@ -65,7 +66,8 @@ class UseUpdater:
         for repo in self._readable:
             summary = self._get_summary(repo)
             libraries = [library for library in index.find_mentioned(summary.words) if library.repo != repo]
-            inputs = _digest(summary.files_digest, libraries) if libraries else ""
+            bases = [(library.repo, library.configured_base) for library in libraries if library.configured_base]
+            inputs = _digest(summary.files_digest, libraries, *bases) if libraries else ""
             if inputs != summary.uses_digest:
                 yield repo, partial(self._find_uses, repo, libraries, inputs)
         pinned = {use.library for use in list_uses(self._context.state) if use.kind is PinKind.COMMIT and use.current}
@@ -82,6 +84,7 @@ class UseUpdater:
             listing_digest=listing_digest,
             files_digest=_digest(self._describe_summary_inputs(repo), tree.blobs, tree.submodules),
             default_branch=traits.default_branch,
+            configured_base=find_configured_base(self._context.state, repo) or "",
             head=None,
         )
         if summary.files_digest != stored.files_digest:
@@ -109,11 +112,12 @@ class UseUpdater:
 
     def _describe_summary_inputs(self, repo: RepoId) -> object:
         """Return all that a summary depends on, besides the files."""
-        return READER_VERSION, self._names[repo], self._traits[repo]
+        base = find_configured_base(self._context.state, repo)
+        return READER_VERSION, self._names[repo], self._traits[repo], *([base] if base else [])
 
     def _build_candidate(self, repo: RepoId) -> Candidate:
         summary = self._get_summary(repo)
-        return Candidate(repo, tuple(self._names[repo]), tuple(dict(summary.packages)), summary.default_branch)
+        return Candidate(repo, tuple(self._names[repo]), tuple(dict(summary.packages)), summary.default_branch, summary.configured_base)
 
     def _get_summary(self, repo: RepoId) -> ManifestSummary:
         return MANIFEST_SUMMARIES.of(self._context.state).get(repo) or ManifestSummary()

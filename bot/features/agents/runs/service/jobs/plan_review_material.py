@@ -48,7 +48,7 @@ def list_shareable_repos(caller: Caller, plan: IssueId) -> tuple[RepoId, ...]:
 
 
 def list_checkouts(review: PlanReview, state: State) -> tuple[ReadingCheckout, ...]:
-    """List each repository at the head of its pull request, or else at its default branch."""
+    """List each repository at the head of its pull request, or else at its base branch."""
     heads = {pull.repo: head for pull, head in review.heads}
     return tuple(
         replace(checkout, commit=heads.get(RepoId(checkout.id), "")) for checkout in name_checkouts(review.repos, state)
