@@ -5,8 +5,6 @@ import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import msgspec
-
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
@@ -69,6 +67,7 @@ class FakeGitOrigin:
     pulls: dict[str, PullRequest] = field(default_factory=dict)
     """The newest pull request of each branch, by the branch's name."""
     default_branch: str = "main"
+    configured_base: str = ""
 
     def __post_init__(self) -> None:
         self.bare, self.person = self.folder / "origin.git", self.folder / "person"
@@ -83,9 +82,7 @@ class FakeGitOrigin:
         return TOKEN
 
     async def fetch_repository(self, repo):
-        return msgspec.convert(
-            {"id": 7, "clone_url": self.url, "default_branch": self.default_branch}, RemoteRepository
-        )
+        return RemoteRepository(7, self.url, self.default_branch, self.configured_base)
 
     async def find_branch_pull(self, repo, branch):
         return self.pulls.get(branch)

@@ -1,0 +1,115 @@
+"""With a real bot and real git, a runner's attempts, looks, siblings and pins use the base that the policy names."""
+
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.features.oversight.preflight.operations import CHECK
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
+from bot.preflight.texts import describe_obstacle, describe_settings
+from bot.record.looks import CopySource, CopyState, LookQuestion
+from bot.runner_api.preflight import PreflightRequest, Problem
+from bot.state.feature_tables.uses import list_uses
+from tests.runner.looks.harness import find_repo, look
+from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
+from tests.toolchains.kits.submodules import SubmoduleKit
+from tests.toolchains.kits.uv import UvGitKit
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+
+POLICY = {**CODE_SHARING_POLICY, "base_branches": {"shop/api": "develop"}}
+
+
+@pytest.fixture
+async def machine(tmp_path):
+    """``shop/api`` has the base ``develop``, which :func:`make_branch` has yet to make."""
+    async with open_machine(tmp_path, shop("api", "web", policy=POLICY)) as opened:
+        opened.lab.person.merges = False
+        yield opened
+
+
+async def make_branch(lab, files, repository="api", branch="develop"):
+    repo = RepoName("shop", repository)
+    number = lab.act(acts.OpenPull(USER, repo, "Begin a branch", files=files, head=branch)).number
+    lab.act(acts.CloseIssue(USER, repo, number))
+    await lab.stage.rest()
+
+
+async def test_attempt_is_told_its_base_and_opens_its_pull_request_there(machine, tmp_path):
+    lab = machine.lab
+    await make_branch(lab, {"next.txt": "1\n"})
+    issue = lab.open("api", "Add a table")
+
+    await machine.run_once(f'cat > "{tmp_path}/prompt"; echo 1 > table.txt', "test -e next.txt")
+
+    assert lab.issue("shop/api#3").branch.into == "develop"
+    prompt = (tmp_path / "prompt").read_text()
+    assert "based on the branch `develop`" in prompt
+    assert "If the issue wants another branch, change nothing" in prompt
+    lab.act(acts.MarkReady(USER, RepoName("shop", "api"), 3))
+    lab.act(acts.MergePull(USER, RepoName("shop", "api"), 3))
+    await lab.stage.rest()
+    assert lab.is_closed(issue)
+    assert "table.txt" not in lab.files("api")
+
+
+async def test_approval_names_the_bases_and_a_missing_one_starts_no_agent(machine, tmp_path):
+    lab = machine.lab
+    for name in ("api", "web"):
+        lab.open(name, "Add a table")
+
+    await machine.run_once(f'echo "$ECOS_ITEM" >> "{tmp_path}/started"; echo 1 > table.txt')
+    preflight = await machine.parts.bot.call(CHECK, PreflightRequest(repository="shop/api", test_bases=False))
+
+    assert (tmp_path / "started").read_text() == "shop/web#1\n"
+    assert any("no branch develop: push it" in event.detail for event in machine.events)
+    assert "Work starts from `develop`, and is merged into it." in describe_settings(preflight)
+    (obstacle,) = (obstacle for obstacle in preflight.findings if obstacle.problem is Problem.NO_BASE)
+    assert describe_obstacle(obstacle).startswith("shop/api has no branch `develop`, so no work starts there.")
+
+
+async def test_searches_and_copies_read_the_base(machine):
+    search = LookQuestion(searches=("file:hook",))
+    assert "no branch develop" in (await look(machine, search, "api")).sightings[0].fault
+    await make_branch(machine.lab, {"hook": "1\n"})
+
+    found = await look(machine, search, "api", "web")
+    copied = await look(machine, LookQuestion(copy=CopySource(find_repo(machine.lab, "api"), "hook")), "api", "web")
+
+    assert [row.found for row in found.sightings] == [search.searches, ()]
+    assert [row.copy_state for row in copied.sightings] == [CopyState.EQUAL, CopyState.MISSING]
+
+
+async def test_uses_are_read_from_the_base(machine):
+    await make_branch(machine.lab, {"requirements.txt": f"web @ git+{machine.lab.stage.world.store.links.web}/shop/web\n"})
+    bot = machine.lab.stage.run.bot
+    await machine.lab.until(lambda: any(list_uses(bot.replica.state)))
+
+
+async def test_pin_moves_to_the_merge_into_the_librarys_base(tmp_path):
+    async with open_pinned_plan(tmp_path, SubmoduleKit, policy=POLICY) as plan:
+        await plan.lab.push_as_person("api", await plan.clone("api"), "HEAD:refs/heads/develop")
+        await plan.push("api", {"next.txt": ""}, "develop")
+        main = plan.run_git("api", "rev-parse", "main")
+        await plan.run_once()
+
+        await plan.request_merge()
+        await plan.skip_time_until(lambda: plan.is_merged(LIBRARY_PULL))
+        await plan.skip_minutes(2)
+        await plan.run_once()
+        await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
+
+        assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "develop")
+        assert plan.run_git("api", "rev-parse", "main") == main
+        assert plan.lab.is_closed(LIBRARY_ISSUE, APP_ISSUE)
+
+
+@pytest.mark.long
+async def test_pin_that_follows_the_default_branch_is_not_moved_to_the_base(tmp_path):
+    async with open_pinned_plan(tmp_path, UvGitKit, policy=POLICY) as plan:
+        await plan.lab.push_as_person("api", await plan.clone("api"), "HEAD:refs/heads/develop")
+        await plan.run_once()
+        listed = await plan.request_merge()
+        print(listed)
+        assert 0
