@@ -220,7 +220,10 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
         _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
         for planned in preflight.reviewers
     )
-    lines += (_render("base", language, branch=branch, repositories=", ".join(names), is_for_others=bool(position)) for position, (branch, names) in enumerate(group_by_base(preflight).items()))
+    lines += (
+        _render("base", language, branch=branch, repositories=", ".join(names), is_for_others=bool(position))
+        for position, (branch, names) in enumerate(group_by_base(preflight).items())
+    )
     profiles = {commands.profile for commands in preflight.commands}
     lines += (
         _describe_commands(commands, language, names_profile=len(profiles) > 1)

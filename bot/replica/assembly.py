@@ -8,7 +8,6 @@ from dataclasses import replace
 from enum import Enum, auto
 from functools import partial
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, InstallationId, TextId
@@ -36,6 +35,7 @@ from bot.record.payload import PolicyAdopted, Received, WebhookDeliveriesReconci
 from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import BacklogKind, list_backlogs
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.state.imports import is_synthetic_installation
 from bot.state.model import State
@@ -295,7 +295,12 @@ class Replica:
             settings,
             self._append_proposal,
             admits,
-            Texts(self._salt, find_stored_text, lambda bot, repo: is_registered_bot(bot, repo, self.state), lambda repo: find_configured_base(self.state, repo)),
+            Texts(
+                self._salt,
+                find_stored_text,
+                lambda bot, repo: is_registered_bot(bot, repo, self.state),
+                lambda repo: find_configured_base(self.state, repo),
+            ),
             lambda *_: None,
             encode=self._context.payload_cache.encode,
             attributed=self._ports.attributed,

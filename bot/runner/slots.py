@@ -225,7 +225,10 @@ class AgentRunner:
         can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
             self._work_request = replace(
-                self._work_request, can_join=True, can_repair_persons_pulls=answer.takes_persons_pulls, knows_bases=answer.takes_bases
+                self._work_request,
+                can_join=True,
+                can_repair_persons_pulls=answer.takes_persons_pulls,
+                knows_bases=answer.takes_bases,
             )
             can_say_more = True
         if can_say_more and answer.job is None:

@@ -1,19 +1,25 @@
-"""Says in which branches of a repository work counts as done: in its base, and in its default branch. Pure.
+"""Says which branch is the base of a repository, and in which branches work counts as done. Pure.
 
-Every other branch is a side branch. The base is the default branch, unless ``find_configured_base`` gives another.
+The base is the default branch, unless the policy names another. Work is done in both, and any other is a side branch.
 """
 
 from bot.basics.vocabulary import RepoId
 from bot.record.snapshots import hash_branch_name
 from bot.state.model import State
-from bot.state.repo_settings import find_configured_base
 
 
 def map_configured_bases(state: State) -> dict[RepoId, str]:
-    """Return the base of each known repository for which the policy names one."""
-    named = filter(None, (state.resolve_repository_name(base.repo) for base in state.policy.base_branches))
-    repos = (repository.snapshot.id for repository in named)
-    return {repo: branch for repo in repos if (branch := find_configured_base(state, repo))}
+    """Return the base of each known repository that the policy names, under its name of today or a former one."""
+    bases: dict[RepoId, str] = {}
+    for base in state.policy.base_branches:
+        if repository := state.resolve_repository_name(base.repo):
+            bases.setdefault(repository.snapshot.id, base.branch)
+    return bases
+
+
+def find_configured_base(state: State, repo: RepoId) -> str | None:
+    """Return the branch that the policy names as the base of ``repo``, or None if it names none."""
+    return map_configured_bases(state).get(repo)
 
 
 def is_base_or_default(branch: str, default_branch: str, repo: RepoId, state: State) -> bool:

@@ -81,11 +81,6 @@ def get_check_level(state: State, repo: RepoId) -> CheckLevel:
     return next((level for level in candidates if level is not None), CheckLevel.OBSERVE)
 
 
-def find_configured_base(state: State, repo: RepoId) -> str | None:
-    """Return the branch that the policy names as the base of ``repo``, or None if it names none."""
-    return _find_named_setting(((base.repo, base.branch) for base in state.policy.base_branches), repo, state)
-
-
 def find_chosen_merge_method(state: State, repo: RepoId) -> MergeMethod | None:
     """Return the method that the policy chooses for merges in ``repo``, or None if it chooses none."""
     methods = state.policy.merge_methods

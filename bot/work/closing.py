@@ -91,7 +91,9 @@ def determine_how_pull_closes_issues(pull: IssueId, work: WorkModelForClosing) -
     }
     for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
-            closers.setdefault(issue, IssueClosingOutcome.SIDE_BRANCH if is_for_side_branch else IssueClosingOutcome.ECOS)
+            closers.setdefault(
+                issue, IssueClosingOutcome.SIDE_BRANCH if is_for_side_branch else IssueClosingOutcome.ECOS
+            )
     return closers
 
 

@@ -38,7 +38,9 @@ def read_context(harness, job, item=None):
 
 
 def read_prompt(harness, job):
-    situation = AttemptSituation(job.item, "main", turn=True, has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair))
+    situation = AttemptSituation(
+        job.item, "main", turn=True, has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair)
+    )
     return render_prompt(situation, read_context(harness, job))
 
 
@@ -143,4 +145,6 @@ def test_prompt_has_no_findings_if_nobody_asked_or_the_bot_is_older(has_remarks,
     finding = {"pull_request": "a/b#2", "on": "a/b#1", "kind": "reviewer-objects", "origin": "agent", "text": "No."}
     context = {"findings": [finding]} if is_from_new_bot else {}
 
-    assert "## Findings" not in render_prompt(AttemptSituation("a/b#1", "main", turn=True, has_remarks=has_remarks), context)
+    assert "## Findings" not in render_prompt(
+        AttemptSituation("a/b#1", "main", turn=True, has_remarks=has_remarks), context
+    )

@@ -14,7 +14,6 @@ from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit
-from tests.toolchains.kits.uv import UvGitKit
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -82,7 +81,9 @@ async def test_searches_and_copies_read_the_base(machine):
 
 
 async def test_uses_are_read_from_the_base(machine):
-    await make_branch(machine.lab, {"requirements.txt": f"web @ git+{machine.lab.stage.world.store.links.web}/shop/web\n"})
+    await make_branch(
+        machine.lab, {"requirements.txt": f"web @ git+{machine.lab.stage.world.store.links.web}/shop/web\n"}
+    )
     bot = machine.lab.stage.run.bot
     await machine.lab.until(lambda: any(list_uses(bot.replica.state)))
 
@@ -103,13 +104,3 @@ async def test_pin_moves_to_the_merge_into_the_librarys_base(tmp_path):
         assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "develop")
         assert plan.run_git("api", "rev-parse", "main") == main
         assert plan.lab.is_closed(LIBRARY_ISSUE, APP_ISSUE)
-
-
-@pytest.mark.long
-async def test_pin_that_follows_the_default_branch_is_not_moved_to_the_base(tmp_path):
-    async with open_pinned_plan(tmp_path, UvGitKit, policy=POLICY) as plan:
-        await plan.lab.push_as_person("api", await plan.clone("api"), "HEAD:refs/heads/develop")
-        await plan.run_once()
-        listed = await plan.request_merge()
-        print(listed)
-        assert 0

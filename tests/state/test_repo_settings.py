@@ -15,9 +15,9 @@ from bot.record.fact import InstallationObserved, RepositoryObserved, Repository
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, ConfigFileLocation, FileKind
+from bot.state.base_branches import find_configured_base
 from bot.state.repo_settings import (
     find_chosen_merge_method,
-    find_configured_base,
     find_master_issues,
     get_blocked_label,
     get_check_level,

@@ -1,4 +1,4 @@
-"""Work is done once it is in the base that the policy names, and ecos closes the issues that GitHub leaves open there."""
+"""Work is done once it is in the base that the policy names, and ecos closes the issues that GitHub leaves open."""
 
 import pytest
 

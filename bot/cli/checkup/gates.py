@@ -14,8 +14,9 @@ from bot.github.error_message import extract_error_message
 from bot.github.objects import GitHubShape, parse_shape
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME
 from bot.orchestrator.inputs.adoption import is_adopted
+from bot.state.base_branches import find_configured_base
 from bot.state.model import State
-from bot.state.repo_settings import find_configured_base, get_check_level
+from bot.state.repo_settings import get_check_level
 
 _FREE_PLAN_WARNING = (
     "on GitHub's free plan a private repository cannot require checks, so a failing check stops nobody: "
@@ -62,7 +63,9 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Diagn
                 )
 
 
-def _check_gate(ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId, base: str = "") -> Diagnosis:
+def _check_gate(
+    ask: AskViaBot, app: int | None, name: RepoName, installation: InstallationId, base: str = ""
+) -> Diagnosis:
     """Check that a ruleset requires the dependency check on ``base`` or the default branch, from ecos."""
     subject = f"gate {name}"
     try:

@@ -9,9 +9,9 @@ from typing import Any
 
 import click
 
-from bot.cli.checkup.base_branches import check_base_branches
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.checkup import deliveries, machine, polling, registration, runners
+from bot.cli.checkup.base_branches import check_base_branches
 from bot.cli.checkup.crews import check_crews
 from bot.cli.checkup.dashboard import check_dashboard
 from bot.cli.checkup.diagnosis import (

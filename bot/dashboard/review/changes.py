@@ -9,7 +9,6 @@ from functools import partial
 from hashlib import sha256
 from typing import Any, TypeVar, cast
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
@@ -31,6 +30,7 @@ from bot.github.files.comparison import (
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import replace_fields
 from bot.orchestrator.say.audience import Audience
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.ci_runs import CI_RUNS
 
 MAX_FETCHED_PULLS = 8

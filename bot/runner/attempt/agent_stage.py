@@ -247,7 +247,7 @@ class AgentStage:
             workspace.base,
             conflicts,
             surroundings.describe_for_agent(),
-            await workspace.list_unpublished(get_earlier_unpublished(self._job)),
+            unpublished=await workspace.list_unpublished(get_earlier_unpublished(self._job)),
             kept_work=KeptWork(workspace.start_commit, kept_paths) if kept_paths else None,
             old_failures=await self._tester.describe_old_failures(workspace),
             new_failures=new_failures,

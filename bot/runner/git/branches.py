@@ -5,10 +5,9 @@ import unicodedata
 from collections.abc import Iterable
 from itertools import chain, count
 
-from bot.basics.branch_names import is_usable_branch_name
+from bot.basics.branch_names import BRANCH_PREFIX, is_usable_branch_name
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef
-from bot.basics.branch_names import BRANCH_PREFIX
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.program import sanitize_message
 from bot.runner.git.push_errors import PullClosed
@@ -31,9 +30,7 @@ def check_branch_name(name: str, ref: IssueRef) -> None:
         raise Outage(f"the runner cannot use the branch {sanitize_message(name)} of {ref.repo}")
 
 
-async def find_base_branch(
-    pulls: PullRequestClient, ref: IssueRef, branch: str, base_of_new_pull: str
-) -> str | None:
+async def find_base_branch(pulls: PullRequestClient, ref: IssueRef, branch: str, base_of_new_pull: str) -> str | None:
     """Return the base branch of the pull request of ``branch``, or ``base_of_new_pull`` if it has none.
 
     The result is ``None`` if a person has merged or rejected the pull request.

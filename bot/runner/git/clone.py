@@ -150,7 +150,9 @@ class BareClone:
         Slots that wait together share one fetch.
         """
         # A pattern, unlike a name, may match nothing.
-        other_branches = (name for name in dict.fromkeys((remote.base_branch, branch, base)) if name and name != remote.default_branch)
+        other_branches = (
+            name for name in dict.fromkeys((remote.base_branch, branch, base)) if name and name != remote.default_branch
+        )
         patterns = (f"{name}*" for name in other_branches if not name.startswith(BRANCH_PREFIX))
         branch_patterns = (remote.default_branch, f"{BRANCH_PREFIX}*", *patterns)
         requested_at = next(self._logical_clock)

@@ -11,7 +11,6 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.runner.github.remote import RemoteRepository
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import SUBMODULE_MODE, read_diff
@@ -23,6 +22,7 @@ from bot.runner.git.litter import find_litter
 from bot.runner.git.pointers import find_lfs_contents, find_missing_submodules
 from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, format_settings, split_nul_separated
 from bot.runner.git.served import SERVED_FOLDER_NAME, ServedCopy
+from bot.runner.github.remote import RemoteRepository
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 from bot.toolchains.toolchain import BUILDS_FOLDER

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Self
 
-from bot.basics.vocabulary import IssueRef, PinKind, RepoName
 from bot.basics.branch_names import BRANCH_PREFIX
+from bot.basics.vocabulary import IssueRef, PinKind, RepoName
 from bot.runner.git.clone import BareClone
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts

@@ -98,7 +98,9 @@ async def gather_for_goals(
     dependencies = await fetch_git_dependencies(parts, reader, [(base.remote, files), *libraries])
     for goal in goals:
         if goal.pin.kind is PinKind.COMMIT:
-            dependencies = await serve_scratch_merge(parts, dependencies, goal.pinned.sibling, as_branches=[goal.history.branch])
+            dependencies = await serve_scratch_merge(
+                parts, dependencies, goal.pinned.sibling, as_branches=[goal.history.branch]
+            )
     return Surroundings(
         files=files,
         siblings=siblings,

@@ -104,9 +104,7 @@ class PinMover:
             return f"The profile's `pin` cannot be tried for {pin.package} before its release."
         ref = goal.history.resolve_ref(pin)
         if not (commands or goal.follows_merged_branch) and goal.history.is_lasting_branch(ref):
-            return (
-                f"{pin.package} follows the branch {ref}. Bring the work there, and renew the lock file yourself."
-            )
+            return f"{pin.package} follows the branch {ref}. Bring the work there, and renew the lock file yourself."
         return ""
 
     async def _run_moves(self, goals: Sequence[PinGoal]) -> MovedPins:

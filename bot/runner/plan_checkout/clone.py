@@ -4,9 +4,9 @@ from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
 
+from bot.basics.branch_names import BRANCH_PREFIX
 from bot.basics.errors import UserMistake
 from bot.config.variables import is_credential
-from bot.basics.branch_names import BRANCH_PREFIX
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.program import Git, GitFailed, split_nul_separated
 from bot.runner.git.tree import UNFINISHED_OPERATION_FILES

@@ -5,15 +5,14 @@ import posixpath
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
-from pathlib import Path
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
+from pathlib import Path
 
-from bot.basics.errors import Misconfigured
+from bot.basics.errors import Misconfigured, Outage
+from bot.basics.vocabulary import RepoName
 from bot.config.policy import read_policy
 from bot.config.variables import read_variables_with_defaults
-from bot.basics.errors import Outage
-from bot.basics.vocabulary import RepoName
 from bot.github.port import GitHub
 from bot.preflight.texts import describe_obstacle
 from bot.runner.agents.accepted_tests import add_accepted_commands
@@ -152,7 +151,9 @@ async def _fetch_selections(
 
     async def fetch_or_explain(github: GitHub, repository: RepoName) -> Selection | Outage:
         try:
-            return await fetch_proposal(github, repository, has_program, accepted[repository], bases.get(repository.casefold(), ""))
+            return await fetch_proposal(
+                github, repository, has_program, accepted[repository], bases.get(repository.casefold(), "")
+            )
         except Outage as outage:
             return outage
 

@@ -72,7 +72,9 @@ async def open_or_update_pull(
                 await _describe_redone_work(parts, job, report, ref)
         return pull
     body = render_pull_description(_mask_title(parts, job), report, issue, template)
-    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, workspace.base, title, mark_own_title(body, title))
+    pull = await parts.pulls.find_or_open_pull(
+        workspace.ref, workspace.branch, workspace.base, title, mark_own_title(body, title)
+    )
     ref = IssueRef(workspace.ref.repo, pull.number)
     if job.is_redone and not pull.created:
         await _describe_redone_work(parts, job, report, ref)

@@ -1,6 +1,6 @@
 """The table of the head and base branches of pull requests. ``features/pulls/branches`` writes it."""
 
-from bot.basics.vocabulary import IssueId, ItemState
+from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
 from bot.state.base_branches import is_side_branch

@@ -6,11 +6,11 @@
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
-from bot.state.base_branches import is_side_branch
 from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import RunKind, RunSnapshot
+from bot.state.base_branches import is_side_branch
 from bot.state.check_judge import RECENT_PULLS_TO_SAMPLE, CheckOutcome, CheckReport, CheckResult, judge_checks
 from bot.state.model import State
 from bot.state.tables import FeatureTable

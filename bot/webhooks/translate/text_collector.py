@@ -5,11 +5,11 @@ The salts come from a callable.
 
 from collections.abc import Callable
 
-from bot.record.snapshots import hash_branch_name
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DeliveryId, InstallationId, ItemKind, RepoId, RepoName, TextId, UserId
 from bot.github.objects import NOBODY, GitHubItem, GitHubRepository, resolve_visibility, to_actor
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
+from bot.record.snapshots import hash_branch_name
 from bot.record.text import Place, Text, make_salted_text
 from bot.webhooks.translate.shapes import (
     ListedRepository,

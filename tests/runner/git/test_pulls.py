@@ -34,7 +34,9 @@ async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
         return Say(201, pulls[-1])
 
     async with TinyServer(github) as server, RunnerGitHub(server.url, AUTH) as client:
-        return await PullRequestClient(client, server.url, str).find_or_open_pull(IssueRef(REPO, 1), "ecos/1", "main", "T", "B")
+        return await PullRequestClient(client, server.url, str).find_or_open_pull(
+            IssueRef(REPO, 1), "ecos/1", "main", "T", "B"
+        )
 
 
 @pytest.mark.parametrize("fault", ["", "lost", "no drafts"])

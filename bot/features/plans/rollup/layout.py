@@ -226,7 +226,11 @@ def _render_failing_workflows(data: RollupData, audience: Audience, texts: Templ
             location = (
                 _render_item(item, audience, MAX_TABLE_TITLE_LENGTH)
                 if item.number
-                else texts.failing_branches(repo=audience.render_repo_name(item.repo), has_base=any(run.branch for run in runs), has_default=not all(run.branch for run in runs))
+                else texts.failing_branches(
+                    repo=audience.render_repo_name(item.repo),
+                    has_base=any(run.branch for run in runs),
+                    has_default=not all(run.branch for run in runs),
+                )
             )
             yield f"- {location} · {texts.some(names=names, more=more)}"
 

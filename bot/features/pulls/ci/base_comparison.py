@@ -2,10 +2,10 @@
 
 from collections.abc import Iterable
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.snapshots import BaseRun, RunSnapshot, hash_branch_name
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branches import find_base, goes_into_side_branch, list_base_pulls
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_branch_runs
 from bot.state.model import State

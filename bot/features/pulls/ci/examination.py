@@ -8,8 +8,6 @@ import dataclasses
 from datetime import datetime
 from typing import TypeVar
 
-from bot.state.feature_tables.branches import find_base
-from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
@@ -26,6 +24,8 @@ from bot.record.inbound import CiRunEnded
 from bot.record.kind import kind
 from bot.record.snapshots import RunKind, RunSnapshot, hash_branch_name
 from bot.record.text import Place, make_salted_text
+from bot.state.base_branches import find_configured_base
+from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.ci_runs import list_branch_runs, may_be_on_default_branch
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS
@@ -122,11 +122,15 @@ async def _place_check(run: RunSnapshot, repo: RepoId, state: State, repository:
         return run
     listings = {"": _DEFAULT_BRANCH_COMMITS}
     if (base := find_configured_base(state, repo)) and base != await repository.fetch_default_branch():
-        listings = {hash_branch_name(base): dataclasses.replace(_DEFAULT_BRANCH_COMMITS, query=(("sha", base),))} | listings
+        listings = {
+            hash_branch_name(base): dataclasses.replace(_DEFAULT_BRANCH_COMMITS, query=(("sha", base),))
+        } | listings
     for branch, listing in listings.items():
         if run.on_default and run.branch != branch:
             continue
-        stored = next((other for other in list_branch_runs(repo, branch, state) if other.workflow == run.workflow), None)
+        stored = next(
+            (other for other in list_branch_runs(repo, branch, state) if other.workflow == run.workflow), None
+        )
         if run.on_default and (stored is None or (stored.commit, stored.number) == (run.commit, stored.id)):
             break  # It is in sequence.
         commits = list_own_commits(await repository.fetch_list(listing))
@@ -190,7 +194,9 @@ async def _has_timed_out(job: ci.WorkflowJob, repository: _RepositoryReader) -> 
     return any(ci.JOB_TIMEOUT_MESSAGE in (annotation.message or "") for annotation in annotations)
 
 
-async def _fetch_base_runs(run: RunSnapshot, other_base: str | None, repository: _RepositoryReader) -> list[RunSnapshot]:
+async def _fetch_base_runs(
+    run: RunSnapshot, other_base: str | None, repository: _RepositoryReader
+) -> list[RunSnapshot]:
     """Fetch the results of the same check on ``other_base`` or else the default branch, back to its last failure."""
     branch = other_base or await repository.fetch_default_branch()
     if not branch:

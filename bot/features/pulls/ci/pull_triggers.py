@@ -6,7 +6,6 @@ A file is read only for such a wait: at once if pull requests have not had the w
 from contextlib import suppress
 from functools import partial
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.pulls.ci.worker import MIN_SCAN_INTERVAL
@@ -18,6 +17,7 @@ from bot.github.port import Call
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.record.snapshots import RunKind
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.ci_runs import CI_RUNS, WorkflowSkipsPulls, list_awaited_runs, make_repository_item_id
 from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State

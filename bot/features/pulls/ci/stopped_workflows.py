@@ -11,8 +11,6 @@ from functools import partial
 from itertools import pairwise
 from typing import NamedTuple, TypeVar
 
-from bot.state.feature_tables.branches import goes_into_side_branch
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, HOUR, InstallationId, Instant, IssueId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import assume_base
@@ -27,6 +25,8 @@ from bot.github.port import Call
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.record.snapshots import RunKind
+from bot.state.base_branches import find_configured_base
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.ci_runs import CI_RUNS, WorkflowStopped, list_latest_failed_runs
 from bot.state.model import State
 
@@ -177,8 +177,12 @@ def _find_base_failures(state: State) -> dict[BaseFailure, set[IssueId]]:
     for item in sorted(CI_RUNS.of(state)):
         for run in list_latest_failed_runs(state, item):
             if not item.number:
-                failures[BaseFailure(item.repo, run.id, run.at, run.commit, run.kind, run.workflow, run.branch)].add(item)
+                failures[BaseFailure(item.repo, run.id, run.at, run.commit, run.kind, run.workflow, run.branch)].add(
+                    item
+                )
             elif (base := run.base_failure) and not run.base_fix and not goes_into_side_branch(item, state):
                 branch = assume_base(item, state)
-                failures[BaseFailure(item.repo, base.id, base.at, base.commit, run.kind, run.workflow, branch)].add(item)
+                failures[BaseFailure(item.repo, base.id, base.at, base.commit, run.kind, run.workflow, branch)].add(
+                    item
+                )
     return failures

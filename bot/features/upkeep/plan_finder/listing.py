@@ -3,7 +3,6 @@
 import json
 from dataclasses import replace
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, FileList, ListGapReason, PlanFilesListed
 from bot.github.files.tree import DEFAULT_BRANCH, FileTree, build_tree_call, read_tree
@@ -12,6 +11,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.survey import Send
 from bot.record.payload import Received
 from bot.record.text import Place, Text, make_salted_text
+from bot.state.base_branches import find_configured_base
 from bot.text.plan.paths import PLAN_PATHS_VERSION, is_plan_path
 
 MAX_PLAN_FILES = 200

@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterator
 from typing import TypedDict
 from urllib.parse import quote
 
-from bot.record.snapshots import RepositorySnapshot
-from bot.state.repo_settings import find_configured_base
-from bot.basics.vocabulary import RepoId, RepoName
+from bot.basics.vocabulary import RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, FileList
+from bot.record.snapshots import RepositorySnapshot
 from bot.record.text import TextLookup
+from bot.state.base_branches import find_configured_base
 from bot.state.model import State
 
 

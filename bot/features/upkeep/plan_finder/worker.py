@@ -4,7 +4,6 @@ from collections.abc import Awaitable, Callable, Mapping
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, HOUR, Duration, Instant, RepoId
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
@@ -18,6 +17,7 @@ from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import CommitsPushed, Inbound, InstallationChanged, RepositorySnapshot, Source
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 
 if TYPE_CHECKING:

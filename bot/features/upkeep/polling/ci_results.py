@@ -24,10 +24,11 @@ from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.sync.repository_import import RepositoryImport
 from bot.record.snapshots import RunKind, hash_branch_name
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.ci_runs import list_branch_runs
 from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
-from bot.state.repo_settings import find_configured_base, find_master_issues
+from bot.state.repo_settings import find_master_issues
 
 T = TypeVar("T")
 CiResult = ci.Check | ci.RestCommitStatus | ci.WorkflowRun
@@ -177,7 +178,10 @@ class CiResultPoll:
                 return None
             page = kind.parse_page(answer)
             entries += page
-            hooks += (_build_result_webhook(entry, answer, target, poll.default_branch) for entry in _select_finished_results(page))
+            hooks += (
+                _build_result_webhook(entry, answer, target, poll.default_branch)
+                for entry in _select_finished_results(page)
+            )
             etags.append(answer.headers.get("etag", ""))
             call = None if is_endless else reader.build_next_page_call(first_call, answer)
         await poll.log_webhooks(repo_import, hooks)
@@ -250,7 +254,9 @@ def _select_finished_results(page: list[ListEntry[CiResult]]) -> Iterator[ListEn
                 decided_workflows.add((result.workflow_id, result.event))
 
 
-def _build_result_webhook(entry: ListEntry[CiResult], page: GitHubAnswer, target: PolledCommit, default_branch: str) -> PolledWebhook:
+def _build_result_webhook(
+    entry: ListEntry[CiResult], page: GitHubAnswer, target: PolledCommit, default_branch: str
+) -> PolledWebhook:
     """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run."""
     branch = "" if target.commit else target.other_base or default_branch
     result = entry.read

@@ -8,7 +8,6 @@ import json
 from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.features.upkeep.polling import comparing, threads, webhooks
@@ -29,6 +28,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Received
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.webhooks.translate import Malformed, Texts, TranslatedDelivery, translate
 

@@ -160,7 +160,9 @@ class _ProfileChecker:
     async def _note_lack_of_tests(self, parts: RunnerParts, repository: str) -> PreflightObstacle:
         """Return the obstacle for a repository without a test command. If GitHub lists no files, it has code."""
         base = self._input.configured_bases.get(repository) or "HEAD"
-        call = Call(None, "GET", f"/repos/{repository}/git/trees/{reader.quote_path_segment(base)}", (("recursive", "1"),))
+        call = Call(
+            None, "GET", f"/repos/{repository}/git/trees/{reader.quote_path_segment(base)}", (("recursive", "1"),)
+        )
         paths: list[str] = []
         with suppress(Outage, TimeoutError):
             async with asyncio.timeout(self._seconds), self._request_slots:

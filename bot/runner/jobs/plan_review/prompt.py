@@ -90,9 +90,7 @@ def render_plan_prompt(job: PlanReviewJob, author: AgentLaunchProfile, answer_fi
 def _describe_checkouts(job: PlanReviewJob, author: AgentLaunchProfile) -> Iterator[str]:
     for checkout in job.checkouts:
         version = (
-            f"with its pull request, whose diff is `{checkout.diff_file}`"
-            if checkout.commit
-            else "at its base branch"
+            f"with its pull request, whose diff is `{checkout.diff_file}`" if checkout.commit else "at its base branch"
         )
         yield f"- `{checkout.folder}/` is {checkout.repository} {version}."
         if tests := author.test_commands_for(checkout.repository):

@@ -45,7 +45,7 @@ class BaseShift(RepairHarness):
 )
 def test_failure_is_excused_only_by_the_pull_requests_own_base(report, base, red_branch, repairs):
     shift = BaseShift(base)
-    shift.do(report("anna", WAZAA, "build", "failure", branch=red_branch))
+    shift.do(report("anna", WAZAA, "build", "failure", ref=red_branch))
     shift.do(report("anna", WAZAA, "build", "failure", NUMBER))
     assert shift.repairs() == repairs
 
@@ -62,7 +62,7 @@ def test_base_that_is_the_default_branch_changes_nothing():
 def test_base_and_default_branch_are_red_and_mended_each_by_itself(report, polls):
     shift = BaseShift("develop", polls=polls)
     for branch in ("develop", "main"):
-        shift.do(report("anna", WAZAA, "build", "failure", branch=branch))
+        shift.do(report("anna", WAZAA, "build", "failure", ref=branch))
     shift.wait(15 * MINUTE)
     assert shift.list_red_branches() == ["", hash_branch_name("develop")]
 

@@ -52,7 +52,9 @@ async def _read_named_file(caller: Caller, file_named: FileNamed) -> PlanFile:
     if file_named.local is not None:
         return PlanFile(file_named.local, *_identify_local_file(file_named, target, state), commit=None)
     source_repo = state.repositories[await access.resolve_repository(caller.grant, file_named.home or "")]
-    return await read_plan_file(caller.ports.github, caller.state, source_repo, file_named.path, target, has_ref=file_named.has_ref)
+    return await read_plan_file(
+        caller.ports.github, caller.state, source_repo, file_named.path, target, has_ref=file_named.has_ref
+    )
 
 
 def _identify_local_file(file_named: FileNamed, target: RepoId, state: State) -> tuple[str, RepoId, RepoId | None]:

@@ -3,8 +3,6 @@
 import asyncio
 from collections.abc import Iterator
 
-from bot.state.model import State
-from bot.state.repo_settings import find_configured_base
 from bot.basics.vocabulary import RepoId
 from bot.config.plain_text import NotTextError, decode_text
 from bot.features.agents.plan_files.master_issue import PlanFile
@@ -13,7 +11,8 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.github.files.contents import MAX_CONTENT_BYTES, build_contents_call, read_contents
 from bot.github.files.tree import build_newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
-from bot.state.model import Repository
+from bot.state.base_branches import find_configured_base
+from bot.state.model import Repository, State
 
 MAX_REF_SEGMENTS = 5
 """The maximum number of slash-separated segments that are tried as the name of a branch."""

@@ -6,13 +6,13 @@ GitHub's own search is not used, since it misses fresh and private code.
 import codecs
 from collections.abc import Iterable, Iterator, Mapping
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.github.files import tree
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.files.tree import FileTree
 from bot.orchestrator.runtime.context import WorkerContext
+from bot.state.base_branches import find_configured_base
 from bot.text.credential_files import is_likely_credential_path
 
 MAX_FILE_BYTES = 500_000

@@ -19,11 +19,11 @@ from bot.orchestrator.jobs.job import Job, Readiness, Taker, TakerReviewer
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.plain import from_plain, to_plain
 from bot.record.readings import PLANNING_KIND, PlanningInput
-from bot.state.base_branches import map_configured_bases
 from bot.runner_api.drops import ReportRevert
 from bot.runner_api.jobs import LeasedJob, ReportJob
 from bot.runner_api.merge_tests import ReportMergeTest
 from bot.runner_api.pins import ReportPins
+from bot.state.base_branches import map_configured_bases
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS

@@ -11,7 +11,7 @@ from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_ob
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
-from bot.state.repo_settings import find_configured_base
+from bot.state.base_branches import find_configured_base
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.status import WorkModel
 

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 from functools import partial
 from itertools import product
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.features.oversight.awareness.old_pins.facts import OldPinsRead
@@ -22,6 +21,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import CommitsPushed, Inbound, RepositorySnapshot, Source
 from bot.record.payload import Received
 from bot.record.pins import KeptPin
+from bot.state.base_branches import find_configured_base
 from bot.toolchains.toolchain import Library, ProjectFiles
 
 READ_INTERVAL = Duration(15 * 60_000)

@@ -29,7 +29,10 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
     warnings = [_render_obstacle(obstacle, names, language) for obstacle in obstacles if not obstacle.is_advice]
     if any(agent.is_connected for agent in preflight.agents) and not preflight.is_machine_checked:
         warnings.append(texts.unchecked_machine())
-    results = [texts.base(branch=branch, repositories=group, is_for_others=bool(position)) for position, (branch, group) in enumerate(group_by_base(preflight).items())]
+    results = [
+        texts.base(branch=branch, repositories=group, is_for_others=bool(position))
+        for position, (branch, group) in enumerate(group_by_base(preflight).items())
+    ]
     for test in sorted(preflight.base_tests, key=lambda test: test.repository):
         if test.repository in names:
             sentence = texts.base_test(

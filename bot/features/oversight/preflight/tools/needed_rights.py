@@ -3,7 +3,6 @@
 import asyncio
 from collections.abc import Sequence
 
-from bot.state.repo_settings import find_configured_base
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
@@ -14,6 +13,7 @@ from bot.github.reader import require_answer
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.state.base_branches import find_configured_base
 from bot.system.tasks import wait_for
 
 WORKFLOW_FOLDER = ".github/workflows"
@@ -50,7 +50,9 @@ async def _may_touch_workflows(caller: Caller, repos: Sequence[RepoId], plan: Is
         async with slots:
             try:
                 base = find_configured_base(caller.state, repo)
-                outcome = await remote.send(build_contents_call(remote.installation, remote.name, WORKFLOW_FOLDER, base))
+                outcome = await remote.send(
+                    build_contents_call(remote.installation, remote.name, WORKFLOW_FOLDER, base)
+                )
                 return require_answer(outcome, "a folder").status != 404
             except Outage:
                 return True

@@ -6,7 +6,6 @@ from contextlib import suppress
 from itertools import chain
 from typing import Protocol
 
-from bot.state.repo_settings import find_configured_base
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
@@ -50,6 +49,7 @@ from bot.runner_api.preflight import (
     SearchRequest,
 )
 from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.model import State
@@ -131,7 +131,11 @@ class PreflightService:
             profiles=tuple(agent.profile for agent in agents),
             are_connected=bool(connected) or not needs_agent,
             scripts=tuple(sorted(filter(None, scripts))),
-            configured_bases={str(state.repositories[repo].snapshot.name): base for repo in repos if (base := find_configured_base(state, repo))},
+            configured_bases={
+                str(state.repositories[repo].snapshot.name): base
+                for repo in repos
+                if (base := find_configured_base(state, repo))
+            },
             is_asked=not (params.plan or params.repository),
         )
         if connected or self.editor or leaves_job:
@@ -256,7 +260,9 @@ async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> Preflight:
             return await check_branch_rules(remote, settings, base)
 
     seconds = compute_check_seconds(len(remotes))
-    checks = [run_quick_check(str(remote.name), check_in_turn(repo, remote), seconds) for repo, remote in remotes.items()]
+    checks = [
+        run_quick_check(str(remote.name), check_in_turn(repo, remote), seconds) for repo, remote in remotes.items()
+    ]
     if _acts_as_user(state):
         checks.append(run_quick_check("GitHub", check_token_scopes(send)))
     else:
@@ -266,4 +272,6 @@ async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> Preflight:
             for installation, owner in owners.items()
         )
     obstacles = tuple(chain.from_iterable(await asyncio.gather(*checks)))
-    return Preflight(findings=obstacles, bases=tuple(PlannedBase(name, base) for name, base in sorted(bases.items()) if base))
+    return Preflight(
+        findings=obstacles, bases=tuple(PlannedBase(name, base) for name, base in sorted(bases.items()) if base)
+    )

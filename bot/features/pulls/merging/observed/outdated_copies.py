@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from contextlib import suppress
 from posixpath import dirname
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
@@ -13,6 +12,7 @@ from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import CopySource
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State
 from bot.work.pulls import list_issues_worked_on

@@ -6,7 +6,6 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha1
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
@@ -23,6 +22,7 @@ from bot.github.files.tree import (
 )
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.survey import Send
+from bot.state.base_branches import find_configured_base
 from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.lock_files import is_lock_file
 from bot.toolchains.table import is_manifest

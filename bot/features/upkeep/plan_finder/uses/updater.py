@@ -5,7 +5,6 @@ from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 
-from bot.state.repo_settings import find_configured_base
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, ListGapReason
@@ -14,6 +13,7 @@ from bot.features.upkeep.plan_finder.uses.manifests import ManifestCache
 from bot.features.upkeep.plan_finder.uses.matching import Candidate, CandidateIndex, build_uses, list_words, match_pins
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.payload import Received
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, is_served, list_uses
 from bot.toolchains.uses.offered_packages import map_offered_packages
 
@@ -117,7 +117,13 @@ class UseUpdater:
 
     def _build_candidate(self, repo: RepoId) -> Candidate:
         summary = self._get_summary(repo)
-        return Candidate(repo, tuple(self._names[repo]), tuple(dict(summary.packages)), summary.default_branch, summary.configured_base)
+        return Candidate(
+            repo,
+            tuple(self._names[repo]),
+            tuple(dict(summary.packages)),
+            summary.default_branch,
+            summary.configured_base,
+        )
 
     def _get_summary(self, repo: RepoId) -> ManifestSummary:
         return MANIFEST_SUMMARIES.of(self._context.state).get(repo) or ManifestSummary()
