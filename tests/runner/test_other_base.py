@@ -9,7 +9,6 @@ from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_obstacle, describe_settings
 from bot.record.looks import CopySource, CopyState, LookQuestion
 from bot.runner_api.preflight import PreflightRequest, Problem
-from bot.state.feature_tables.uses import list_uses
 from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
@@ -78,14 +77,6 @@ async def test_searches_and_copies_read_the_base(machine):
 
     assert [row.found for row in found.sightings] == [search.searches, ()]
     assert [row.copy_state for row in copied.sightings] == [CopyState.EQUAL, CopyState.MISSING]
-
-
-async def test_uses_are_read_from_the_base(machine):
-    await make_branch(
-        machine.lab, {"requirements.txt": f"web @ git+{machine.lab.stage.world.store.links.web}/shop/web\n"}
-    )
-    bot = machine.lab.stage.run.bot
-    await machine.lab.until(lambda: any(list_uses(bot.replica.state)))
 
 
 async def test_pin_moves_to_the_merge_into_the_librarys_base(tmp_path):

@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass, field
+from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import PinKind, RepoId
 from bot.state.feature_tables.uses import Use
 from bot.toolchains.go.workspace import is_module_of
@@ -28,8 +28,7 @@ class Candidate:
     """Its ``owner/name``, followed by the former ones, which GitHub redirects."""
     packages: tuple[str, ...]
     default_branch: str
-    configured_base: str = field(default="", repr=False)
-    """The base that the policy names. Stored digests are made of the ``repr``, which must stay as it is without one."""
+    configured_base: str = ""
 
     def is_followed_by(self, ref: str) -> bool:
         """Return whether a requirement of ``ref`` gets what is merged into the base or the default branch."""

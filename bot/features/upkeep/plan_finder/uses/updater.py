@@ -66,8 +66,7 @@ class UseUpdater:
         for repo in self._readable:
             summary = self._get_summary(repo)
             libraries = [library for library in index.find_mentioned(summary.words) if library.repo != repo]
-            bases = [(library.repo, library.configured_base) for library in libraries if library.configured_base]
-            inputs = _digest(summary.files_digest, libraries, *bases) if libraries else ""
+            inputs = _digest(summary.files_digest, libraries) if libraries else ""
             if inputs != summary.uses_digest:
                 yield repo, partial(self._find_uses, repo, libraries, inputs)
         pinned = {use.library for use in list_uses(self._context.state) if use.kind is PinKind.COMMIT and use.current}
