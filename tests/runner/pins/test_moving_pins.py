@@ -208,7 +208,7 @@ async def test_issue_that_runs_alone_after_its_librarys_merge_gets_a_stand_in_an
         assert await plan.run_once() == ["pull-request"]
         await plan.run_once()
 
-        assert "`../api` has its default branch" in plan.read_prompts()[0]
+        assert "`../api` has its base branch" in plan.read_prompts()[0]
         await plan.check_fresh_clone("web", plan.get_branch().ref.name)
 
 

@@ -117,7 +117,7 @@ def test_proposal_says_that_no_runner_is_there_until_one_has_tested_the_base():
     thread.run_remote_runner()
 
     assert "No runner" not in thread.note
-    assert f"`{NAME}` fails on the default branch" in thread.note
+    assert f"`{NAME}` fails on the base branch" in thread.note
     assert len(thread.list_reply_texts(HERE)) == 1
 
 
