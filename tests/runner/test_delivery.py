@@ -40,7 +40,9 @@ class Scene:
         self.status = 201
         launch = build_agent_job(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
         ref = IssueRef(RepoName("acme", "api"), 1)
-        self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace, get_intent=WorkIntent)
+        self.workspace: Any = SimpleNamespace(
+            ref=ref, branch="ecos/1", base="main", path=launch.workspace, get_intent=WorkIntent
+        )
         self.parts = RunnerParts(
             profile=launch.profile,
             bot=cast("Any", None),

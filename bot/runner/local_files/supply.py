@@ -47,7 +47,7 @@ async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: Re
     refs = await clone.read_refs()
     bases = [
         BaseCommit(repository, remote, branch, refs[ORIGIN_REF_PREFIX + branch])
-        for branch in (remote.default_branch,)
+        for branch in dict.fromkeys((remote.base_branch, remote.default_branch))
         if ORIGIN_REF_PREFIX + branch in refs
     ]
     commits = await _read_unmerged_commits(clone.git, head, bases)

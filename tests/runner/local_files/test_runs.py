@@ -14,7 +14,7 @@ from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner.local_files.supply import supply_local_files
-from bot.runner.testing.base_results import fetch_default_branch, run_base_test
+from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import TAKE_JOB
 from bot.state.feature_tables.repairs import list_open_repair_requests
@@ -140,7 +140,7 @@ async def test_missing_source_makes_its_repository_wait_without_an_agent_until_i
 async def test_base_is_tested_again_once_its_local_file_has_changed_and_never_over_a_tracked_file(machine, tmp_path):
     give_env(machine, tmp_path / "shop.env")
     machine.configure(test=[("grep", "-q", "DEBUG=true", ".env")])
-    base = await fetch_default_branch(machine.parts, "shop/api")
+    base = await fetch_base_tip(machine.parts, "shop/api")
 
     assert (await run_base_test(machine.parts, base, reuses="any")).outcome == "passed"
     (tmp_path / "shop.env").write_text("DEBUG=false\n")
@@ -235,6 +235,6 @@ async def test_copy_is_tested_without_the_file_and_so_is_its_commit_later(tmp_pa
 
         (pull,) = shared.lab.pulls()[ISSUE]
         assert "test -e .env (without .env)" in pull.body
-        base = await fetch_default_branch(machine.parts, "shop/web")
+        base = await fetch_base_tip(machine.parts, "shop/web")
         assert (await supply_local_files(machine.parts, base)).local_files.given
         assert (await supply_local_files(machine.parts, base, pull.branch.head)).local_files.withheld
