@@ -1,5 +1,7 @@
 """With a real bot and real git, a runner's attempts, looks, siblings and pins use the base that the policy names."""
 
+import re
+
 import pytest
 
 from bot.basics.vocabulary import RepoName
@@ -9,10 +11,12 @@ from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_obstacle, describe_settings
 from bot.record.looks import CopySource, CopyState, LookQuestion
 from bot.runner_api.preflight import PreflightRequest, Problem
+from tests.runner.git.origin import commit_files
 from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
 from tests.toolchains.kits.submodules import SubmoduleKit
+from tests.toolchains.kits.uv import UvGitKit
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -95,3 +99,28 @@ async def test_pin_moves_to_the_merge_into_the_librarys_base(tmp_path):
         assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "develop")
         assert plan.run_git("api", "rev-parse", "main") == main
         assert plan.lab.is_closed(LIBRARY_ISSUE, APP_ISSUE)
+
+
+@pytest.mark.parametrize("followed", ["develop", pytest.param("", marks=pytest.mark.long)])
+async def test_lock_moves_only_if_its_requirement_follows_the_librarys_base(tmp_path, followed):
+    async with open_pinned_plan(tmp_path, UvGitKit, policy=POLICY) as plan:
+        await plan.lab.push_as_person("api", await plan.clone("api"), "HEAD:refs/heads/develop")
+        app = await plan.clone("web")
+        manifest = re.sub(
+            r', rev = "\w+"', followed and f', branch = "{followed}"', (app / "pyproject.toml").read_text()
+        )
+        (app / "pyproject.toml").write_text(manifest)
+        await plan.act_as_person(plan.kit.run, app, "uv", "lock")
+        commit_files(app, {})
+        await plan.lab.push_as_person("web", app, "HEAD:main")
+        await plan.run_once()
+        reviewed = plan.get_branch().head
+
+        await plan.merge_library_by_hand()
+        await plan.skip_minutes(2)
+        await plan.run_once()
+
+        changed = plan.run_git("web", "diff", "--name-only", reviewed, plan.get_branch().head).split()
+        assert changed == (["uv.lock"] if followed else [])
+        logs = "".join(log.read_text() for log in plan.machine.parts.folder.root.rglob("*.log"))
+        assert ("follows the branch main. Bring the work there" in logs) == (not followed)

@@ -1,9 +1,12 @@
 """Work is done once it is in the base that the policy names, and ecos closes the issues that GitHub leaves open."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
+from bot.record.policy import BaseBranch
 from bot.runner_api import agent_tools as tools
 from tests.work.gate import GateHarness
 
@@ -94,3 +97,23 @@ def test_base_follows_its_renamed_repository():
     gate.settle()
     gate.merge(pull.replace("WAZAA", "Bus"))
     assert not gate.is_open("Bus#31")
+
+
+@pytest.mark.guard
+def test_new_base_makes_earlier_merges_done_but_closes_their_issues_only_at_the_release():
+    gate = GateHarness()
+    release = gate.pull(head="develop")
+    pull = gate.pull(base="develop")
+    token = gate.call("ada", tools.Claim("WAZAA#31"))["token"]
+    gate.call("ada", tools.Done("WAZAA#31", token, pull_request=pull))
+    gate.merge(pull)
+    waiting = gate.pull(f"Depends-On: {pull}", repo="FLUENCE")
+
+    gate.policy = replace(gate.policy, base_branches=(BaseBranch(RepoName("gerivdb", "WAZAA"), "develop"),))
+    gate.crash_and_restart()
+    gate.settle()
+    assert gate.passes(waiting)
+    assert gate.is_open("WAZAA#31")
+
+    gate.merge(release)
+    assert not gate.is_open("WAZAA#31")

@@ -17,5 +17,5 @@ def _format_use(row: UseRow) -> str:
     project = f"{row['user']} ({row['folder']}/)" if row["folder"] else row["user"]
     line = f"  {project}: {row['package']} {row['pin']}".rstrip()
     if row["follows_branch"]:
-        return f"{line}, follows the default branch"
+        return f"{line}, follows that branch" if row["pin"] else f"{line}, follows the default branch"
     return f"{line}, behind {row['behind']}" if row["behind"] else line

@@ -12,6 +12,7 @@ from tests.dashboard.plan_files_harness import start, write
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import start_polling
+from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow
 
@@ -93,3 +94,22 @@ def test_map_shows_pins_that_are_behind_and_a_private_user_only_to_its_readers()
     assert "follows the default branch" in Visitor(harness, "anna").html("/map")
     assert "behind 1.2" in rita.html("/map")
     assert "Vault" not in rita.html("/map") + str(rita.json("/map"))
+
+
+def test_uses_and_plan_files_follow_the_base_once_the_policy_names_it():
+    harness = start()
+    write(harness, FLUENCE, "pyproject.toml", LIBRARY)
+    files = {"requirements.txt": "flow==1.1", "PLAN.md": "- [ ] More"}
+    number = harness.act(acts.OpenPull("anna", WAZAA, "Release", files=files, head="develop")).number
+    harness.settle()
+    assert list_users(harness) == []
+
+    harness.policy = build_test_policy(base_branches={str(WAZAA): "develop"})
+    harness.crash_and_restart()
+    harness.settle()
+    assert list_users(harness) == ["WAZAA"]
+    assert "/gerivdb/WAZAA/blob/develop/PLAN.md" in Visitor(harness, "anna").html("/")
+
+    harness.act(acts.Push("anna", WAZAA, number, files={"requirements.txt": ""}))
+    harness.wait(MINUTE)
+    assert list_users(harness) == []
