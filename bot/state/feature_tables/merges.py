@@ -141,7 +141,7 @@ class MergeTestRequest:
     after: Index
     """The log entry of the pull request's last test, which is outdated. Any newer one ends the request for the test."""
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
-    """The default branches that the plan's merges have moved, each with the commit that it had before."""
+    """The base branches that the plan's merges have moved, each with the commit that it had before."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,7 +221,7 @@ class UnawaitedChecks:
     without_result: tuple[str, ...] = ()
     """The checks that still run, were skipped, or have not come."""
     of_dependencies: tuple[str, ...] = ()
-    """The checks that have not passed on the default branches into which its dependencies were merged."""
+    """The checks that have not passed on the base branches into which its dependencies were merged."""
     has_unseen: bool = False
     """Whether GitHub says that a check has not passed which ecos does not see."""
     retired: tuple[str, ...] = ()
@@ -262,7 +262,8 @@ class LibraryPin:
 class PinnedPull:
     """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
 
-    STORED_NAMES = MappingProxyType({"rehearsal": "trial"})
+    # The names are short, since one entry of the log must have room for three lists of 200 pull requests.
+    STORED_NAMES = MappingProxyType({"rehearsal": "trial", "other_method": "method", "is_for_other_base": "is_base"})
 
     pull: IssueId
     head: str
@@ -273,7 +274,7 @@ class PinnedPull:
     ready_at: Instant = Instant(0)
     """When ecos marked the draft as ready for review. It is 0 until then, and ``ALREADY_READY`` for no draft."""
     is_for_side_branch: bool = False
-    """Whether ``base`` is not the default branch, so that the merge finishes no work."""
+    """Whether ``base`` is neither the repository's base nor its default branch, so that the merge finishes no work."""
     pins: tuple[LibraryPin, ...] = ()
     """The pins that the requester was told of. The request also covers one commit that moves only these."""
     note: MergeNote | None = None
@@ -304,13 +305,15 @@ class PinnedPull:
     """What a list shows of the checks that it does without. No guard reads this."""
     other_method: MethodSubstitute | None = None
     """What a list shows of its method. The merge itself asks GitHub again."""
+    is_for_other_base: bool = False
+    """Whether ``base`` is the base that the policy names in place of the default branch."""
 
     @property
     def base_digest(self) -> str | None:
         """``base`` as ``Branches`` has it, or ``None`` if GitHub was not asked for it."""
         if not self.base:
             return None
-        return hash_branch_name(self.base) if self.is_for_side_branch else ""
+        return hash_branch_name(self.base) if self.is_for_side_branch or self.is_for_other_base else ""
 
     @property
     def is_tested_again(self) -> bool:

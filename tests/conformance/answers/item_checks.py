@@ -130,7 +130,7 @@ async def check_pull(recording):
     assert (pull.head_commit, pull.base_name) == (row["head"]["sha"], row["base"]["ref"])
     head_repository = row["head"]["repo"] or {}
     assert pull.is_from_own_repository == (head_repository.get("id") == row["base"]["repo"]["id"])
-    assert pull.is_for_side_branch == (pull.base_name != row["base"]["repo"]["default_branch"])
+    assert pull.is_for_default_branch == (pull.base_name == row["base"]["repo"]["default_branch"])
     assert (await recording.build_feedback_reader().fetch_pull()).mergeable == row["mergeable"]
     runner = recording.build_runner_client()
     assert await runner.read_description(ITEM) == (row["body"] or "")

@@ -73,7 +73,10 @@ BRANCH = find_shapes(
 PROTECTION = find_shapes("features.pulls.merging.remote.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.remote.branch_rules:BranchRule")
 COMMIT = find_shapes(
-    "github.files.comparison:ComparedCommit", "github.files.git_objects:_Commit", "github.files.tree:_CommitWithSha"
+    "features.pulls.merging.remote.remote_repository:_PullCommit",
+    "github.files.comparison:ComparedCommit",
+    "github.files.git_objects:_Commit",
+    "github.files.tree:_CommitWithSha",
 )
 COMPARISON = find_shapes("github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison")
 CHANGED_FILE = find_shapes("features.upkeep.config_files.check:_ChangedFile")
@@ -106,6 +109,7 @@ UNRECORDED = find_shapes(
     "cli.checkup.registration:_RateLimitResponse",
     "features.pulls.merging.remote.remote_repository:_FolderEntry",
     "github.ci:ActionsPermissions",
+    "features.pulls.merging.remote.remote_repository:_FolderEntry",
     "github.files.git_objects:_Blob",
     "github.files.git_objects:_GitCommit",
 )

@@ -1,4 +1,4 @@
-"""Finds the merges that have left a default branch red or in doubt. Pure."""
+"""Finds the merges that have left a base branch red or in doubt. Pure."""
 
 from collections.abc import Collection, Iterator
 
@@ -11,7 +11,7 @@ from bot.work.landings import is_landing_part_of
 
 
 def find_harmful_landings(audience: Audience, within: Collection[IssueId] | None) -> Iterator[tuple[IssueId, Landing]]:
-    """Yield the merged pull requests after which a default branch is red or untested, or was overtaken."""
+    """Yield the merged pull requests after which a base branch is red or untested, or was overtaken."""
     for pull, landing in list_visible_landings(audience):
         if not landing.is_harmful:
             continue
@@ -22,7 +22,7 @@ def find_harmful_landings(audience: Audience, within: Collection[IssueId] | None
 def describe_harmful_landings(
     item: IssueId, audience: Audience, language: Language, *, keeps_backticks: bool = False
 ) -> list[str]:
-    """Say in plain text what harm the merges of ``item`` have left on default branches."""
+    """Say in plain text what harm the merges of ``item`` have left on base branches."""
     return [
         f"{audience.render_short_name(pull)} {strip_markdown(harm, keeps_backticks=keeps_backticks)}"
         for pull, _ in find_harmful_landings(audience, {item})

@@ -189,7 +189,7 @@ def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: La
 
 
 def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
-    """Say that the merge of ``pull`` has turned its default branch red, or was overtaken by a push, if it has."""
+    """Say that the merge of ``pull`` has turned its base branch red, or was overtaken by a push, if it has."""
     landing = LANDINGS.of(audience.state).get(pull)
     if landing is None:
         return None

@@ -88,7 +88,7 @@ def test_default_branch_that_cannot_be_read_after_its_merge_holds_only_its_users
     request_merge(desk)
     desk.wait(20 * MINUTE)
     assert {*desk.list_merged()} == {FIRST, *desk.free}
-    assert "has not shown its default branch" in desk.read_last_comment()
+    assert "has not shown its base branch" in desk.read_last_comment()
 
 
 @pytest.mark.long

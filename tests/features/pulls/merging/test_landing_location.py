@@ -13,6 +13,7 @@ from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.state.feature_tables.landings import BranchObservation, Landing
+from bot.state.model import State
 from tests.lab.runs.git_harness import API
 from tests.lab.sandbox.client import START, app_jwt, world_from
 
@@ -40,4 +41,4 @@ async def test_merge_of_two_commits_lands_on_the_last_push_whether_or_not_ecos_s
 
     for judged_base in (earlier, pushed):
         landing = Landing(START, 0, BranchObservation(), judged_base)
-        assert (await locate_landing(IssueId(repo.id, 9), landing, remote)).landed_on == pushed
+        assert (await locate_landing(IssueId(repo.id, 9), landing, remote, State())).landed_on == pushed

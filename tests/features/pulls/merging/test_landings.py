@@ -49,7 +49,7 @@ def read_merge_needs(desk, language=Language.ENGLISH):
 
 def test_dependent_waits_while_a_check_of_the_new_main_is_expected_or_runs():
     desk = start_with_green_main()
-    assert "on the default branch" in list_notes(desk)[SECOND]
+    assert "on the base branch" in list_notes(desk)[SECOND]
     set_main_status(desk, "pending")
     desk.settle()
     assert desk.list_merged() == [FIRST]
@@ -85,7 +85,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
         assert "Red after a merge" in shown
         assert "Half merged" in shown
     review = Visitor(desk, "anna").html(locate("review", desk))
-    assert "turned the default branch red" in review
+    assert "turned the base branch red" in review
     assert commit in review.partition("What Merge will do")[0]
     assert has_harmful_landing(desk.get_item_id(desk.plan), view(desk).work)
 

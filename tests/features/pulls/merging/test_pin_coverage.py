@@ -5,13 +5,23 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import PinKind
+from bot.basics.vocabulary import PinKind, RepoName
 from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered, judge_new_rehearsal, list_unshown_changes
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit
 from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
+from bot.record.policy import BaseBranch, Policy
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
-from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, pin, show_pull
+from tests.features.pulls.merging.canned_harness import (
+    HEAD,
+    NEW,
+    TIP,
+    CannedDesk,
+    format_time,
+    pin,
+    show_branch,
+    show_pull,
+)
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows, stop
 
 OLD, MERGE, LATER, SIDE = (digit * 40 for digit in "abcd")
@@ -87,6 +97,14 @@ def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, l
     pinned = replace(PINNED, rehearsal=PinRehearsal(changes=changes) if was_shown else None)
     desk = make_desk(pinned, **library_pull)
     assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+
+
+@pytest.mark.parametrize(("base", "is_covered"), [("develop", True), ("other", False)])
+def test_pin_may_name_a_commit_of_the_base_that_the_policy_names(base, is_covered):
+    desk = make_desk(base="develop")
+    desk.state.policy = Policy(base_branches=(BaseBranch(RepoName("acme", "lib"), base),))
+    desk.answers |= {"lib/branches/main": show_branch(OLD), "lib/branches/develop": show_branch(TIP)}
+    assert asyncio.run(are_changes_covered([LIBRARY], PINNED, desk.state, desk.send)) is is_covered
 
 
 @pytest.mark.parametrize(

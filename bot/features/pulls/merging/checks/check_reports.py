@@ -84,7 +84,7 @@ async def fetch_pull_checks(pull: MergeablePull, remote: RemoteRepository, *, wi
 async def fetch_branch_commit_report(
     commit: str, remote: RemoteRepository, earlier_commits: Sequence[str] = ()
 ) -> CheckReport:
-    """Judge a commit of a default branch. It must have the checks that all ``earlier_commits`` of that branch had."""
+    """Judge a commit of a base branch. It must have the checks that all ``earlier_commits`` of that branch had."""
     results, *history = [await fetch_branch_commit_checks(sha, remote) for sha in (commit, *earlier_commits)]
     return judge_checks(results, list_usual_checks(history, results))
 

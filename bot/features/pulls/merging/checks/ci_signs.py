@@ -18,7 +18,7 @@ SAMPLED_COMMITS = 5
 async def may_get_checks(pull: MergeablePull, remote: RemoteRepository, reads: SharedReads) -> bool:
     """Return whether a workflow, a rule of the base or a recent commit suggests that ``pull`` can get a check."""
     # Some events of a pull request start the workflows of the default branch, whatever its base.
-    refs = [pull.base_name, pull.head_commit, *([None] if pull.is_for_side_branch else [])]
+    refs = [pull.base_name, pull.head_commit, *([] if pull.is_for_default_branch else [None])]
     for ref in refs:
         if await fetch_workflows(ref, remote):
             return True

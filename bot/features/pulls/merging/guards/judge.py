@@ -206,7 +206,7 @@ def _iter_handover_rulings(facts: PullFacts, merge: MergeFacts, reason: GitHubOn
 
 
 def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: MergeFacts) -> Halt | None:
-    """Halt a pull request until the default branch into which its dependency was ``merged`` is fine."""
+    """Halt a pull request until the base branch into which its dependency was ``merged`` is fine."""
     observation = landing.observation
 
     def build_halt(stage: MergeStage, cause: MergeCause) -> Halt:

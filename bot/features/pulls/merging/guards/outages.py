@@ -71,7 +71,7 @@ async def read_without_failing_repos(
 
 
 def is_landing_overdue(merged: IssueId, audience: Audience) -> bool:
-    """Return whether GitHub has not shown a default branch for long since the pull request was ``merged`` into it."""
+    """Return whether GitHub has not shown a base branch for long since the pull request was ``merged`` into it."""
     landing = LANDINGS.of(audience.state).get(merged)
     if landing is None or landing.observation.health is not BranchHealth.UNREAD:
         return False

@@ -97,7 +97,7 @@ class PullFacts:
     github_only: GitHubOnly | None = None
     """Why a person must merge it on GitHub. While merging is off, they merge all that way, and it has no reason."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()
-    """Its merged dependencies, with what they did to their default branches."""
+    """Its merged dependencies, with what they did to their base branches."""
     mutual_conflicts: tuple[MutualConflict, ...] = ()
     base_commit: str = ""
     test: Halt | None = None

@@ -1,4 +1,4 @@
-"""Finds the commits that the default branches had before a plan's merges. Its coroutines raise Outage."""
+"""Finds the commits that the base branches had before a plan's merges. Its coroutines raise Outage."""
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, IssueId, ItemState, RepoId
@@ -13,7 +13,7 @@ from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landi
 
 
 async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tuple[tuple[RepoId, str], ...]:
-    """Fetch what each default branch was at before it got the candidate's dependencies or the rest of its plan."""
+    """Fetch what each base branch was at before it got the candidate's dependencies or the rest of its plan."""
     pull = candidate.pinned.pull
     landings = await _fetch_unwatched_landings(candidate, send)
     landings.update(LANDINGS.of(candidate.audience.state))

@@ -1,4 +1,4 @@
-"""Finds out what a merge has done to the checks of its default branch. Its coroutines raise Outage."""
+"""Finds out what a merge has done to the checks of its base branch. Its coroutines raise Outage."""
 
 from collections.abc import Collection
 
@@ -24,11 +24,11 @@ ChecksByKey = dict[CheckKey, CheckResult]
 
 
 async def inspect_landing(pull: IssueId, landing: Landing, state: State, send: Send, now: Instant) -> BranchObservation:
-    """Return how the default branch is now that ``pull`` is merged into it."""
+    """Return how the base branch is now that ``pull`` is merged into it."""
     remote = find_remote_repository(pull.repo, state, send)
     observation: BranchObservation | None = landing.observation
     if remote and not landing.observation.landed_on:
-        observation = await locate_landing(pull, landing, remote)
+        observation = await locate_landing(pull, landing, remote, state)
     if remote is None or observation is None:
         # GitHub may need a moment to show a new commit.
         may_appear = remote and landing.judged_base and now < landing.at + MAX_WAIT_FOR_START

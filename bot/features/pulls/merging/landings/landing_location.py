@@ -7,12 +7,15 @@ from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github import reader
 from bot.github.files import comparison, git_objects, tree
 from bot.state.feature_tables.landings import BranchObservation, Landing
+from bot.state.model import State
 
 
-async def locate_landing(pull: IssueId, landing: Landing, remote: RemoteRepository) -> BranchObservation | None:
+async def locate_landing(
+    pull: IssueId, landing: Landing, remote: RemoteRepository, state: State
+) -> BranchObservation | None:
     """Find the commits of the base branch before and after the merge of ``pull``, if GitHub shows them."""
     remote_pull = await remote.fetch_pull(pull.number)
-    if remote_pull is None or remote_pull.is_for_side_branch:
+    if remote_pull is None or remote_pull.goes_into_side_branch(pull.repo, state):
         return None
     commit = landing.observation.commit or remote_pull.merge_commit_sha
     if not commit or not (parents := await remote.fetch_parents(commit)):

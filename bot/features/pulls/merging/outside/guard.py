@@ -41,7 +41,7 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
             continue
         reaching = list_pulls_reaching(user.repo, pinned, request.pulls, state)
         waiting = [other for other in reaching if other.stage is MergeStage.WAITING]
-        files = FilesAfterMerges(candidate, waiting, send, base_commit)
+        files = FilesAfterMerges(candidate, waiting, send, base_commit, is_sibling=True)
         test = await _find_current_test(user, waiting, files, candidate)
         if test is None:
             test_request = _build_test_request(user, reaching, state)

@@ -22,11 +22,11 @@ def list_pulls_to_compare(pulls: Mapping[IssueId, MergeablePull], audience: Audi
     """List those ``pulls`` that have users or may have some, and whose head commit ecos has not read."""
     state = audience.state
     uses = list_uses(state)
-    for_default_branch = [pull for pull in pulls if not pulls[pull].is_for_side_branch]
-    with_unknown_users = map_unread_repos(for_default_branch, audience)
+    finishing = [pull for pull in pulls if not pulls[pull].goes_into_side_branch(pull.repo, state)]
+    with_unknown_users = map_unread_repos(finishing, audience)
     return [
         pull
-        for pull in for_default_branch
+        for pull in finishing
         if get_branch_inspection(pull, state).head != pulls[pull].head_commit
         if pull in with_unknown_users or list_outside_users(pull.repo, (), uses, state)
     ]

@@ -9,6 +9,7 @@ from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.request.candidate import Halt
 from bot.github.pulls import Send
 from bot.record.pins import PackageChange, PinFate, PinRehearsal
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
 from bot.state.feature_tables.pull_tests import find_last_result_with_stand_ins
 from bot.state.model import State
@@ -103,15 +104,20 @@ def _adds_commit(change: PackageChange, pin: LibraryPin) -> bool:
 
 
 async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPull, state: State, send: Send) -> bool:
-    """Return whether ``commit`` is on the library's default branch, and has the merges of all that stood in."""
+    """Return whether ``commit`` is on the library's base or default branch, and has all merges that stood in."""
     remote = find_remote_repository(pin.repo, state, send)
     if remote is None:
         return False
-    tip = await remote.fetch_branch_tip((await remote.fetch_merge_settings()).default_branch)
-    if not (tip and (await remote.fetch_merge_base(tip, commit)).startswith(commit)):
+    branches = (find_configured_base(state, pin.repo), (await remote.fetch_merge_settings()).default_branch)
+    if not any([await _is_on_branch(commit, branch, remote) for branch in branches if branch]):
         return False
     merges = await fetch_needed_merges(pinned.pull, pin.repo, state, remote)
     return bool(merges) and [await remote.fetch_merge_base(commit, merge) for merge in merges] == merges
+
+
+async def _is_on_branch(commit: str, branch: str, remote: RemoteRepository) -> bool:
+    tip = await remote.fetch_branch_tip(branch)
+    return bool(tip) and (await remote.fetch_merge_base(tip, commit)).startswith(commit)
 
 
 async def fetch_needed_merges(pull: IssueId, library: RepoId, state: State, remote: RemoteRepository) -> list[str]:
@@ -121,6 +127,6 @@ async def fetch_needed_merges(pull: IssueId, library: RepoId, state: State, remo
     merges = []
     for number in sorted({needed.number for used in stand_ins for needed in used.pulls if needed.repo == library}):
         merged = await remote.fetch_pull(number)
-        if merged and merged.merged_at and merged.merge_commit_sha and not merged.is_for_side_branch:
+        if merged and merged.merged_at and merged.merge_commit_sha and not merged.goes_into_side_branch(library, state):
             merges.append(merged.merge_commit_sha)
     return merges

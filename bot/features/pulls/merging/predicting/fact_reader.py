@@ -215,7 +215,7 @@ async def _find_github_only(remote_pull: MergeablePull, remote: RemoteRepository
 
 
 async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send: Send) -> PullFacts:
-    """Look again at the red default branches, which may have been mended just before the request."""
+    """Look again at the red base branches, which may have been mended just before the request."""
     landings = dict(facts.landings)
     for merged, landing in facts.landings:
         if landing.observation.health is BranchHealth.RED and not candidate.request.waives_ci(facts.pinned):

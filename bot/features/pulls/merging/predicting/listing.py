@@ -41,6 +41,7 @@ from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.snapshots import Actor
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
@@ -86,7 +87,9 @@ class MergeListing:
                 remote_pull.head_commit,
                 remote_pull.base_name,
                 ready_at=Instant(0) if remote_pull.draft else ALREADY_READY,
-                is_for_side_branch=remote_pull.is_for_side_branch,
+                is_for_side_branch=remote_pull.goes_into_side_branch(pull.repo, state),
+                is_for_other_base=remote_pull.base_name == find_configured_base(state, pull.repo)
+                and not remote_pull.is_for_default_branch,
                 dependents=tuple(sorted(self.dependents.get(pull, ()))),
                 pins=list_unmoved_pins(pull, remote_pull.head_commit, state),
                 may_update=pull in self.updatable,
@@ -148,7 +151,7 @@ async def fetch_merge_listing(
             refused[pull] = LeftOut(pull, OmissionReason.OUTSIDER)
         elif dropped := await fetch_dropped_issues(pull, remote_pull.head_commit, state, send):
             refused[pull] = LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped))
-    side_pulls = {pull for pull in shown if shown[pull].is_for_side_branch}
+    side_pulls = {pull for pull in shown if shown[pull].goes_into_side_branch(pull.repo, state)}
     listed = [pull for pull in ordered if pull in shown or pull in refused]
     selection = select_pulls(listed, audience, refused=refused, side_pulls=side_pulls)
     if just_closed := await _find_just_closed(selection, unreadable, audience, send):
@@ -219,7 +222,9 @@ def judge_completion(
 
 
 async def _may_need_update(pull: IssueId, remote_pull: MergeablePull, state: State, send: Send) -> bool:
-    """Return whether ``pull`` is behind a base that forbids that, or may come to be. Raises Outage."""
+    """Return whether ecos may update ``pull``, and its base forbids it to be behind, or may do so. Raises Outage."""
+    if remote_pull.comes_from_base_or_default(pull.repo, state):
+        return False
     if remote_pull.mergeable_state == "behind":
         return True
     remote = find_remote_repository(pull.repo, state, send)

@@ -30,7 +30,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence_around, is_pull
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branch_inspections import get_change_reach
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, find_known_failure, list_tests_of_head
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MethodSubstitute, PinnedPull
@@ -54,8 +54,7 @@ def predict_from_state(
     for pull in pulls:
         if dropped := list_dropped_issues(pull, state):
             refused.setdefault(pull, LeftOut(pull, OmissionReason.DROPPED_WORK, dropped=tuple(dropped)))
-    branches = BRANCHES.of(state)
-    side_pulls = {pull for pull in pulls if pull in branches and branches[pull].base}
+    side_pulls = {pull for pull in pulls if goes_into_side_branch(pull, state)}
     selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls)
     if selection.obstacles and (just_closed := list_just_finished_items(LANDINGS.of(state), audience)):
         selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
@@ -229,14 +228,13 @@ def pin_stored_pulls(
     predicted = dict(reaches)
     dependents = map_dependents(listed, audience)
     stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
-    branches = BRANCHES.of(state)
     # Only GitHub knows whether a branch must be up to date.
     pulls = tuple(
         replace(
             pinned,
             may_update=False,
             reach=predicted.get(pinned.pull) or get_change_reach(pinned.pull, pinned.head, state),
-            is_for_side_branch=pinned.pull in branches and bool(branches[pinned.pull].base),
+            is_for_side_branch=goes_into_side_branch(pinned.pull, state),
             test_plan=preview_merge_test(pinned.pull, pinned.head, state),
         )
         for pinned in stored

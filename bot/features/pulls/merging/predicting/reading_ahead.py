@@ -84,7 +84,7 @@ async def read_ahead_for_judging(
 
 
 async def read_ahead_for_landing(pull: IssueId, landing: Landing, state: State, reads: SharedReads) -> None:
-    """Fetch what is needed for the first look at a default branch after ecos has merged ``pull`` into it."""
+    """Fetch what is needed for the first look at a base branch after ecos has merged ``pull`` into it."""
     observation = landing.observation
     remote = find_remote_repository(pull.repo, state, reads)
     if remote and landing.judged_base and not observation.landed_on:

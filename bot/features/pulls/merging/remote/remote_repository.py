@@ -26,6 +26,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor
+from bot.state.base_branches import is_base_or_default, is_side_branch
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.imports import is_token_installation
 from bot.state.model import State
@@ -59,9 +60,20 @@ class MergeablePull(Pull):
         return branches is not None and bool(branches.head)
 
     @property
-    def is_for_side_branch(self) -> bool:
+    def is_for_default_branch(self) -> bool:
         branches = self.extract_branches()
-        return branches is None or bool(branches.base)
+        return branches is not None and not branches.base
+
+    def goes_into_side_branch(self, repo: RepoId, state: State) -> bool:
+        """Return whether it goes neither into the base of ``repo`` nor into its default branch."""
+        branches = self.extract_branches()
+        return branches is None or is_side_branch(branches.base, repo, state)
+
+    def comes_from_base_or_default(self, repo: RepoId, state: State) -> bool:
+        """Return whether its head is the base or the default branch of ``repo``, which only merges may change."""
+        if not (self.is_from_own_repository and self.head and self.base and self.base.repo):
+            return False
+        return is_base_or_default(self.head.ref, self.base.repo.default_branch or "", repo, state)
 
 
 class _ProtectionSummary(GitHubShape):

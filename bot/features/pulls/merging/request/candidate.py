@@ -72,14 +72,14 @@ class MergeCandidate:
     now: Instant
 
     def list_merged_pulls(self) -> list[IssueId]:
-        """List the pull requests of the request that are merged into a default branch."""
-        return _select_for_default_branch(self.request.pulls, MergeStage.MERGED)
+        """List the pull requests of the request that are merged, unless into a side branch."""
+        return _select_finishing_pulls(self.request.pulls, MergeStage.MERGED)
 
     def list_waiting_ahead(self) -> list[IssueId]:
-        """List the pull requests before this one in the request that still wait to merge into a default branch."""
+        """List the pull requests before this one in the request that still wait to merge into no side branch."""
         ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
-        return _select_for_default_branch(ahead, MergeStage.WAITING)
+        return _select_finishing_pulls(ahead, MergeStage.WAITING)
 
 
-def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
+def _select_finishing_pulls(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
     return [pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch]

@@ -24,7 +24,7 @@ def list_issues_of_pull(pull: IssueId, state: State) -> set[IssueId]:
 
 
 def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
-    """List what is done once ``merged`` are on their default branches: these pull requests, and their issues.
+    """List what is done once ``merged`` are on their base branches: these pull requests, and their issues.
 
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """

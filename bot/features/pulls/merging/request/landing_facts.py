@@ -1,4 +1,4 @@
-"""The log entries about default branches after merges, and how they change the state. Pure."""
+"""The log entries about base branches after merges, and how they change the state. Pure."""
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
@@ -15,7 +15,7 @@ from bot.state.model import State
 
 @kind("landing-inspected")
 class LandingInspected(FeatureInbound):
-    """Reports what ecos has found on the default branch into which the pull request ``item`` was merged."""
+    """Reports what ecos has found on the base branch into which the pull request ``item`` was merged."""
 
     item: IssueId
     findings: BranchObservation | None
@@ -37,7 +37,7 @@ def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Index, now: Instant) -> None:
-    """Begin to watch the default branch, if ``pinned`` of the request for ``asked`` was just merged into it."""
+    """Begin to watch the base branch, if ``pinned`` of the request for ``asked`` was just merged into it."""
     known = LANDINGS.of(branch).get(pinned.pull)
     if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
         return
@@ -63,14 +63,14 @@ def _store_observation(branch: State, fact: LandingObserved, index: Index, now: 
 
 def _describe_observation(fact: LandingObserved, log: LogFormatter) -> str:
     health = fact.findings.health if fact.findings else "no longer watched"
-    return f"the default branch after the merge of {log.format_item(fact.item)} is {health}"
+    return f"the base branch after the merge of {log.format_item(fact.item)} is {health}"
 
 
 FOLDS = (FactFold(LandingObserved, _store_observation),)
 LOG_DESCRIPTIONS = (
     LogDescription(
         LandingInspected,
-        lambda read, log: f"ecos looked at the default branch after the merge of {log.format_item(read.item)}",
+        lambda read, log: f"ecos looked at the base branch after the merge of {log.format_item(read.item)}",
     ),
     LogDescription(LandingObserved, _describe_observation),
 )

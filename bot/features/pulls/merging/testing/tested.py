@@ -16,6 +16,7 @@ from bot.features.pulls.merging.request.dependencies import select_prerequisites
 from bot.features.pulls.merging.testing.testers import must_test_later
 from bot.findings.foreign_commits import has_foreign_commits
 from bot.github.pulls import Send
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
@@ -198,14 +199,29 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
 
 
 class FilesAfterMerges:
-    """The files that the repositories will have after the merges of ``pulls``, which include the candidate."""
+    """The files that the repositories will have after the merges of ``pulls``, which include the candidate.
 
-    def __init__(self, candidate: MergeCandidate, pulls: Sequence[PinnedPull], send: Send, base_commit: str) -> None:
+    A runner takes each sibling from its repository's base. In a test of a user, the candidate ``is_sibling`` too.
+    """
+
+    def __init__(
+        self,
+        candidate: MergeCandidate,
+        pulls: Sequence[PinnedPull],
+        send: Send,
+        base_commit: str,
+        *,
+        is_sibling: bool = False,
+    ) -> None:
         self._pinned = candidate.pinned
         self._pulls = pulls
         self._state = candidate.audience.state
         self._send = send
-        self._tips = {candidate.pinned.pull.repo: base_commit} if base_commit else {}
+        repo = candidate.pinned.pull.repo
+        pinned_base = candidate.pinned.base if candidate.pinned.is_for_other_base else None
+        is_off_base = find_configured_base(self._state, repo) not in (pinned_base, candidate.pinned.base)
+        self._own_repo = None if is_sibling and is_off_base else repo
+        self._tips = {repo: base_commit} if base_commit and self._own_repo else {}
 
     async def matches(self, test: MergeTest) -> bool:
         """Return whether ``test`` had exactly these files."""
@@ -226,9 +242,8 @@ class FilesAfterMerges:
 
     async def _fetch_tip(self, repo: RepoId, remote: RemoteRepository) -> str:
         if repo not in self._tips:
-            branch = self._pinned.base
-            if repo != self._pinned.pull.repo:
-                branch = (await remote.fetch_merge_settings()).default_branch
+            branch = self._pinned.base if repo == self._own_repo else find_configured_base(self._state, repo)
+            branch = branch or (await remote.fetch_merge_settings()).default_branch
             self._tips[repo] = await remote.fetch_branch_tip(branch)
         if not self._tips[repo]:
             raise Outage(f"GitHub does not show the newest commit of {remote.name}")

@@ -16,8 +16,9 @@ from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.github.objects import BranchRepository, PullBranch
 from bot.orchestrator.say.audience import Audience
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import get_change_reach
-from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.branches import BRANCHES, goes_into_side_branch
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 from bot.state.model import State
@@ -47,14 +48,15 @@ def list_merge_from_state(
 
 
 def _recall_plain_pull(pull: IssueId, state: State) -> MergeablePull | None:
-    """Return ``pull`` as GitHub has last shown it, if it leads from its repository into the default branch."""
+    """Return ``pull`` as GitHub has last shown it, if it leads from its repository into no side branch."""
     head = state.head_commits.get(pull)
     branches = BRANCHES.of(state).get(pull)
     summary = MANIFEST_SUMMARIES.of(state).get(pull.repo)
     if not (head and branches and summary and summary.default_branch):
         return None
-    if branches.base or not branches.head or list_unmoved_pins(pull, head, state):
+    if goes_into_side_branch(pull, state) or not branches.head or list_unmoved_pins(pull, head, state):
         return None
+    other_base = find_configured_base(state, pull.repo) if branches.base else None
     repository = BranchRepository(id=pull.repo, default_branch=summary.default_branch)
     updated_at = datetime.fromtimestamp(state.items[pull].updated_at / 1000, UTC)
     return MergeablePull(
@@ -63,5 +65,5 @@ def _recall_plain_pull(pull: IssueId, state: State) -> MergeablePull | None:
         created_at=updated_at,
         updated_at=updated_at,
         head=PullBranch(sha=head, repo=repository),
-        base=PullBranch(sha="", ref=summary.default_branch, repo=repository),
+        base=PullBranch(sha="", ref=other_base or summary.default_branch, repo=repository),
     )

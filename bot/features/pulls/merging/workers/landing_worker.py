@@ -1,4 +1,4 @@
-"""Polls the default branch after each merge, until its checks have ended, and while they are red."""
+"""Polls the base branch after each merge, until its checks have ended, and while they are red."""
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
@@ -30,7 +30,7 @@ class _NextPoll:
 
 
 class LandingWatcher(FeatureWorker):
-    """The worker that logs each change in the health of a default branch after a merge."""
+    """The worker that logs each change in the health of a base branch after a merge."""
 
     def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
         super().__init__(context, gather_dependencies)

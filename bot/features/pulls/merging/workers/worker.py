@@ -125,7 +125,7 @@ async def _advance_request(item: IssueId, failures: FailureTracker, context: Wor
         if not has_unread_landing(item, state, since=Instant(context.now - MAX_FAILING_TIME)):
             await _log_step(MergeReportDue(item), context)
         return
-    # The first poll of a new default branch takes a moment, and would outdate these shared reads.
+    # The first poll of a new base branch takes a moment, and would outdate these shared reads.
     is_landing = has_unread_landing(item, state, since=Instant(context.now - MIN_POLL_INTERVAL_MS))
     if not (is_landing or _is_other_merge_under_way(request, state)):
         await _judge_waiting_pulls(item, request, failures, context)
@@ -225,7 +225,7 @@ def _list_rate_limit_changes(
 
 
 def _find_unread_repos(request: MergeRequest, audience: Audience, context: WorkerContext) -> set[RepoId]:
-    """Find the repositories of ``request`` that polling cannot read, or whose default branch GitHub does not show."""
+    """Find the repositories of ``request`` that polling cannot read, or whose base branch GitHub does not show."""
     repos = {pinned.pull.repo for pinned in request.pulls if is_landing_overdue(pinned.pull, audience)}
     if context.contact.is_polling_only:
         repos |= {pinned.pull.repo for pinned in request.waiting_pulls} & context.contact.poll_failures.keys()

@@ -1,0 +1,135 @@
+"""A merge into the base that the policy names counts as one into the default branch does."""
+
+import asyncio
+
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
+from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.features.pulls.merging.testing.tested import FilesAfterMerges
+from bot.features.pulls.merging.tools.stored_listing import _recall_plain_pull
+from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
+from bot.record.policy import BaseBranch, Policy
+from bot.record.snapshots import Branches, hash_branch_name
+from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary
+from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin, show_branch, show_pull
+from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, MergeHarness
+from tests.features.pulls.merging.judge_harness import APP, LIB
+from tests.features.pulls.merging.merging_harness import list_notes, wait_for_merge_call
+from tests.replica.harness import build_test_policy
+
+LIBRARY = RepoName("gerivdb", "DevTools")
+
+
+def make_desk(*pinned, answers=(), base="develop"):
+    """Return a GitHub whose library has ``develop`` at ``NEW``, and a policy that names ``base`` for it."""
+    desk = CannedDesk(*pinned, answers={"lib/branches/develop": show_branch(NEW), **dict(answers)})
+    bases = (BaseBranch(RepoName("acme", "lib"), base),) if base else ()
+    desk.state.policy = Policy(merge=True, base_branches=bases)
+    return desk
+
+
+def list_library(desk):
+    (pinned,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).pin_pulls(desk.state)
+    return pinned
+
+
+@pytest.mark.parametrize(
+    ("base", "into", "is_side", "digest"),
+    [
+        ("develop", "develop", False, hash_branch_name("develop")),
+        ("develop", "main", False, ""),
+        ("main", "main", False, ""),
+        ("develop", "side", True, hash_branch_name("side")),
+        (None, "develop", True, hash_branch_name("develop")),
+    ],
+)
+def test_only_the_base_and_the_default_branch_finish_work(base, into, is_side, digest):
+    pinned = list_library(make_desk(answers={"lib/pulls/9": show_pull(base=into)}, base=base))
+    assert (pinned.is_for_side_branch, pinned.base_digest) == (is_side, digest)
+
+
+@pytest.mark.parametrize(
+    ("head", "into", "may_update"), [("work", "main", True), ("develop", "main", False), ("main", "develop", False)]
+)
+def test_ecos_merges_nothing_into_the_base_or_the_default_branch_to_update_it(head, into, may_update):
+    pull = show_pull(base=into, mergeable_state="behind")
+    pull["head"]["ref"] = head
+    assert list_library(make_desk(answers={"lib/pulls/9": pull})).may_update is may_update
+
+
+@pytest.mark.parametrize(("into", "listed"), [("develop", "develop"), (None, "main"), ("side", None)])
+def test_large_list_recalls_the_base_of_each_pull_request(into, listed):
+    desk = make_desk()
+    desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)
+    desk.put(MANIFEST_SUMMARIES, LIB.repo, ManifestSummary(default_branch="main"))
+    desk.put(BRANCHES, LIB, Branches.from_names(into, "work", 0))
+
+    recalled = _recall_plain_pull(LIB, desk.state)
+    assert (recalled and recalled.base_name) == listed
+
+
+@pytest.mark.parametrize(
+    ("pinned", "base", "is_sibling", "tested_on"),
+    [
+        (pin(APP), "develop", False, NEW),
+        (pin(APP), None, False, TIP),
+        (pin(LIB), "develop", False, TIP),
+        (pin(LIB), "develop", True, NEW),
+        (pin(LIB, base="develop", is_for_other_base=True), "develop", True, NEW),
+        (pin(LIB, base="develop", is_for_other_base=True), None, True, TIP),
+    ],
+)
+def test_result_counts_only_on_the_commit_that_a_runner_takes_of_the_library(pinned, base, is_sibling, tested_on):
+    desk = make_desk(pinned, base=base)
+
+    def counts(commit):
+        files = FilesAfterMerges(desk.make_candidate(), [], desk.send, "", is_sibling=is_sibling)
+        return asyncio.run(files.matches(MergeTest(MergeTestOutcome.PASSED, (MergedFiles(LIB.repo, (commit,)),))))
+
+    assert [commit for commit in (TIP, NEW) if counts(commit)] == [tested_on]
+
+
+def start_with_library_for_develop():
+    desk = MergeHarness(policy=build_test_policy(merge=True, base_branches={str(LIBRARY): "develop"}))
+    desk.act(acts.OpenPull("anna", LIBRARY, "Begin", "", 899, {"next": "1"}, head="develop"))
+    desk.act(acts.CloseIssue("anna", LIBRARY, 899))
+    desk.do(acts.EditIssue, FIRST, base="develop")
+    desk.settle()
+    return desk
+
+
+@pytest.mark.slow
+def test_plan_merges_through_a_library_that_has_another_base():
+    desk = start_with_library_for_develop()
+    audience = Audience(desk.state, lambda _: None, "", None, desk.state.recorded_at)
+
+    assert len(predict_from_state(desk.get_item_id(desk.plan), audience).listed) == 3
+    assert [row.base for row in desk.ask(ListMerge(desk.plan)).pulls] == ["develop", "main", "main"]
+    desk.do(acts.Comment, desk.plan, "/ecos merge")
+    desk.settle()
+
+    assert desk.list_merged() == list(PULLS)
+    assert not desk.world.store.issues[desk.get_item_id(desk.issues[0])].open
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_dependents_stop_if_the_merge_turns_the_base_red():
+    desk = start_with_library_for_develop()
+    desk.act(acts.SetStatus("anna", LIBRARY, "ci", "success", ref="develop"))
+    desk.do(acts.Comment, desk.plan, "/ecos merge")
+    wait_for_merge_call(desk)
+    desk.wait(10_000)
+
+    desk.act(acts.SetStatus("anna", LIBRARY, "ci", "failure", ref="develop"))
+    desk.settle()
+
+    assert desk.list_merged() == [FIRST]
+    assert "Since then `develop` is red: `ci`" in list_notes(desk)[FIRST]
+    assert "turned the base branch red" in list_notes(desk)[SECOND]
