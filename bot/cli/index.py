@@ -108,6 +108,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             "plans",
             ("'api#12'", "'web#8' --yes", "'api#12' --cancel"),
         ),
+        Entry("revert", "Take back a merged pull request or plan", "plans", ("'api#12'", "'web#8' --yes")),
         Entry("why", "Explain where an item's links come from", "plans", ("'web#7'",)),
         Entry("doctor", "Check the set-up, and say what to fix", "doctor.command", ("", "--all")),
     ),

@@ -20,6 +20,7 @@ FRENCH_NAMES: Mapping[str, tuple[str, ...]] = {
     "close": ("fermer", "fermez"),  # "ferme #3" also reads as "this closes #3"
     "merge": ("fusionner", "fusionne", "fusionnez"),
     "drop": ("abandonner", "abandonne", "abandonnez"),
+    "revert": ("retirer", "retirez"),
     "split": ("découper", "découpe", "découpez"),
     "approve": ("approuver", "approuve", "approuvez", "valider", "valide", "validez"),
     "reject": ("rejeter", "rejette", "rejetez", "refuser", "refuse", "refusez"),

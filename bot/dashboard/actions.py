@@ -15,6 +15,7 @@ from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
+from bot.dashboard.review.reverting import handle_revert
 from bot.dashboard.review.workflows import handle_workflow_approval
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
 from bot.dashboard.starting.adoption import handle_adoption
@@ -259,6 +260,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     **REMARK_BUTTONS,
     "/actions/approve-workflows": handle_workflow_approval,
     "/actions/drop": handle_drop,
+    "/actions/revert": handle_revert,
     "/actions/stop": _handle_stop,
     "/actions/release": _handle_release,
     "/actions/answer": _handle_answer,

@@ -58,7 +58,7 @@ from bot.dashboard.render import (
     render_json_response,
     serve_static_file,
 )
-from bot.dashboard.review import diff_pages, dropping
+from bot.dashboard.review import diff_pages, dropping, reverting
 from bot.dashboard.review import page as review
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE
 from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
@@ -103,6 +103,7 @@ def list_all_pages() -> tuple[Page[Any], ...]:
         *diff_pages.PAGES,
         *drafts.PAGES,
         *dropping.PAGES,
+        *reverting.PAGES,
         *ecosystem.PAGES,
         *home.PAGES,
         *issues.PAGES,

@@ -8,6 +8,7 @@ from bot.features.agents.claims.feature import CLAIMING
 from bot.features.agents.orders.feature import ORDERING
 from bot.features.agents.plan_files.feature import PLAN_FILES
 from bot.features.agents.repairs.feature import REPAIRING
+from bot.features.agents.reverts.feature import REVERTING
 from bot.features.agents.runs.comment.feature import RUN_COMMENT_FEATURE
 from bot.features.agents.runs.drops.feature import DROPPING
 from bot.features.agents.runs.feature import AGENT_RUNS_FEATURE
@@ -89,6 +90,7 @@ FEATURES: tuple[Feature, ...] = (
     PLAN_COMMENT,
     HEAD_TESTS,
     ORDERING,
+    REVERTING,
 )
 
 

@@ -10,6 +10,7 @@ from bot.findings.judged_commit import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import CopyTask
 from bot.record.proof import CommitProof, UnpublishedChange
+from bot.record.reverts import RevertTask
 from bot.runner_api.activity import Activity
 from bot.runner_api.pins import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
@@ -219,7 +220,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     knows_bases: bool = False
     """Whether the runner asks for ``BaseBranches``. See ``NextResult.takes_bases``."""
     makes_copies: bool = False
-    """Whether the profile is ``COPY_PROFILE`` as ecos ships it, and the runner knows ``RunnerJob.copy``."""
+    """Whether the profile is a built-in script, and not a user's of that name on an older runner."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""
@@ -346,6 +347,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     tries_pins: bool = False
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
     copy: CopyJob | None = None
+    revert: RevertTask | None = None
     takes_script_causes: bool = False
     """Whether the bot accepts ``End.script_failure`` and ``End.foreign_head``."""
     takes_bug_endings: bool = False

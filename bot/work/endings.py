@@ -5,7 +5,7 @@ from bot.record.snapshots import RepositorySnapshot
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
-from bot.state.feature_tables.drops import DROPS
+from bot.state.feature_tables.drops import DROPS, is_reverted
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 
@@ -21,7 +21,9 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
         if is_on_side_branch(item, state):
             return None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
-    return ReasonKind.NOT_PLANNED if get_stored_marks(item, state).marks.not_planned else ReasonKind.COMPLETED
+    if get_stored_marks(item, state).marks.not_planned or is_reverted(item, state):
+        return ReasonKind.NOT_PLANNED
+    return ReasonKind.COMPLETED
 
 
 def is_open(item: IssueId, state: State) -> bool:
@@ -38,7 +40,7 @@ def is_left_out(item: IssueId, state: State) -> bool:
 def _find_early_end(item: IssueId, state: State) -> ReasonKind | None:
     """Return why ``item`` has ended although it is open on GitHub, or None."""
     # To close a large plan takes minutes, in which no agent may go on with it.
-    if (drop := DROPS.of(state).get(item)) and drop.plan:
+    if (drop := DROPS.of(state).get(item)) and (drop.plan or drop.is_reverted):
         return ReasonKind.NOT_PLANNED
     return _find_reason_left_out(item, state)
 

@@ -4,6 +4,7 @@ Only what lasts until a person acts is considered. The limits and faults of one 
 """
 
 from bot.basics.vocabulary import IssueId, ItemState
+from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
@@ -52,8 +53,8 @@ def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
         return False
     if issue != pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         return False
-    # A script does not read the request, so it would end with the same question.
-    if find_script(issue, state) and find_open_question(issue, state):
+    # A script does not read the request, so it would end with the same question. A revert goes to an agent.
+    if find_script(issue, state) not in ("", REVERT_PROFILE) and find_open_question(issue, state):
         return False
     reasons = work.explain_status(issue).reasons
     lasting = (reason for reason in reasons if issue.repo != pull.repo or not _is_lifted_by_request(reason))

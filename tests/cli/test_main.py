@@ -28,7 +28,7 @@ def test_help_describes_everyday_commands_and_names_all_others(ecos: Ecos) -> No
     everyday, _, others = told.out.partition("order of use:\n")[2].partition("\nOther commands:\n")
     names = [line.split()[0] for line in everyday.splitlines()]
     assert names[:6] == ["demo", "scan", "up", "status", "split", "approve"]
-    assert len(names) == 17
+    assert len(names) == 18
     assert all(f"  ecos {name}" in everyday for name in names)
     assert COMMANDS_BY_NAME.keys() - names <= set(re.findall(r"\w+", others))
     assert COMMANDS_BY_NAME["untrack"].summary not in told.out

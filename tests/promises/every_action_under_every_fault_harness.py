@@ -13,6 +13,7 @@ from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.agents.orders.opening import OpenRound
 from bot.features.agents.plan_files.rules import FilePlan
 from bot.features.agents.repairs.remark_comments import PostRemark
+from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.runs.drops.closing import CloseDropped
 from bot.features.agents.runs.removals.reopening import ReopenUnfinished
@@ -246,6 +247,10 @@ def a_master_issue_of_a_file(stage: ActionHarness) -> WriteTask:
 
 def a_master_issue_of_a_round(stage: ActionHarness) -> WriteTask:
     return stage.task(OpenRound(stage.item, DraftId("1f0c7a2e")), plan=NewIssue("New"), text=TEXT)
+
+
+def a_master_issue_of_a_revert(stage: ActionHarness) -> WriteTask:
+    return stage.task(OpenRevert(stage.item, DraftId("1f0c7a2e")), plan=NewIssue("New"), text=TEXT)
 
 
 def an_undone_part(stage: ActionHarness) -> WriteTask:
@@ -560,6 +565,9 @@ CASES = {
     "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
     "the master issue of a file": Case((FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True),
     "the master issue of a round": Case((OpenRound, None), "POST", a_master_issue_of_a_round, new_issues, 1, anew=True),
+    "the master issue of a revert": Case(
+        (OpenRevert, None), "POST", a_master_issue_of_a_revert, new_issues, 1, anew=True
+    ),
     "an undone issue of a split": Case((ClosePart, None), "PATCH", an_undone_part, new_issues, 0),
     "a section": Case(SECTION, "PATCH", section, body, sectioned(TEXT)),
     "another section": Case(SECTION, "PATCH", other_section, body, sectioned(TEXT)),

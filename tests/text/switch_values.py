@@ -21,6 +21,7 @@ from bot.features.agents.claims.barriers import AgentBarrier
 from bot.features.agents.claims.messages import WorkRefusalReason
 from bot.features.agents.proposals.flaws import ProposalFlaw
 from bot.features.agents.repairs.persons_pulls import PushObstacle
+from bot.features.agents.reverts.facts import RevertRefusal, StayReason
 from bot.features.agents.runs.drops.facts import DropRefusal
 from bot.features.agents.runs.head_tests.result import HeadOutcome
 from bot.features.agents.runs.steering import refusals
@@ -118,6 +119,8 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/runs:question:need": without(InterventionReason, InterventionReason.STOPPED),
     "features/agents/runs/comment:result:ending": ("", "overtaken", *AgentAttemptEnding),
     "features/agents/runs/comment:run:need": ("", *InterventionReason),
+    "features/agents/reverts:refused:why": RevertRefusal,
+    "features/agents/reverts:stays:why": StayReason,
     "features/agents/runs/drops:order_goes_on:period": RepeatPeriod,
     "features/agents/runs/drops:refused:why": DropRefusal,
     "features/agents/runs/head_tests:next_step:outcome": HeadOutcome,

@@ -190,7 +190,7 @@ def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str)
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
         "is_script": profile.script,
-        "makes_copies": profile.makes_copies,
+        "makes_copies": profile.is_built_in,
     }
 
 

@@ -12,6 +12,7 @@ from bot.config.variables import NO_AGENT
 from bot.features.agents.claims.barriers import list_agent_issues
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
@@ -56,6 +57,8 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
     name = answer.strip().casefold()
     if name != NO_AGENT:
         profile = load_profile(name, None, environment)
+        if name == REVERT_PROFILE:
+            raise Misconfigured(f"`ecos up` starts {name} by itself. As the agent, choose a coding agent, or none")
         if profile.script:
             option = "--copy" if profile.makes_copies else f"--script {name}"
             raise Misconfigured(

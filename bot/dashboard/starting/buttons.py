@@ -1,4 +1,4 @@
-"""Decides which of the buttons Track, Split and Run an issue offers, and records the choice of a joint run."""
+"""Decides which of the buttons Track, Split, Run and Revert an issue offers, and records the choice of a joint run."""
 
 from typing import TypedDict
 
@@ -9,6 +9,7 @@ from bot.dashboard.page import BotParts, Forbidden, Viewer
 from bot.dashboard.signals import build_draft_rows
 from bot.dashboard.submitting import DECISION_TIMEOUT_SECONDS
 from bot.dashboard.translation import message
+from bot.features.agents.reverts.reverted_work import has_work_to_revert
 from bot.features.agents.runs.service.requesting import (
     RunsWithOtherPlan,
     preselect_together,
@@ -31,6 +32,7 @@ class StartButtons(TypedDict):
     track: bool
     split: bool
     run: bool
+    revert: bool
     together: bool | None
     """See :func:`get_together_choice`."""
     splitting: bool
@@ -67,9 +69,10 @@ def _build_access(parts: BotParts) -> RepositoryAccess:
 
 
 async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool) -> StartButtons:
-    """Return which of the buttons Track, Split and Run the viewer gets for ``item``, and the state of its split."""
+    """Return which of the buttons the viewer gets for ``item``, and the state of its split."""
     state = viewer.audience.state
     may_act = is_open_issue_in_served_repo(item, state) and await viewer.has_permission(Permission.TRIAGE, item.repo)
+    may_write = await viewer.has_permission(Permission.WRITE, item.repo)
     splits = [*list_open_drafts(item, state, DraftPurpose.SPLIT)]
     proposed = [row.draft for row in build_draft_rows(item, viewer) if row.draft in splits]
     unwritten = [OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None]
@@ -80,6 +83,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "track": may_act and item not in viewer.audience.work.masters,
         "split": may_act and not (proposed or is_splitting or is_finished),
         "run": has_work_to_run and await may_start_agents(viewer, item.repo),
+        "revert": may_write and has_work_to_revert(item, viewer.audience.work),
         "together": await get_together_choice(viewer, item) if has_parts else None,
         "splitting": is_splitting,
         "progress": compute_draft_progress(unwritten[0]) if unwritten else None,

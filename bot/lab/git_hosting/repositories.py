@@ -147,6 +147,11 @@ class Repositories:
             if not name.endswith(".lock")
         }
 
+    def read_tags(self, repo: RepoId) -> dict[str, str]:
+        tags = self.read_refs(repo, TAGS)
+        peeled = self.run(repo, "rev-parse", *(f"{target}^{{}}" for target in tags.values())) if tags else b""
+        return dict(zip(tags, peeled.decode().split(), strict=True))
+
     def set_branches(self, repo: RepoId, tips: Mapping[str, str]) -> None:
         """Move these branches; ``NO_COMMIT`` deletes one. Git checks the name of each new branch."""
         existing = self.read_refs(repo, HEADS) if tips else {}

@@ -225,6 +225,7 @@ ROUTES = (
     Route("GET", _R + "/contents/{path}", files.show_contents, _FILES, takes="ref"),
     Route("GET", _R + "/commits", commits.list_commits, _FILES, takes="sha"),
     Route("GET", _R + "/activity", commits.list_activity, _FILES, takes="ref"),
+    Route("GET", _R + "/tags", commits.list_tags, _FILES),
     Route("GET", _R + "/compare/{basehead}", commits.compare, _FILES),
     Route("GET", _R + "/git/commits/{commit_sha}", commits.show_git_commit, _FILES),
     Route("GET", _R + "/git/trees/{ref}", files.show_tree, _FILES, takes="recursive"),

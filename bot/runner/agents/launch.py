@@ -200,7 +200,7 @@ class LaunchJob:
 
     def build_agent_command(self) -> Command:
         """Build the command that starts the agent inside its wrapper, if it has one. The program need not exist."""
-        if self.profile.makes_copies:
+        if self.profile.is_built_in:
             return ()
         return self.wrap_command((*self.profile.command, *self.profile.arguments), agent=True)
 

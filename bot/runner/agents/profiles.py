@@ -19,6 +19,7 @@ from bot.github.writes.marker import hash_text
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile_keys import (
     PARSERS_BY_KEY,
     RepositorySteps,
@@ -88,8 +89,12 @@ class AgentLaunchProfile:
         return self.file == _SHIPPED_PROFILES_FILE
 
     @property
+    def is_built_in(self) -> bool:
+        """Whether this is a script that comes with ecos. It has no command: the runner makes the change itself."""
+        return self.name in (COPY_PROFILE, REVERT_PROFILE)
+
+    @property
     def makes_copies(self) -> bool:
-        """Whether this is the script that comes with ecos. It has no command: the runner makes the copy itself."""
         return self.name == COPY_PROFILE
 
     @property
@@ -244,7 +249,7 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
-    if script.makes_copies:  # The user has not written this profile, and so has not chosen to do without a wrapper.
+    if script.is_built_in:  # The user has not written this profile, and so has not chosen to do without a wrapper.
         script = _keep_wrapped(script, agent)
     if agent.script or (agent.has_wrapper and not script.has_wrapper):
         return script
@@ -334,7 +339,7 @@ def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositoryS
 def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
     """List the names of the profiles in the user's file. Raises Misconfigured."""
     profiles = load_profiles(None, environment).values()
-    return [profile.name for profile in profiles if not (profile.is_shipped or profile.makes_copies)]
+    return [profile.name for profile in profiles if not (profile.is_shipped or profile.is_built_in)]
 
 
 def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> AgentLaunchProfile:
@@ -357,7 +362,7 @@ def load_script(name: str, environment: Mapping[str, str]) -> AgentLaunchProfile
     """Load the user's script ``name``. Raises UnknownScript, or Misconfigured if a file has a mistake."""
     scripts = {key: profile for key, profile in load_profiles(None, environment).items() if profile.script}
     if name not in scripts:
-        names = sorted(scripts.keys() - {COPY_PROFILE})
+        names = sorted(scripts.keys() - {COPY_PROFILE, REVERT_PROFILE})
         choice = f"take one of {', '.join(names)}, or " if names else ""
         location = locate_user_profiles(environment) or "profiles.yml"
         raise UnknownScript(
@@ -461,9 +466,9 @@ def _parse_profile(
             elif isinstance(parsed_value, dict):
                 parsed_value = {**getattr(profile, key), **parsed_value}
             profile = replace(profile, **{key: parsed_value})
-    if profile.makes_copies and (profile.command or not profile.script):
+    if profile.is_built_in and (profile.command or not profile.script):
         raise entry.build_key_mistake(f"{name} comes with ecos, and starts no command: choose another name")
-    if not (profile.command or profile.makes_copies) and len(mistakes) == earlier_mistake_count:
+    if not (profile.command or profile.is_built_in) and len(mistakes) == earlier_mistake_count:
         raise entry.build_key_mistake("say what to start, such as command: [my-agent, --yes], or extends: claude")
     if profile.script and (profile.reviewer or profile.fallback or profile.acp):
         raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")

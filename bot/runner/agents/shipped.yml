@@ -81,3 +81,8 @@ mini:
 ecos-copy:
   script: true
   limits: {slots: 4}
+
+# It makes the pull requests of `ecos revert`, inside the runner.
+ecos-revert:
+  script: true
+  limits: {slots: 4}

@@ -227,6 +227,7 @@ class AttemptExecutor:
                 if result.ending not in (AgentAttemptEnding.TESTS_FAILED, AgentAttemptEnding.REFUSED):
                     return result
                 self._save_result(result)
+            conflicts = conflicts or await self._begin_with_revert(workspace)
             return await self._set_up_and_work(workspace, context_task, conflicts)
         except PlanBranchConflict:
             if not job.turn:
@@ -236,6 +237,13 @@ class AttemptExecutor:
         finally:
             await self._branch_lock.release()
             await cancel_and_wait(context_task)
+
+    async def _begin_with_revert(self, workspace: Workspace) -> tuple[str, ...]:
+        """Give an agent that takes over a revert what git can do of it, and return the files with conflicts."""
+        task = self.job.revert
+        if task is None or workspace.has_published_work or workspace.has_unpublished_commit:
+            return ()
+        return () if await workspace.find_missing_merge(task) else await workspace.revert_merges(task)
 
     async def _run_script_stages(
         self, script: ScriptStage, workspace: Workspace, saved: SavedAttempt, context: asyncio.Task[ContextReport]
@@ -261,7 +269,7 @@ class AttemptExecutor:
         if not conflicts:
             await self._branch_lock.release()
         surroundings = await self._tester.place_surroundings(workspace)
-        starts_program = not self._parts.profile.makes_copies  # The tests have a set-up of their own.
+        starts_program = not self._parts.profile.is_built_in  # The tests have a set-up of their own.
         if starts_program and (failure := await self._tester.set_up_workspace(workspace, surroundings)):
             if failure.ending in NOT_STARTED_ENDINGS:
                 return failure
@@ -321,6 +329,8 @@ class AttemptExecutor:
         """
         branch = workspace.branch
         workspace.issue_to_revert = self.job.issue_to_revert
+        if self.job.revert:
+            workspace.wanted_base = self.job.revert.base
         workspace.repairs_whole_pull = self.job.repairs_whole_pull
         workspace.removed_commits = self.job.joint.removed_commits if self.job.joint else ()
         if workspace.has_unpublished_commit:

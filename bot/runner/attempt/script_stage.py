@@ -10,12 +10,14 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, Language
 from bot.github.own.agent_mark import render_agent_mark
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents import supervise
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.copying import make_copy
 from bot.runner.attempt.intent import record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import post_question
+from bot.runner.attempt.reverting import make_revert
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.git.foreign_commits import has_foreign_commit
 from bot.runner.git.fresh_checkout import BaseCommit
@@ -108,9 +110,11 @@ class ScriptStage:
     async def _make_change(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport
     ) -> supervise.ProgramEnding | AttemptResult:
-        """Run the profile's command in the workspace, and return how it ended. A copy may end the attempt."""
+        """Run the profile's command in the workspace, and return how it ended. A built-in one may end the attempt."""
         if self._parts.profile.makes_copies:
             return await make_copy(self._parts, self._claim, workspace, context) or supervise.ProgramEnding("exited")
+        if self._parts.profile.name == REVERT_PROFILE:
+            return await make_revert(self._claim, workspace) or supervise.ProgramEnding("exited")
         launch_job = self._tester.build_launch_job(workspace, surroundings)
         return await supervise.run_agent(launch_job, "", self._claim.progress)
 

@@ -1,8 +1,9 @@
-"""Takes all commits of one issue out of a plan's branch, and keeps the base that they merged in."""
+"""Takes work out of a branch: the commits of one issue on a plan's branch, or merged pull requests."""
 
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.record.reverts import MergedChange
 from bot.runner.git.issue_trailers import read_branch_commits
 from bot.runner.git.program import Git
 from bot.runner.git.rebasing import apply_and_commit, read_object_ids
@@ -49,10 +50,33 @@ async def revert_commits(
             without_issue = await apply(without_issue, "cherry-pick", "--no-commit", undo)
         for base in merged:
             without_issue = await apply(without_issue, "merge", "--no-ff", "--no-commit", base)
-        options = ("-p", commit.sha, "-m", "Without the dropped work")
-        undo = (await tree.git("commit-tree", *options, f"{without_issue}^{{tree}}")).strip()
+        undo = await _build_undo_commit(tree, commit.sha, without_issue)
     reverted = await apply(head, "cherry-pick", "--no-commit", undo)
-    return reverted, {
+    return reverted, await _read_remaining_conflicts(tree, conflicts)
+
+
+async def revert_merges(
+    tree: WorkingTree, head: str, changes: Sequence[MergedChange]
+) -> tuple[str, dict[str, FileConflict]]:
+    """Check out ``head`` without ``changes``, which are the newest first. Return that commit, and its conflicts."""
+    conflicts: dict[str, FileConflict] = {}
+    await tree.check_out(head, clean=False)
+    for change in changes:
+        undo = await _build_undo_commit(tree, change.after, change.before)
+        head, new_conflicts = await apply_and_commit(tree, head, "cherry-pick", "--no-commit", undo)
+        conflicts.update(new_conflicts)
+    return head, await _read_remaining_conflicts(tree, conflicts)
+
+
+async def _build_undo_commit(tree: WorkingTree, with_work: str, without_work: str) -> str:
+    """Return a commit on top of ``with_work`` that has the files of ``without_work``."""
+    options = ("-p", with_work, "-m", "Without the dropped work")
+    return (await tree.git("commit-tree", *options, f"{without_work}^{{tree}}")).strip()
+
+
+async def _read_remaining_conflicts(tree: WorkingTree, conflicts: dict[str, FileConflict]) -> dict[str, FileConflict]:
+    """Return those of several steps' ``conflicts`` whose files still exist, each with its present content."""
+    return {
         path: replace(conflicts[path], content=object_id, is_with_base=False)
         for path, object_id in (await read_object_ids(tree, conflicts)).items()
     }

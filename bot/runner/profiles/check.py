@@ -50,7 +50,7 @@ async def check_agent(
 
     Aspects that cannot be checked because of an earlier failure are left out.
     """
-    if profile.makes_copies:
+    if profile.is_built_in:
         return [ProfileDiagnosis("program", "ok", "it needs none")]
     job = launch.LaunchJob(
         replace(profile, silence=min(profile.silence, MAX_SILENCE_SECONDS)),

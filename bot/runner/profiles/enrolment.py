@@ -47,11 +47,11 @@ async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: 
 def warn_of_missing_wrapper(profile: AgentLaunchProfile, folder: Folder, tell: Callable[[str], None]) -> None:
     """Tell the user once what an agent without a wrapper can read. Raises OSError.
 
-    A copy starts no program but the tests, which every other warning covers too.
+    A built-in script starts no program but the tests, which every other warning covers too.
     """
     if profile.has_wrapper or not folder.record_wrapper_warning(profile.name):
         return
-    if not profile.makes_copies:
+    if not profile.is_built_in:
         tell(NO_SANDBOX_WARNING.format(kind="script" if profile.script else "agent", name=profile.name))
     elif folder.root not in _warned_folders:
         tell(UNWRAPPED_TESTS_WARNING.format(name=profile.name))

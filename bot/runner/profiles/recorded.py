@@ -6,6 +6,7 @@ from contextlib import suppress
 from bot.basics.errors import Misconfigured
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.record.looks import COPY_PROFILE
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_script
 from bot.runner.folder import Folder
 
@@ -42,7 +43,7 @@ def list_likely_profile_names(folder: Folder, environment: Mapping[str, str]) ->
     chosen = environment.get(AGENT_VARIABLE, "").strip()
     if chosen not in ("", NO_AGENT):
         return [chosen]
-    recorded = [name for name in folder.list_recorded_profiles() if name != COPY_PROFILE]
+    recorded = [name for name in folder.list_recorded_profiles() if name not in (COPY_PROFILE, REVERT_PROFILE)]
     return recorded or list_user_profile_names(environment)
 
 

@@ -354,6 +354,8 @@ def _render_evidence(job: RunnerJob, report: Report, length: int) -> str:
 
 
 def _render_script_summary(job: RunnerJob) -> str:
+    if job.revert:
+        return _get_texts(job).revert_summary(changes=job.revert.changes)
     if job.copy is None:
         return _get_texts(job).script_summary()
     source = job.copy.task.source

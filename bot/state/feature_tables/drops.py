@@ -38,12 +38,20 @@ class IssueDrop:
     """The pull requests that have no other work."""
     plan: IssueId | None = None
     """The plan that was dropped as a whole, if so. The issue has then ended even before GitHub has closed it."""
+    is_reverted: bool = False
+    """Whether its merged work was taken back. The issue then counts as dropped, whatever GitHub shows."""
 
 
 DROPS = FeatureTable("drops", IssueId, IssueDrop)
 """The drop of each issue, until that issue is reopened."""
 DROPPED_BASES = FeatureTable("dropped-bases", IssueId, tuple[IssueId, ...])
 """For an issue or a pull request, the dropped items that it was built on, and now goes on without."""
+
+
+def is_reverted(issue: IssueId, state: State) -> bool:
+    """Return whether all merged work of ``issue`` was taken back, and nobody has reopened it since."""
+    drop = DROPS.of(state).get(issue)
+    return drop is not None and drop.is_reverted
 
 
 def is_drop_pending(drop: IssueDrop, state: State) -> bool:

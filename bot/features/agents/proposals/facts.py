@@ -12,10 +12,12 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_p
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.looks import CopyTask
+from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED, Batch
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
+from bot.state.feature_tables.reverts import REVERT_ISSUES, RevertIssue
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -51,6 +53,8 @@ class SplitPart:
     """Whether it is not filed, since its repository can get no pull request, or GitHub kept failing there."""
     copy: CopyTask | None = None
     """What it copies. Its ``script`` is then ``COPY_PROFILE``."""
+    revert: RevertTask | None = None
+    """What it takes back. Its ``script`` is then ``REVERT_PROFILE``, and its words follow from this."""
 
     @property
     def entry(self) -> str:
@@ -243,6 +247,8 @@ def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instan
             approver = Actor(split.by.by, split.by.login)
             request = RunRequest(approver, linked.script, at=now, is_script=True, copy=linked.copy)
             RUN_REQUESTS.put(branch, fact.new, request, index)
+            if linked.revert:
+                REVERT_ISSUES.put(branch, fact.new, RevertIssue(linked.revert, approver), index)
         if split.plan_version and linked.passages:
             filed = FiledPassages(fact.item, split.plan_version, linked.passages)
             FILED_PASSAGES.put(branch, fact.new, filed, index)

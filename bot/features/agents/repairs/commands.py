@@ -27,7 +27,12 @@ from bot.features.agents.repairs.persons_pulls import (
     find_request_obstacle,
     gather_sighting,
 )
-from bot.features.agents.repairs.script_reruns import can_rerun_script, rerun_script
+from bot.features.agents.repairs.script_reruns import (
+    RevertGivenToAgents,
+    can_give_revert_to_agents,
+    can_rerun_script,
+    rerun_script,
+)
 from bot.features.agents.repairs.tracking import list_repair_read_keys
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.orchestrator.inputs import name_lookup
@@ -208,7 +213,11 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     if PlanTakesWishes(item) in situation.observed.details and not by_agent:
         return _handle_wish_for_plan(command, item, speaker, situation)
-    if (pull := _choose_pull(item, state)) is None:
+    pull = _choose_pull(item, state)
+    revert = find_issue_for_repair(pull, state) if pull else item
+    if revert and can_give_revert_to_agents(revert, state) and not by_agent:
+        return _give_revert_to_agents(command, revert, speaker, situation)
+    if pull is None:
         if can_rerun_script(item, state) and not by_agent:
             rerun = rerun_script(item, speaker.provenance.login, state, situation.now)
             return CommandAnswer(_announce_script(item, speaker, state), (rerun,))
@@ -260,6 +269,19 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     answer = admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
     issue = named_issue or find_issue_for_repair(pull, state)
     return replace(answer, message=answer.message or _announce_script(issue, speaker, state))
+
+
+def _give_revert_to_agents(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Take the revert ``issue`` from its script, and then handle the request as one for an agent's issue."""
+    login = speaker.provenance.login
+    given = RevertGivenToAgents(issue, Actor(speaker.provenance.by, login))
+    later = situation.with_facts_applied((given,))
+    if _choose_pull(issue, later.known) or _find_wish(command, speaker, later, is_read_in_thread=False):
+        answer = _handle_repair(command, speaker, later)
+    else:
+        readers = speaker.repository.id if speaker.repository else None
+        answer = _end_waits(issue, None, later, login=login, readers=readers)
+    return replace(answer, facts=(given, *answer.facts)) if answer.facts else answer
 
 
 def _refuse_push(pull: IssueId, obstacle: PushObstacle, state: State) -> CommandAnswer:

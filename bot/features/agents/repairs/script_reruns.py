@@ -1,16 +1,19 @@
 """Lets a request for a repair run a script again whose issue has no pull request yet. Pure.
 
-Such a script has failed, or its result waits for the approval of a workflow.
+Such a script has failed, or its result waits for the approval of a workflow. A revert would only fail again, so the
+request gives it to agents.
 """
 
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.hold_facts import QuestionAnswered
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
+from bot.record.reverts import REVERT_PROFILE
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_kept_workflows
-from bot.state.feature_tables.run_requests import find_script
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest, find_script
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -20,6 +23,20 @@ class KeptResultDiscarded(Fact):
     """The script's result that a runner keeps for ``item`` is no longer wanted, so the script runs again."""
 
     item: IssueId
+
+
+@kind("revert-given-to-agents")
+class RevertGivenToAgents(Fact):
+    """A person has asked for a repair of the revert ``item``, which agents do from now on."""
+
+    item: IssueId
+    by: Actor
+
+
+def can_give_revert_to_agents(issue: IssueId, state: State) -> bool:
+    """Return whether ``issue`` is a revert that ecos has tried without a model, and is not trying now."""
+    run = AGENT_RUNS.of(state).get(issue)
+    return find_script(issue, state) == REVERT_PROFILE and run is not None and not run.is_running
 
 
 def can_rerun_script(issue: IssueId, state: State) -> bool:
@@ -41,7 +58,16 @@ def _fold_discarded(branch: State, fact: KeptResultDiscarded, index: Index, now:
     KEPT_WORKFLOWS.drop(branch, fact.item, index)
 
 
-FOLD = FactFold(KeptResultDiscarded, _fold_discarded)
-LOG_DESCRIPTION = LogDescription(
-    KeptResultDiscarded, lambda fact, log: f"the script of {log.format_item(fact.item)} is to run again"
+def _fold_given(branch: State, fact: RevertGivenToAgents, index: Index, now: Instant) -> None:
+    RUN_REQUESTS.put(branch, fact.item, RunRequest(fact.by, at=now), index)
+
+
+FOLDS = (FactFold(KeptResultDiscarded, _fold_discarded), FactFold(RevertGivenToAgents, _fold_given))
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        KeptResultDiscarded, lambda fact, log: f"the script of {log.format_item(fact.item)} is to run again"
+    ),
+    LogDescription(
+        RevertGivenToAgents, lambda fact, log: f"{fact.by.login} gave the revert {log.format_item(fact.item)} to agents"
+    ),
 )

@@ -29,6 +29,7 @@ def render_script_question(
     *,
     ending: AgentAttemptEnding | None,
     failure: ScriptFailure,
+    is_revert: bool = False,
 ) -> str:
     """Render the same question for a script, which reads no answer. ``label`` would give the issue to agents.
 
@@ -46,7 +47,10 @@ def render_script_question(
         paragraphs.append(f"{say.script_cause()} {failure.detail}")
     if failure.output:
         paragraphs.append(f"{say.script_output()}\n{failure.output}")
-    paragraphs.append(str(say.script_question(is_repair=is_repair, name=name, label=label or "")))
+    if is_revert:
+        paragraphs.append(str(say.revert_question(name=name)))
+    else:
+        paragraphs.append(str(say.script_question(is_repair=is_repair, name=name, label=label or "")))
     return "\n\n".join(paragraph.strip() for paragraph in paragraphs)
 
 

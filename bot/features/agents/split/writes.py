@@ -12,7 +12,14 @@ from typing import Any
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Language, RepoId
 from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, Split, list_awaited_parts, update_split_part
+from bot.features.agents.proposals.facts import (
+    SPLIT_ISSUES,
+    SPLITS,
+    Split,
+    SplitPart,
+    list_awaited_parts,
+    update_split_part,
+)
 from bot.features.agents.proposals.names import may_file_for_plan
 from bot.features.agents.proposals.passages.whole_plan import read_plan_version
 from bot.features.agents.proposals.texts import TEXTS
@@ -134,6 +141,22 @@ def _find_split(action: FilePart | ClosePart, state: State) -> Split | None:
     return split if split is not None and split.draft == action.draft else None
 
 
+def _find_written_issue(
+    split: Split, part: SplitPart, audience: Audience, language: Language
+) -> comment.WrittenIssue | None:
+    """Return the entry of ``part`` in the approved proposal. A revert has none, so ecos words its issues."""
+    if part.revert:
+        say = TEXTS[language]
+        changes = part.revert.changes
+        title = str(say.revert_issue_title(changes=changes))
+        body = str(say.revert_issue_body(changes=changes, base=part.revert.base)).strip()
+        return comment.WrittenIssue(
+            key=part.entry, title=title, repository="", skills=(), needs=(), lines=(), body=body
+        )
+    issues = comment.parse_proposal(audience.words(split.body) or "").issues
+    return next((proposed for proposed in issues if proposed.key == part.entry), None)
+
+
 def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audience: Audience) -> WriteTask:
     """Return ``task`` aimed at the issue's repository, with the issue's title, labels and body.
 
@@ -150,12 +173,11 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
         repo, action.item.repo, state, is_chosen=part.hides_plan
     ):
         return task
-    issues = comment.parse_proposal(audience.words(split.body) or "").issues
-    issue = next((proposed for proposed in issues if proposed.key == part.entry), None)
     repository = state.repositories[repo]
+    language = replace(audience, where=repository.snapshot).language
+    issue = _find_written_issue(split, part, audience, language)
     if issue is None or repository.installation is None:
         return task
-    language = replace(audience, where=repository.snapshot).language
     texts = TEXTS[language]
     body = issue.body
     passages = part.passages

@@ -56,6 +56,23 @@ def _describe_move(call: Call, number: int, move: BranchMove) -> Json:
     }
 
 
+def list_tags(call: Call) -> Outcome:
+    """List the tags, each with its commit. Only real git has any."""
+    api, page = api_url(call.store, call.repo), web_url(call.store, call.repo)
+    tags = call.store.git.read_tags(call.repo.id) if call.store.git else {}
+
+    def describe_tag(name: str) -> Json:
+        return {
+            "name": name,
+            "commit": {"sha": tags[name], "url": f"{api}/commits/{tags[name]}"},
+            "zipball_url": f"{page}/zipball/refs/tags/{name}",
+            "tarball_url": f"{page}/tarball/refs/tags/{name}",
+            "node_id": f"REF_{name}",
+        }
+
+    return paged(call, sorted(tags, reverse=True), describe_tag)
+
+
 def show_git_commit(call: Call) -> Outcome:
     """Show a commit as git stores it, with the real id of its tree."""
     commit = found(call.store, call.repo, call.args["commit_sha"])

@@ -26,6 +26,9 @@ class Git(Protocol):
 
     def conflicts(self, repo: RepoId, base: str, head: str) -> bool: ...
 
+    def read_tags(self, repo: RepoId) -> Mapping[str, str]:
+        """Return the commit that each tag names, by the tag's name."""
+
     def read_tree(self, repo: RepoId, sha: str) -> Tree: ...
 
     def read_blob(self, repo: RepoId, blob: str) -> bytes | None:

@@ -37,7 +37,7 @@ async def run_job(session: JobSession) -> None:
     question = job_input.question
     source = None
     if question.script:
-        if not parts.profile.script or parts.profile.makes_copies:
+        if not parts.profile.script or parts.profile.is_built_in:
             detail = f"{question.script} is no script of yours: name a profile with `script: true`"
             await session.report(LookReport(failure=LookFailure.UNKNOWN_SCRIPT, detail=detail))
             return

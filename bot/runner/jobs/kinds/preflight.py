@@ -209,7 +209,7 @@ async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | 
 
 def _check_programs(parts: RunnerParts) -> list[PreflightObstacle]:
     try:
-        if parts.profile.command or parts.profile.makes_copies:
+        if parts.profile.command or parts.profile.is_built_in:
             parts.check_programs()
     except Misconfigured as error:
         return [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]

@@ -3,10 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot.record.reverts import MergedChange
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, check_out_fresh
 from bot.runner.git.rebasing import apply_and_commit
-from bot.runner.git.reverting import list_commits_to_revert, revert_commits
+from bot.runner.git.reverting import list_commits_to_revert, revert_commits, revert_merges
 from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.testing.earlier_tests.tree import replace_entries
@@ -57,6 +58,16 @@ class StartFinder:
         base_entries = await read_entries(git, base)
         entries = {path: base_entries.get(path) for path in conflicts}
         return await replace_entries(git, reverted, entries)
+
+    async def remove_merges(self, start: str, changes: Sequence[MergedChange]) -> str:
+        """Return ``start`` without the merged ``changes``. A file with a conflict stays, since it has later work."""
+        async with check_out_fresh(self.workspaces, self.target, ()) as checkout:
+            reverted, conflicts = await revert_merges(checkout.tree, start, changes)
+            await self._clone.import_commit(checkout.git, checkout.folder.tree, self.target.branch)
+        if not conflicts:
+            return reverted
+        entries = await read_entries(self._clone.git, start)
+        return await replace_entries(self._clone.git, reverted, {path: entries.get(path) for path in conflicts})
 
     async def _merge(self, ours: str, theirs: str, side: str) -> str:
         """Merge two commits, and resolve each conflict for ``side``. A file that either has deleted is gone."""

@@ -75,6 +75,8 @@ class WorkChecker:
         starts = await self._starts.find_starts(self._commit)
         if self._job and (dropped_issue := self._job.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
+        if self._job and self._job.revert and not self._job.turn:
+            starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
         checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]

@@ -54,14 +54,18 @@ class Drop(Command):
 
 
 def _parse_drop_arguments(filling: ArgumentParser) -> Drop:
-    """Parse the item and ``--yes``. Any other word is a mistake, since "drop the index" must drop nothing."""
     filling.parse_optional_target()
+    return Drop(filling.filled.target, is_confirmed=parse_confirmation(filling))
+
+
+def parse_confirmation(filling: ArgumentParser) -> bool:
+    """Parse ``--yes``. Any other word is a mistake, since "drop the index" must drop nothing."""
     words = filling.words[filling.at :]
     for word in words:
         if word.text.lower() != YES_OPTION:
             raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     filling.at = len(filling.words)
-    return Drop(filling.filled.target, is_confirmed=bool(words))
+    return bool(words)
 
 
 def _format_arguments(command: Drop) -> tuple[str, ...]:

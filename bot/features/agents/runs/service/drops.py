@@ -31,7 +31,7 @@ _MESSAGES_BY_STAGE = {
     ),
     "fault": "The revert of {issue} could not be pushed to {pull}. `ecos run logs '{pull}'` says why.",
     "out": "Dropped {issue}.",
-    "merged": "{pull} was merged before the work of {issue} was out. Revert it in a new pull request.",
+    "merged": "{pull} was merged before the work of {issue} was out. `ecos revert '{pull}'` takes all of it back.",
     "reopened": "{issue} was reopened, which has ended its drop.",
 }
 

@@ -14,6 +14,7 @@ from bot.features.agents.runs.service.units import compute_remaining
 from bot.findings.foreign_commits import list_runner_commits
 from bot.findings.of_commits import list_commits_to_restore
 from bot.findings.stored import read_proof
+from bot.record.reverts import RevertTask
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -30,6 +31,7 @@ from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
@@ -130,7 +132,14 @@ def add_attempt_to_job(
         taken_over=_describe_hand_over(run),
         is_last_today=not budget.has_attempts_left_today,
         copy=_describe_copy(caller, state, booking.item),
+        revert=_describe_revert(state, booking.item),
     )
+
+
+def _describe_revert(state: State, issue: IssueId) -> RevertTask | None:
+    """Describe what ``issue`` takes back. The work's issues may be in repositories that the runner does not see."""
+    task = find_revert_task(issue, state)
+    return replace(task, issues=()) if task else None
 
 
 def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopyJob | None:

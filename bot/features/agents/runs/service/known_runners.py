@@ -9,6 +9,7 @@ from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.record.looks import COPY_PROFILE
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api import runs as types
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
@@ -26,10 +27,11 @@ MAX_TIME_PASSED_OVER = Duration(5 * 60_000)
 
 def describe_runner(caller: Caller, request: types.Next) -> Runner:
     """Describe the runner that sends ``request``. Raises UserMistake if it, its plan or its issue is unknown."""
-    if request.is_script and caller.holder.agent == COPY_PROFILE and not request.makes_copies:
-        raise UserMistake(f"{COPY_PROFILE} is the script that comes with ecos: upgrade this runner, or rename yours")
+    name = caller.holder.agent
+    if request.is_script and name in (COPY_PROFILE, REVERT_PROFILE) and not request.makes_copies:
+        raise UserMistake(f"{name} is the script that comes with ecos: upgrade this runner, or rename yours")
     return Runner(
-        profile=caller.holder.agent,
+        profile=name,
         name=request.runner,
         plan=caller.resolve_item(request.plan) if request.plan else None,
         issue=caller.resolve_item(request.issue) if request.issue else None,

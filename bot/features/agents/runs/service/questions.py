@@ -6,6 +6,7 @@ from bot.basics.vocabulary import IssueId, Language, RepoId, Visibility
 from bot.features.agents.runs.texts import render_question, render_script_question
 from bot.features.agents.tools.disclosure import find_hidden_repository_name
 from bot.record.clients import AgentAttemptEnding
+from bot.record.reverts import REVERT_PROFILE
 from bot.record.text import Text
 from bot.runner_api.runs import ScriptFailure
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason
@@ -37,13 +38,15 @@ def build_question_texts(
         return ()
     language = get_item_language(caller, item)
     name = str(get_issue_ref(caller.state, item))
-    if find_script(item, caller.state):
+    if script := find_script(item, caller.state):
         run = AGENT_RUNS.of(caller.state).get(item)
         if ending is None and run and run.attempts:
             ending = run.attempts[-1].ending
         shown = _select_what_readers_may_see(caller, item, failure or ScriptFailure())
         label = caller.state.policy.agent_rules.runner_label
-        question = render_script_question(need, name, label, language, ending=ending, failure=shown)
+        question = render_script_question(
+            need, name, label, language, ending=ending, failure=shown, is_revert=script == REVERT_PROFILE
+        )
     else:
         question = render_question(need, name, language)
     return (calls.build_text(question, item),)

@@ -10,6 +10,7 @@ from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, 
 from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import COPY_PROFILE
+from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
@@ -50,7 +51,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         pull=audience.render_item_link(turn.pull) if turn.pull else "",
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
-        is_copy=turn.profile == COPY_PROFILE,
+        is_built_in=turn.profile in (COPY_PROFILE, REVERT_PROFILE),
         has_token=is_run_with_token(turn.profile, audience.state),
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),

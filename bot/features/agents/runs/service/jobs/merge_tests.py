@@ -23,6 +23,7 @@ from bot.record.codec import encode_document
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import find_pattern
 from bot.record.proof import CommitProof, clean_proof
+from bot.record.reverts import REVERT_PROFILE
 from bot.record.text import Text
 from bot.runner_api import merge_tests as types
 from bot.state.feature_tables.batches import find_pull_of_script
@@ -102,7 +103,8 @@ def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
     if issue is None or find_pull_of_script(issue, state) != pull:
         return None
     has_moved_pins = any(result.moved_from for result in get_pull_tests(pull, state).results)
-    is_tested_by_script = find_script(issue, state) == pinned.test_plan.job_owner != COPY_PROFILE
+    script = find_script(issue, state)
+    is_tested_by_script = script == pinned.test_plan.job_owner and script not in (COPY_PROFILE, REVERT_PROFILE)
     if not is_tested_by_script or has_moved_pins or has_foreign_commits(pull, pinned.head, state):
         return None
     snapshot = state.items[issue]

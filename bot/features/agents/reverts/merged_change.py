@@ -1,0 +1,115 @@
+"""Reads from GitHub what a merged pull request has brought to its base. Its coroutines raise Outage.
+
+The branch of the pull request may be deleted, so only the ids of commits are used.
+"""
+
+from collections.abc import Sequence
+
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
+from bot.github import reader
+from bot.github.files import comparison
+from bot.github.files.comparison import CommitComparison, CommitId, ComparedCommit
+from bot.github.objects import GitHubShape
+from bot.github.port import Call
+from bot.record.reverts import MergedChange
+
+_PAGE_SIZE = 100
+"""GitHub rebases no pull request with more commits."""
+
+
+class _Tag(GitHubShape):
+    name: str
+    commit: CommitId
+
+
+async def fetch_merged_change(remote: RemoteRepository, pull: MergeablePull) -> MergedChange | None:
+    """Fetch the commits of the base before and after the merge of ``pull``. Return None if that cannot be told."""
+    after = pull.merge_commit_sha or ""
+    history = await _fetch_first_parent_history(remote, after) if after else []
+    if not history:
+        return None
+    parents = [parent.sha for parent in history[0].parents]
+    if after == pull.head_commit:
+        count = await _count_pushed_commits(remote, pull, history)
+    elif len(parents) > 1:
+        # Otherwise the commits have arrived with another branch, whose work would go too.
+        count = int(parents[1:] == [pull.head_commit])
+    else:
+        count = await _count_rewritten_commits(remote, pull, history)
+    if not count or not history[count - 1].parents:
+        return None
+    return MergedChange(pull.number, before=history[count - 1].parents[0].sha, after=after)
+
+
+async def _count_pushed_commits(remote: RemoteRepository, pull: MergeablePull, history: list[ComparedCommit]) -> int:
+    """Count the commits by which a person has fast-forwarded the base, or return 0 if they cannot be told apart."""
+    for count, commit in enumerate(history):
+        if all(other.number != pull.number for other in await _fetch_pulls_of_commit(remote, commit.sha)):
+            return count
+        if len(commit.parents) > 1:  # It may be a merge of the base, whose first parent is not the base.
+            return 0
+    return 0
+
+
+async def _count_rewritten_commits(remote: RemoteRepository, pull: MergeablePull, history: list[ComparedCommit]) -> int:
+    """Count the commits that a squash or a rebase has made. A rebase keeps messages, and may leave commits out."""
+    own = await _fetch_comparison(remote, history[0].sha, pull.head_commit)
+    if own is None:
+        return 0
+    messages = [commit.commit.message for commit in own.commits if len(commit.parents) == 1]
+    count = count_replayed_commits(messages, [commit.commit.message for commit in history])
+    for position in range(1, count):
+        # A pull request that was stacked on another has that one's commits too, which the base got before.
+        sha = history[position].sha
+        if any(
+            other.merged_at and other.merge_commit_sha == sha for other in await _fetch_pulls_of_commit(remote, sha)
+        ):
+            return position
+    return max(count, 1)
+
+
+def count_replayed_commits(own_messages: Sequence[str], base_messages: Sequence[str]) -> int:
+    """Count the base's newest commits that repeat those of a pull request, whose messages are the oldest first."""
+    remaining = (message.strip() for message in reversed(own_messages))
+    for count, message in enumerate(base_messages):
+        if message.strip() not in remaining:  # That consumes the messages up to the match.
+            return count
+    return len(base_messages)
+
+
+async def fetch_tags_with_work(remote: RemoteRepository, change: MergedChange, base: str) -> tuple[str, ...]:
+    """Fetch the names of the tags that ``base`` has got at the merge of ``change`` or since."""
+    call = _build_list_call(remote, "tags")
+    tags = reader.parse_if_present(await remote.send(call), list[_Tag], "tags")
+    if not tags:
+        return ()
+    since = await _fetch_comparison(remote, change.after, base)
+    commits = {change.after, *(commit.sha for commit in (since.commits if since else ()))}
+    return tuple(sorted(tag.name for tag in tags if tag.commit.sha in commits))
+
+
+async def _fetch_first_parent_history(remote: RemoteRepository, newest: str) -> list[ComparedCommit]:
+    call = _build_list_call(remote, "commits", ("sha", newest))
+    listed = reader.parse_if_present(await remote.send(call), list[ComparedCommit], "commits")
+    commits_by_id = {commit.sha: commit for commit in listed or ()}
+    history = []
+    commit = commits_by_id.get(newest)
+    while commit:
+        history.append(commit)
+        commit = commits_by_id.get(commit.parents[0].sha) if commit.parents else None
+    return history
+
+
+async def _fetch_pulls_of_commit(remote: RemoteRepository, commit: str) -> list[MergeablePull]:
+    call = _build_list_call(remote, f"commits/{reader.quote_path_segment(commit)}/pulls")
+    return reader.parse_if_present(await remote.send(call), list[MergeablePull], "pull requests") or []
+
+
+async def _fetch_comparison(remote: RemoteRepository, base: str, head: str) -> CommitComparison | None:
+    call = comparison.build_comparison_call(remote.installation, remote.name, base, head)
+    return reader.parse_if_present(await remote.send(call), CommitComparison, "a diff")
+
+
+def _build_list_call(remote: RemoteRepository, path: str, *query: tuple[str, str]) -> Call:
+    full_path = f"{reader.build_repository_path(remote.name)}/{path}"
+    return Call(remote.installation, "GET", full_path, (*query, ("per_page", str(_PAGE_SIZE))))

@@ -1,0 +1,79 @@
+"""Opens the master issue of a revert on GitHub, exactly once."""
+
+from dataclasses import replace
+
+from bot.basics import frozen
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId
+from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
+from bot.features.agents.reverts.facts import REVERT_PLANS, RevertPlan
+from bot.features.agents.reverts.texts import TEXTS
+from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue
+from bot.github.writes.task import WriteTask
+from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
+from bot.orchestrator.say.audience import Audience
+from bot.record.action import Action
+from bot.record.kind import kind
+from bot.record.payload import Done
+from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.fold.receipts import ReceiptHandler
+from bot.state.model import State
+from bot.state.pending import PendingAction
+from bot.text.disarm import disarm_words
+from bot.text.plain import to_plain_line
+from bot.text.templates import Markdown
+
+_MAX_QUOTED_TITLE_CHARS = MAX_PROPOSED_TITLE_LENGTH - 20
+
+
+@kind("open-revert")
+class OpenRevert(Action):
+    """The action that opens the master issue of the revert ``draft``. The number of ``item`` is 0."""
+
+    item: IssueId
+    draft: DraftId
+
+
+def _find_revert(action: OpenRevert, state: State) -> tuple[IssueId, RevertPlan] | None:
+    """Return the reverted item of ``action``, with its revert."""
+    return next((row for row in REVERT_PLANS.of(state).items() if row[1].draft == action.draft), None)
+
+
+def _attach_title_and_body(task: WriteTask, action: OpenRevert, audience: Audience) -> WriteTask:
+    if (found := _find_revert(action, audience.state)) is None:
+        return task
+    item, revert = found
+    name = quoted_title = ""
+    if audience.can_see_item(item):
+        name = str(audience.render_short_name(item))
+        quoted_title = disarm_words(to_plain_line(audience.get_title_text(item) or "", _MAX_QUOTED_TITLE_CHARS))
+    say = TEXTS[audience.language]
+    title = say.master_title(title=Markdown(quoted_title))
+    # The name is written as code. A link would make the reverted work a part of this plan.
+    body = say.master_body(name=name, login=revert.by.login)
+    return replace(task, plan=NewIssue(str(title)), text=str(body).strip())
+
+
+def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+    """Make the new issue a master issue, and that of its revert. Any later, it would look like an agent's issue."""
+    action = pending.action
+    assert isinstance(action, OpenRevert)
+    if (filed := done.details.get(IssueFiled)) is None:
+        return
+    master = IssueId(action.item.repo, filed.number)
+    TRACKED_MASTERS.put(branch, master, True, index)
+    if found := _find_revert(action, branch):
+        item, revert = found
+        REVERT_PLANS.put(branch, item, frozen.replace(revert, master=master), index)
+
+
+RECEIPT = ReceiptHandler(OpenRevert, _record_master_issue)
+WRITE = WriteKind(
+    action=OpenRevert,
+    target=make_item_target("revert"),
+    priority=WritePriority.ONCE,
+    late_write_harm=LateWriteHarm.TWIN,
+    perform=file_issue,
+    settle=close_duplicate_issues,
+    describe=lambda action, log: f"open the master issue of a revert in {log.format_repository(action.item.repo)}",
+    render=_attach_title_and_body,
+)

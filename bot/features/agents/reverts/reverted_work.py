@@ -1,0 +1,134 @@
+"""Says what belongs to merged work, in which sequence it is taken back, and what is undone by that. Pure."""
+
+from collections.abc import Collection, Iterable, Sequence
+
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
+from bot.features.agents.reverts.facts import StayingPull, StayReason
+from bot.orchestrator.say.merge_sequence import list_contributing_items
+from bot.state.feature_tables.batches import find_accepted_no_change
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.uses import list_uses
+from bot.state.model import State
+from bot.work.endings import is_done, is_dropped, is_open
+from bot.work.graph import find_reachable
+from bot.work.plan import is_pull_request
+from bot.work.pulls import list_issues_worked_on
+from bot.work.status import WorkModel
+
+
+def find_work(item: IssueId, work: WorkModel) -> set[IssueId]:
+    """Find ``item`` and all known items that belong to it, as a merge of it would."""
+    if is_pull_request(item, work):
+        return {item}
+    parts = find_reachable(item, lambda whole: list_contributing_items(whole, work))
+    return {part for part in (item, *parts) if part in work.state.items}
+
+
+def is_merged(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is merged. With polling, ecos knows of its own merge before it reads the item again."""
+    return has_state(pull, ItemState.MERGED, state) or pull in LANDINGS.of(state)
+
+
+def has_work_to_revert(item: IssueId, work: WorkModel) -> bool:
+    """Return whether ``item`` has a merged pull request that no revert has taken."""
+    earlier = map_earlier_reverts(work.state)
+    return any(is_merged(part, work.state) and part not in earlier for part in find_work(item, work))
+
+
+def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
+    """Map each pull request that an issue has taken back, or is taking back, to that fact."""
+    earlier = {}
+    for issue, row in sorted(REVERT_ISSUES.of(state).items()):
+        if row.is_merged or is_revert_done(issue, state):
+            reason = StayReason.REVERTED
+        elif is_open(issue, state):
+            reason = StayReason.BEING_REVERTED
+        else:
+            continue
+        for number in row.task.list_pull_numbers():
+            pull = IssueId(issue.repo, number)
+            earlier[pull] = StayingPull(pull, reason, issue)
+    return earlier
+
+
+def is_revert_done(issue: IssueId, state: State) -> bool:
+    """Return whether the revert's ``issue`` was merged, or found the work gone. To close it by hand proves nothing."""
+    if any(pull.repo == issue.repo and _is_done_pull(pull, state) for pull in find_closing_items(issue, state)):
+        return True
+    return find_accepted_no_change(issue, state) is not None and is_done(issue, state)
+
+
+def _is_done_pull(pull: IssueId, state: State) -> bool:
+    return has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
+
+
+def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkModel) -> list[IssueId]:
+    """List the issues that ``pulls`` are said to do, and the plans of those up to ``item``."""
+    state = work.state
+    worked_on = {issue for pull in pulls for issue in list_issues_worked_on(pull, state, with_inferred=False)}
+    issues = {issue for issue in worked_on if work.sees(issue.repo) and issue not in work.masters}
+    wholes = {whole for issue in issues for whole in find_reachable(issue, work.find_stated_parents)}
+    issues |= {whole for whole in wholes if item in work.find_ancestors(whole)} | {item}
+    return sorted(issue for issue in issues if issue in state.items and state.items[issue].kind is ItemKind.ISSUE)
+
+
+def select_undone_issues(issues: Iterable[IssueId], reverted: Collection[IssueId], work: WorkModel) -> list[IssueId]:
+    """Select those of ``issues`` that have no other work than the ``reverted`` pull requests, be it merged or open."""
+    state = work.state
+    parts_by_issue = {issue: find_work(issue, work) for issue in issues if issue in state.items}
+
+    def has_other_pull(parts: set[IssueId]) -> bool:
+        pulls = (part for part in parts if is_pull_request(part, work) and part not in reverted)
+        return any(is_merged(pull, state) or is_open(pull, state) for pull in pulls)
+
+    candidates = {issue for issue, parts in parts_by_issue.items() if not has_other_pull(parts)}
+    return sorted(
+        issue
+        for issue in candidates
+        if not is_dropped(issue, state)
+        if not any(is_open(part, state) for part in parts_by_issue[issue].difference(candidates, reverted))
+    )
+
+
+def find_dependents(pulls: Iterable[IssueId], work: WorkModel) -> set[IssueId]:
+    """Find the items that are said to depend on ``pulls``, on their issues, or on a plan of those."""
+    state = work.state
+    items = {item for pull in pulls for item in (pull, *list_issues_worked_on(pull, state, with_inferred=True))}
+    items = {item for item in items if work.sees(item.repo)}
+    items |= {whole for item in items for whole in work.find_ancestors(item)}
+    return {dependent for item in items for dependent in work.find_stated_dependents(item)} - items
+
+
+def map_users(pulls: Sequence[IssueId], work: WorkModel) -> dict[RepoId, tuple[RepoId, ...]]:
+    """Map the repository of each of ``pulls`` to those among them that use it. Each key comes after its users.
+
+    What the work's own dependencies say counts first, and then the manifests. A use that closes a cycle is left out.
+    """
+    repos = sorted({pull.repo for pull in pulls})
+    uses = []
+    for library in repos:
+        dependents = find_dependents((pull for pull in pulls if pull.repo == library), work)
+        built_on_it = {part for dependent in dependents for part in find_work(dependent, work)}
+        uses += [(pull.repo, library) for pull in pulls if pull in built_on_it]
+    uses += [(use.user, use.library) for use in list_uses(work.state)]
+    return sort_users_first(repos, uses)
+
+
+def sort_users_first(
+    repos: Sequence[RepoId], uses: Iterable[tuple[RepoId, RepoId]]
+) -> dict[RepoId, tuple[RepoId, ...]]:
+    """Return the result of :func:`map_users` for ``uses``, which are pairs of a user and its library."""
+    users = {repo: set[RepoId]() for repo in repos}
+    for user, library in uses:
+        if (
+            user != library
+            and {user, library} <= users.keys()
+            and library not in find_reachable(user, users.__getitem__)
+        ):
+            users[library].add(user)
+    # A library has all the users of its users, and so has more than any of them.
+    sequence = sorted(repos, key=lambda repo: len({*find_reachable(repo, users.__getitem__)}))
+    return {repo: tuple(sorted(users[repo])) for repo in sequence}

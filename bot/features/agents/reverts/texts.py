@@ -1,0 +1,119 @@
+"""Says what a revert does, for the terminal, the dashboard and the reply to ``/ecos revert``."""
+
+from collections.abc import Iterable, Iterator
+from itertools import groupby
+
+from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.reverts.facts import RepositoryRevert, RevertList
+from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.record.kind import kind
+from bot.record.message import Message
+from bot.state.views import get_issue_ref
+from bot.text.templates import Markdown, MessageTemplates
+
+TEXTS = MessageTemplates(__file__)
+MAX_NAMED_TAGS = 10
+
+
+@kind("revert-answered")
+class RevertAnswered(Message):
+    """The reply to ``/ecos revert``: a refusal, a request to confirm, or what ecos has begun to do."""
+
+    listed: RevertList
+    has_begun: bool = False
+
+
+@kind("revert-opened")
+class RevertOpened(Message):
+    """Tells the thread of the reverted item which plan takes it back, or that none could be opened."""
+
+    master: IssueId | None
+
+
+@kind("work-reverted")
+class WorkReverted(Message):
+    """Tells the thread of an issue that it counts as dropped, since the issue ``revert`` has taken its last work."""
+
+    revert: IssueId
+
+
+def describe_steps(listed: RevertList, audience: Audience, language: Language) -> list[Markdown]:
+    """Describe the pull request that each repository gets, in the sequence of their merges."""
+    return [
+        TEXTS[language].step(
+            repository=audience.render_repo_name(part.repo),
+            base=part.task.base,
+            pulls=Markdown(", ").join(
+                audience.render_item_link(pull) + audience.render_title(pull) for pull in part.list_pulls()
+            ),
+        )
+        for part in _list_visible_parts(listed, audience)
+    ]
+
+
+def describe_effects(listed: RevertList, audience: Audience, language: Language) -> Iterator[Markdown]:
+    """Yield the sentences that say what else a revert does and leaves, or why it is refused."""
+    say = TEXTS[language]
+    if listed.refusal:
+        forbidden = filter(audience.can_name_repo, listed.forbidden)
+        yield say.refused(
+            why=listed.refusal.value,
+            item=_name_items([listed.item], audience),
+            names=Markdown(", ").join(map(audience.render_repo_name, forbidden)),
+        )
+    else:
+        yield say.opens_pulls(count=len(listed.parts))
+    if names := _name_items(listed.list_issues(), audience):
+        yield say.drops_issues(names=names)
+    if names := _name_items(listed.built_on_it, audience):
+        yield say.built_on_it(names=names)
+    if names := _name_items(listed.open_work, audience):
+        yield say.open_work(names=names)
+    for reason, group in groupby(sorted(listed.staying, key=lambda row: row.reason), key=lambda row: row.reason):
+        rows = [*group]
+        if names := _name_items((row.pull for row in rows), audience):
+            reverts = _name_items(dict.fromkeys(row.revert for row in rows), audience)
+            yield say.stays(why=reason.value, names=names, reverts=reverts)
+    for part in _list_visible_parts(listed, audience):
+        if part.tags:
+            repository = audience.render_repo_name(part.repo)
+            tags = part.tags[:MAX_NAMED_TAGS]
+            yield say.tags_stay(repository=repository, tags=tags, other_count=len(part.tags) - len(tags))
+    if not listed.refusal:
+        yield say.outside_git()
+
+
+def _list_visible_parts(listed: RevertList, audience: Audience) -> list[RepositoryRevert]:
+    return [part for part in listed.parts if audience.can_name_repo(part.repo)]
+
+
+def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown:
+    visible = (item for item in items if item and audience.can_see_item(item))
+    return Markdown(", ").join(map(audience.render_item_link, visible))
+
+
+def _render_answer(message: RevertAnswered, audience: Audience) -> str:
+    listed = message.listed
+    language = audience.language
+    steps = describe_steps(listed, audience, language)
+    numbered = "\n".join(f"{position}. {step}" for position, step in enumerate(steps, start=1))
+    paragraphs = [numbered, *describe_effects(listed, audience, language)]
+    if not (listed.refusal or message.has_begun) and audience.can_see_item(listed.item):
+        paragraphs.insert(0, TEXTS[language].confirm(name=str(get_issue_ref(audience.state, listed.item))))
+    return "\n\n".join(filter(None, paragraphs))
+
+
+def _render_opened(message: RevertOpened, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    return say.opened(plan=_name_items([message.master], audience)) if message.master else say.not_opened()
+
+
+def _render_reverted(message: WorkReverted, audience: Audience) -> str:
+    return TEXTS[audience.language].reverted(revert=_name_items([message.revert], audience))
+
+
+MESSAGE_RENDERERS = (
+    MessageRenderer(RevertAnswered, _render_answer),
+    MessageRenderer(RevertOpened, _render_opened),
+    MessageRenderer(WorkReverted, _render_reverted),
+)

@@ -1,0 +1,1 @@
+"""Answers the terminal about reverts."""

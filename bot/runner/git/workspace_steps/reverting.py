@@ -1,0 +1,38 @@
+"""Takes merged work out of the files of a workspace."""
+
+from dataclasses import replace
+
+from bot.record.reverts import RevertTask
+from bot.runner.git import rebasing, reverting
+from bot.runner.git.diff import read_diff
+from bot.runner.git.workspace_steps.base import WorkspaceBase
+
+
+class RevertingSteps(WorkspaceBase):
+    """The steps of an issue that takes merged pull requests back."""
+
+    async def find_missing_merge(self, task: RevertTask) -> int | None:
+        """Return the number of a pull request of ``task`` whose merge the base no longer has in its history."""
+        async with self._run_locked_step("read the history of"):
+            for change in task.changes:
+                # The clone may lack the commit, for which git exits with 128.
+                common = await self._clone.git("merge-base", self.base_commit, change.after, ok=(0, 1, 128))
+                if common.strip() != change.after:
+                    return change.number
+        return None
+
+    async def revert_merges(self, task: RevertTask) -> tuple[str, ...]:
+        """Make the revert of ``task`` the unpublished work, and return the files with conflicts."""
+        async with self._run_locked_step("revert the merges of") as git:
+            tree = await self._sync_tree_and_record(git)
+            record = self._record
+            self._save_record(busy=True)
+            commit, conflicts = await reverting.revert_merges(tree, record.commit, task.changes)
+            # What comes back was published before, so none of it is litter or an accident of the machine.
+            paths = tuple(await read_diff(tree.git, record.commit, commit))
+            intent = replace(record.intent, named_files=paths, changes_line_ends=True, changes_modes=True)
+            reverted = replace(record, commit=commit, conflicts=conflicts, intent=intent, set_up=False)
+            await self._store_commit_and_record(git, reverted)
+            await rebasing.mark_conflicts_in_index(tree, self._record)
+            self._save_record(busy=False)
+            return tuple(conflicts)

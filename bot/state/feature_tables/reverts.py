@@ -1,0 +1,27 @@
+"""The table of the issues that take merged work back. ``features/agents/split`` and ``reverts`` write it."""
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId
+from bot.record.reverts import RevertTask
+from bot.record.snapshots import Actor
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+
+
+@dataclass(frozen=True, slots=True)
+class RevertIssue:
+    """What an issue takes back, and who has asked for that."""
+
+    task: RevertTask
+    by: Actor
+    is_merged: bool = False
+    """Whether the work is out of its branch."""
+
+
+REVERT_ISSUES = FeatureTable("revert-issues", IssueId, RevertIssue, whole=True)
+
+
+def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:
+    """Return what ``issue`` takes back, whether a script or an agent does that."""
+    row = REVERT_ISSUES.of(state).get(issue)
+    return row.task if row else None

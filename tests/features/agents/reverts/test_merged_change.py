@@ -1,0 +1,71 @@
+"""Histories that the simulated GitHub cannot make: a merge by a push, and a rebase that leaves commits out."""
+
+import msgspec
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.features.agents.reverts.merged_change import fetch_merged_change
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
+from bot.github.port import GitHubAnswer
+
+pytestmark = pytest.mark.anyio
+
+TIME = "2026-03-02T09:00:00Z"
+
+
+def name_commit(letter):
+    return letter * 40
+
+
+def describe_pull(number, head, merge):
+    times = dict.fromkeys(("created_at", "updated_at", "merged_at"), TIME)
+    return {
+        "number": number,
+        "title": "",
+        "head": {"sha": name_commit(head)},
+        "merge_commit_sha": name_commit(merge),
+        **times,
+    }
+
+
+def describe_commit(letter, parents, message=""):
+    parent_rows = [{"sha": name_commit(parent)} for parent in parents]
+    return {"sha": name_commit(letter), "commit": {"message": message or letter}, "parents": parent_rows}
+
+
+async def find_start(pull, history, pulls_by_commit, own_commits=()):
+    """Return the letter of the base's commit before the merge of ``pull``, or None."""
+
+    async def send(call):
+        if call.path.endswith("/commits"):
+            return GitHubAnswer(200, body=history)
+        if call.path.endswith("/pulls"):
+            return GitHubAnswer(200, body=pulls_by_commit.get(call.path.split("/")[-2][0], []))
+        return GitHubAnswer(200, body={"total_commits": len(own_commits), "commits": [*own_commits]})
+
+    remote = RemoteRepository(send, 1, RepoName("acme", "api"))
+    change = await fetch_merged_change(remote, msgspec.convert(pull, MergeablePull))
+    return change and change.before[0]
+
+
+@pytest.mark.parametrize(("parents", "start"), [("a", "a"), ("ae", None)])
+async def test_pushed_commits_go_together_unless_one_of_them_is_a_merge(parents, start):
+    pull = describe_pull(7, head="c", merge="c")
+    history = [describe_commit("c", "b"), describe_commit("b", parents), describe_commit("a", "0")]
+
+    assert await find_start(pull, history, {"c": [pull], "b": [pull]}) == start
+
+
+@pytest.mark.parametrize(("second_parent", "start"), [("b", "a"), ("e", None)])
+async def test_merge_commit_counts_only_if_it_has_merged_the_head_itself(second_parent, start):
+    history = [describe_commit("c", f"a{second_parent}"), describe_commit("a", "0")]
+
+    assert await find_start(describe_pull(7, head="b", merge="c"), history, {}) == start
+
+
+@pytest.mark.parametrize(("pulls_of_lower", "start"), [([], "a"), ([describe_pull(6, head="d", merge="b")], "b")])
+async def test_rebase_does_not_take_the_commit_that_another_pull_request_has_brought(pulls_of_lower, start):
+    history = [describe_commit("c", "b", "Upper"), describe_commit("b", "a", "Lower"), describe_commit("a", "0")]
+    own_commits = [describe_commit("d", "a", "Lower"), describe_commit("e", "d", "Upper")]
+
+    assert await find_start(describe_pull(7, head="e", merge="c"), history, {"b": pulls_of_lower}, own_commits) == start

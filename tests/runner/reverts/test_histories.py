@@ -1,0 +1,115 @@
+"""A person's pull request is taken back whole and alone, however and wherever it has reached its base."""
+
+from contextlib import asynccontextmanager
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.errors import UserMistake
+from bot.basics.vocabulary import RepoName
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
+from bot.record.reverts import REVERT_PROFILE
+from bot.runner.agents.profiles import load_script
+from bot.runner_api.operations import ENROLL
+from bot.runner_api.runs import Enroll
+from tests.runner.git.origin import commit_files, run_git_command
+from tests.runner.machine import open_machine
+from tests.runner.pins.harness import PinnedPlan
+from tests.runner.reverts.harness import MergedPlan
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+
+API = RepoName("shop", "api")
+
+
+class Repository(MergedPlan):
+    """``shop/api`` without tests, in which a person opens the pull requests."""
+
+    async def open_pull(self, branch, *versions, start="main", base="main"):
+        """Push a commit for each of ``versions``, and return the number of their pull request."""
+        checkout = await self.plan.clone("api", start)
+        for files in versions:
+            commit_files(checkout, files)
+        await self.lab.push_as_person("api", checkout, f"HEAD:refs/heads/{branch}")
+        return self.lab.act(acts.OpenPull(USER, API, branch, head=branch, base=base)).number
+
+    async def merge(self, number):
+        self.lab.skip(2_000)
+        self.lab.act(acts.MergePull(USER, API, number))
+        await self.lab.stage.rest()
+
+    async def revert(self, item):
+        """Return the branch of the revert's pull request, and what that changes."""
+        await self.request_revert(item)
+        assert await self.run_reverts() == ["pull-request"]
+        branch = max(self.lab.stage.world.store.issues.values(), key=lambda issue: issue.id).branch
+        return branch.into, self.plan.run_git("api", "diff", "--name-status", branch.into, branch.head).split()
+
+
+@asynccontextmanager
+async def open_repository(tmp_path, **options):
+    async with open_machine(tmp_path / "lab", shop("api", **options)) as machine:
+        machine.lab.person.merges = False
+        await machine.parts.bot.call(ENROLL, Enroll(REVERT_PROFILE))
+        machine.parts = replace(machine.parts, profile=load_script(REVERT_PROFILE, {"XDG_CONFIG_HOME": str(tmp_path)}))
+        repository = Repository(PinnedPlan(machine, None, tmp_path), machine, {})
+        await repository.plan.push("api", {"old.txt": "old\n"})
+        yield repository
+
+
+@pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
+async def test_all_commits_go_and_a_neighbour_with_the_same_message_stays(tmp_path, method):
+    async with open_repository(tmp_path, merge_methods=(method,)) as repository:
+        neighbour = await repository.open_pull("neighbour", {"neighbour.txt": "1\n"})
+        number = await repository.open_pull("work", {"a.txt": "1\n"}, {"b.txt": "1\n"}, {"old.txt": "new\n"})
+        await repository.merge(neighbour)
+        await repository.merge(number)
+
+        assert await repository.revert(f"shop/api#{number}") == ("main", ["D", "a.txt", "D", "b.txt", "M", "old.txt"])
+
+
+async def test_plan_with_a_stacked_pull_request_and_two_rounds_goes_in_one_pull_request(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        lower = await repository.open_pull("lower", {"a.txt": "1\n"})
+        upper = await repository.open_pull("upper", {"b.txt": "1\n"}, start="lower", base="lower")
+        await repository.merge(upper)
+        with pytest.raises(UserMistake, match="merged into a side branch"):
+            await repository.request_revert(f"shop/api#{upper}")
+        await repository.merge(lower)
+        later = await repository.open_pull("later", {"a.txt": "2\n"})
+        await repository.merge(later)
+        plan = repository.lab.open("api", "A plan", f"## Sub-issues\n\n- #{lower}\n- #{upper}\n- #{later}")
+        await repository.lab.stage.rest()
+
+        assert await repository.revert(plan) == ("main", ["D", "a.txt", "D", "b.txt"])
+
+
+@pytest.mark.parametrize("base", ["develop", "main"])
+async def test_revert_goes_into_the_branch_that_got_the_work(tmp_path, base):
+    async with open_repository(tmp_path, policy={"base_branches": {"shop/api": "develop"}}) as repository:
+        await repository.lab.push_as_person("api", await repository.plan.clone("api"), "HEAD:refs/heads/develop")
+        number = await repository.open_pull("work", {"a.txt": "1\n"}, start=base, base=base)
+        await repository.merge(number)
+
+        assert await repository.revert(f"shop/api#{number}") == (base, ["D", "a.txt"])
+
+
+async def test_line_ends_modes_and_files_of_agents_come_back_exactly(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        checkout = await repository.plan.clone("api")
+        (checkout / "run.sh").write_text("echo\n")
+        (checkout / "run.sh").chmod(0o755)
+        before = commit_files(checkout, {"old.txt": "old\r\n", ".kilocode/mcp.json": "{}\n", "notes.orig": "x\n"})
+        await repository.lab.push_as_person("api", checkout, "HEAD:main")
+        run_git_command(checkout, "rm", "-r", ".kilocode", "notes.orig")
+        (checkout / "run.sh").chmod(0o644)
+        commit_files(checkout, {"old.txt": "old\n"})
+        await repository.lab.push_as_person("api", checkout, "HEAD:refs/heads/tidy")
+        number = repository.lab.act(acts.OpenPull(USER, API, "Tidy", head="tidy")).number
+        await repository.merge(number)
+
+        await repository.revert(f"shop/api#{number}")
+
+        head = repository.plan.get_branch("shop/api#4").head
+        assert repository.plan.run_git("api", "diff", "--summary", "--stat", before, head) == ""
