@@ -126,7 +126,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         count=max(finding.name_count, len(finding.names)),
         login=finding.login,
         lacks_library=finding.lacks_library,
-        lacks_local_files=bool(finding.withheld_files),
+        lacks_local_files=commit is not None and bool(commit.comparison.withheld_files),
         programs=finding.missing_programs,
         holds_up_merge=finding.holds_up_merge,
     )

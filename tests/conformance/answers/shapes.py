@@ -18,7 +18,7 @@ def find_shapes(*names: str) -> tuple[type, ...]:
     return tuple(pkgutil.resolve_name(f"bot.{name}") for name in names)
 
 
-ACCOUNT = find_shapes("github.objects:GitHubAccount")
+ACCOUNT = find_shapes("github.objects:GitHubAccount", "runner.github.pushes:TokenAccount")
 REPOSITORY = find_shapes(
     "cli.checkup.gates:_GateRepository",
     "cli.scan.repositories:_ScanCandidateRepository",
@@ -77,6 +77,7 @@ COMMIT = find_shapes(
     "github.files.comparison:ComparedCommit",
     "github.files.git_objects:_Commit",
     "github.files.tree:_CommitWithSha",
+    "runner.github.pushes:CommitAccounts",
 )
 COMPARISON = find_shapes("github.files.comparison:CommitComparison", "github.files.git_objects:_Comparison")
 CHANGED_FILE = find_shapes("features.upkeep.config_files.check:_ChangedFile")
@@ -112,6 +113,7 @@ UNRECORDED = find_shapes(
     "features.pulls.merging.remote.remote_repository:_FolderEntry",
     "github.files.git_objects:_Blob",
     "github.files.git_objects:_GitCommit",
+    "runner.github.pushes:BranchActivity",
 )
 """The types of answers of which there is no recording."""
 

@@ -22,6 +22,7 @@ from tests.runner.copies.harness import ISSUE, open_shared_files
 from tests.runner.git.origin import run_git_command, write_files
 from tests.runner.merge_tests_harness import ShellKit, open_morning
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL
+from tests.toolchains.kits.submodules import SubmoduleKit
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 KEY = "plum-orchard-lantern"
@@ -238,3 +239,18 @@ async def test_copy_is_tested_without_the_file_and_so_is_its_commit_later(tmp_pa
         base = await fetch_base_tip(machine.parts, "shop/web")
         assert (await supply_local_files(machine.parts, base)).local_files.given
         assert (await supply_local_files(machine.parts, base, pull.branch.head)).local_files.withheld
+
+
+async def test_pin_is_moved_and_tested_with_the_file_and_its_commit_lacks_it(tmp_path):
+    async with open_morning(tmp_path, SubmoduleKit) as morning:
+        give_env(morning.machine, tmp_path / "shop.env", "shop/web", "settings.ini")
+        needs_file = ("sh", "-c", f"test ! -e .gitmodules || test -e settings.ini || touch '{tmp_path}/lacked'")
+        morning.machine.configure(test=[*morning.kit.test, needs_file])
+        assert await morning.run_once() == ["pull-request"] * 2
+        reviewed = morning.get_branch().head
+
+        assert await morning.merge() == ["merged"] * 2
+
+        assert morning.get_branch().head != reviewed
+        assert "settings.ini" not in morning.lab.files("web")
+        assert not (tmp_path / "lacked").exists()

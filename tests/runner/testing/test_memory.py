@@ -26,7 +26,7 @@ def test_remembered_run_is_new_only_if_it_began_between_the_given_moment_and_now
     assert RememberedRun(SuiteRun(), RunStart(time.time() - age_seconds, "")).is_newer_than(time.time() - 100) is is_new
 
 
-def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", local_files=LocalFiles(), **profile):
+def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", *, local_files=LocalFiles(), **profile):
     """Return a tester, a target and its surroundings. Commits whose ids differ only in case have the same files."""
 
     async def find_tree(_, revision):
