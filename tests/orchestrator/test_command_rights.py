@@ -96,7 +96,7 @@ def test_command_is_refused_just_below_its_role(role, command):
     ("role", "command"),
     [
         *((Permission.TRIAGE, name) for name in ("claim", "release", "done", "stop", "repair", "track", "split")),
-        *((Permission.WRITE, name) for name in ("drop", "run", "close")),
+        *((Permission.WRITE, name) for name in ("drop", "revert", "run", "close")),
         (Permission.MAINTAIN, "docs link-theory --auto-update --issue"),
         (Permission.MAINTAIN, "docs link-theory --stop --issue"),
         (Permission.MAINTAIN, "docs --tick --issue"),

@@ -4,7 +4,10 @@ import sys
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
+from bot.lab.runs.lab import USER
 from bot.lab.runs.scripts import Step
+from bot.lab.sandbox import acts
 from tests.runner.reverts.harness import (
     APP_REVERT,
     APP_REVERT_PULL,
@@ -62,7 +65,67 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
         )
         review = await merged.plan.run_command("plan", REVERT_PLAN)
         assert review.count("nothing found") >= 2, review
+        await merged.plan.push("api", {"notes.py": "MOVED = True\n"})
         assert not (await merged.plan.request_merge(REVERT_PLAN)).warnings
+        await merged.finish_merge()
+
+
+@pytest.mark.parametrize("keeps_later_test", [True, False])
+async def test_agent_that_resolves_a_conflict_in_tests_may_remove_only_those_of_the_work(tmp_path, keeps_later_test):
+    async with open_merged_plan(tmp_path, TestedKit) as merged:
+        later_test = HALF_TEST.replace("test_half", "test_zero").replace("half(4), 2", "double(0), 0")
+        await merged.plan.push("api", {"test_numbers.py": DOUBLE_TEST + HALF_TEST + later_test})
+        await merged.request_revert()
+        assert await merged.run_reverts() == ["pull-request", "refused"]
+
+        resolved = DOUBLE_TEST + later_test * keeps_later_test
+        merged.lab.scripts.set(LIBRARY_REVERT, Step(write={"test_numbers.py": resolved}))
+        await merged.say(LIBRARY_REVERT, "/ecos repair")
+        assert await merged.plan.run_once() == ["pull-request"]
+
+        warnings = str((await merged.plan.request_merge(REVERT_PLAN)).warnings)
+        assert ("test_half" in warnings, "test_zero" in warnings) == (False, not keeps_later_test)
+        assert (warnings == "()") is keeps_later_test
+
+
+async def test_conflict_that_arises_after_the_pull_request_goes_to_an_agent_only_on_request(tmp_path):
+    async with open_merged_plan(tmp_path) as merged:
+        await merged.request_revert()
+        assert await merged.run_reverts() == ["pull-request", "pull-request"]
+        later_line = "assert numbers_lib.double(3) == 6\n"
+        await merged.plan.push("web", {"test.py": merged.plan.kit.app_change["test.py"] + later_line})
+        await merged.plan.skip_minutes(3)
+
+        assert (await merged.plan.run_once(), await merged.run_reverts()) == ([], ["refused"])
+        assert "conflicts with later changes in test.py" in read_thread(merged, APP_REVERT)
+        merged.lab.scripts.set(APP_REVERT, Step(write={"test.py": APP_TEST + later_line}))
+        await merged.say(APP_REVERT_PULL, "/ecos repair")
+        assert await merged.plan.run_once() == ["pull-request"]
+
+        await merged.run_reverts()
+        await merged.plan.request_merge(REVERT_PLAN)
+        await merged.finish_merge()
+        assert [merged.list_changes("api"), merged.list_changes("web")] == [[], ["test.py"]]
+
+
+async def test_public_library_learns_the_cause_of_its_conflict_but_nothing_of_its_private_user(tmp_path):
+    among_private = [["shop/*"]]
+    async with open_merged_plan(tmp_path, policy={"trust": among_private, "share_code": among_private}) as merged:
+        merged.lab.act(acts.ChangeVisibility(USER, RepoName("shop", "api"), Visibility.PUBLIC))
+        await merged.plan.push("api", {"numbers_lib.py": f"{merged.lab.files('api')['numbers_lib.py']}LATER = 1\n"})
+        await merged.request_revert()
+
+        assert await merged.run_reverts() == ["pull-request", "refused"]
+        library_revert = "shop/api#4"  # The plan is in the private repository.
+        thread = merged.lab.issue(library_revert).body + read_thread(merged, library_revert)
+        assert "conflicts with later changes in numbers_lib.py" in thread
+        assert "web" not in thread
+
+        merged.lab.scripts.set(library_revert, Step(write={"numbers_lib.py": f"{LIBRARY}LATER = 1\n"}))
+        await merged.say(library_revert, "/ecos repair")
+        assert await merged.plan.run_once() == ["pull-request"]
+        merge_list = await merged.plan.request_merge("shop/web#3")
+        assert [row.item for row in merge_list.pulls] == ["shop/web#5", "shop/api#5"]
 
 
 async def test_conflict_is_named_and_a_repair_gives_an_agent_the_marked_files(tmp_path):

@@ -205,7 +205,8 @@ def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Mark
         judged=landing.judged_base[:7] if landing.was_overtaken else "",
         failed=[name for name in red if not (unstarted and name in unstarted.names)],
         unstarted=unstarted,
-        address=_format_pull_url(pull, audience),
+        name=str(audience.render_short_name(pull)),
+        in_thread=audience.where is not None,
     )
 
 

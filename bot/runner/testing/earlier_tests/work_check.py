@@ -1,11 +1,13 @@
 """Checks the commit of an attempt: against which tests, with which counts, and what a repair has restored."""
 
 import dataclasses
+from collections.abc import Sequence
 from contextlib import suppress
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
+from bot.record.reverts import MergedChange
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import GitFailed
 from bot.runner.testing.comparison import compare_runs
@@ -77,6 +79,9 @@ class WorkChecker:
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
         if self._job and self._job.revert and not self._job.turn:
             starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
+            # A file with a conflict still has the tests of that work.
+            added = await self._read_added_tests(self._job.revert.changes)
+            self._checker = dataclasses.replace(self._checker, removable_tests=added, rewritable_tests=added)
         checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
@@ -100,6 +105,11 @@ class WorkChecker:
             skips_earlier_tests=_skips_more(on_new_code, on_old_code),
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
         )
+
+    async def _read_added_tests(self, changes: Sequence[MergedChange]) -> OwnTests:
+        """Return the tests that the merged ``changes`` have added, which are those that taking them back loses."""
+        suites = [await self._checker.read_suite(change.after, change.before) for change in changes]
+        return OwnTests(frozenset(test.without_layout for suite in suites for test in suite.lost_tests))
 
     async def _check_from(self, start: str, *, has_conflict: bool) -> EarlierTestsCheck:
         """Check the commit against the tests of ``start``, but for the passing ones that its own issue has added."""

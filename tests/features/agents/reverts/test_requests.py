@@ -6,11 +6,14 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, RepoName
 from bot.features.agents.reverts.tools.arguments import ListRevert, RequestRevert
 from bot.lab.sandbox import acts
+from bot.record.reverts import REVERT_PROFILE
+from bot.runner_api.runs import Enroll, Next
 from bot.work.endings import is_dropped
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.reverts.harness import RevertHarness
-from tests.features.pulls.merging.desk import FIRST, PULLS, REPOSITORIES, SECOND, THIRD
+from tests.features.agents.runs.run_harness import free_runners_from_label
+from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, REPOSITORIES, SECOND, THIRD
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow
@@ -78,6 +81,32 @@ def test_comment_takes_only_what_its_readers_may_see_and_the_plan_is_then_not_dr
         harness.merge_revert(issue)
     assert list_dropped(harness) == harness.issues
     assert not is_dropped(harness.get_item_id(hidden), harness.state)
+
+
+@pytest.mark.guard
+def test_edited_comment_and_words_after_the_command_revert_nothing():
+    harness = RevertHarness()
+    comment = harness.comment("anna", harness.plan, "Hm.")
+    harness.settle()
+    harness.edit_comment("anna", comment, "/ecos revert --yes")
+    harness.tell("/ecos revert the index --yes")
+
+    assert harness.list_revert_titles() == []
+
+
+@pytest.mark.guard
+def test_only_the_built_in_script_gets_the_issue_of_a_revert():
+    harness = RevertHarness(policy=free_runners_from_label(MERGE_ENABLED_POLICY))
+    harness.tell("/ecos revert --yes", THIRD)
+    (issue,) = harness.list_revert_issues()
+    for profile in ("coder", REVERT_PROFILE):
+        harness.ask(Enroll(profile))
+
+    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
+    with pytest.raises(UserMistake, match="upgrade this runner"):
+        harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True))
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    assert [change.number for change in job.revert.changes] == [900]
 
 
 @pytest.mark.guard

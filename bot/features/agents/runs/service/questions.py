@@ -55,10 +55,14 @@ def build_question_texts(
 def _select_what_readers_may_see(caller: Caller, item: IssueId, failure: ScriptFailure) -> ScriptFailure:
     """Return ``failure``, or only its exit code if its texts may tell what the readers of ``item`` must not know.
 
-    A public repository gets only the exit code, since a script and its output are the user's own.
+    A public repository gets only the exit code, since a script and its output are the user's own. Of a revert, which
+    is ecos's script, it also gets the cause.
     """
     state = caller.state
     is_public = state.repositories[item.repo].snapshot.visibility is Visibility.PUBLIC
     may_quote_hidden_code = not all(may_show_code(state, RepoId(source), item.repo) for source in failure.sources)
     hidden_name = find_hidden_repository_name(caller, f"{failure.detail}\n{failure.output}", item.repo)
-    return ScriptFailure(exit_code=failure.exit_code) if is_public or may_quote_hidden_code or hidden_name else failure
+    if not (is_public or may_quote_hidden_code or hidden_name):
+        return failure
+    may_name_cause = find_script(item, state) == REVERT_PROFILE and not hidden_name
+    return ScriptFailure(exit_code=failure.exit_code, detail=failure.detail if may_name_cause else "")
