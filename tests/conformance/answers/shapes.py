@@ -73,6 +73,7 @@ BRANCH = find_shapes(
 PROTECTION = find_shapes("features.pulls.merging.remote.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.remote.branch_rules:BranchRule")
 COMMIT = find_shapes(
+    "github.files.comparison:ComparedCommit",
     "features.pulls.merging.remote.remote_repository:_PullCommit",
     "github.files.comparison:ComparedCommit",
     "github.files.git_objects:_Commit",
@@ -92,6 +93,7 @@ ANNOTATION = find_shapes("github.evidence.failures:DetailedAnnotation")
 COMBINED_STATUS = find_shapes("github.ci:CombinedStatus", "github.writes.commit_status:_CombinedStatus")
 
 UNRECORDED = find_shapes(
+    "features.agents.reverts.merged_change:_Tag",
     # The routes of an App
     "cli.new_app.exchange:_ConversionResponse",
     "github.app_permissions:InstallationGrant",
