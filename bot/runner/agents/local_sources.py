@@ -9,6 +9,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, FileContent, LocalFile, LocalFiles, UnplacedFile
 from bot.text.file_secrets import extract_secrets_from_file
+from bot.text.fingerprints import MIN_SECRET_CHARS
+from bot.text.secrets import MIN_SECRET_LENGTH
 from bot.toolchains.project_command import ProjectCommand
 
 MAX_SECRETS_PER_FILE = 1_000
@@ -35,6 +37,16 @@ def list_local_secrets(profile: AgentLaunchProfile, environment: Mapping[str, st
         versions = tuple(_secrets_by_source.get(source, {}).values())
         secrets.update(*(values for values in versions if len(values) <= MAX_SECRETS_PER_FILE))
     return secrets
+
+
+def build_secret_variables(files: LocalFiles) -> dict[str, str]:
+    """Return variables with those secrets of the given ``files`` that are too short for the bot to get their hashes.
+
+    The ``ecos`` command of an agent masks them in its calls, as it does the keys in its other variables.
+    """
+    secrets = {secret for file in files.given for secret in extract_secrets_from_file(file.content.data)}
+    short = sorted(secret for secret in secrets if MIN_SECRET_LENGTH <= len(secret) < MIN_SECRET_CHARS)
+    return {f"ECOS_LOCAL_SECRET_{number}": secret for number, secret in enumerate(short, start=1)}
 
 
 def describe_unplaced_file(unplaced: UnplacedFile) -> SetUpFailure:

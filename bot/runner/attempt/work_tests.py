@@ -12,7 +12,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.installed_programs import is_installed_in
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.local_sources import describe_unplaced_file
+from bot.runner.agents.local_sources import build_secret_variables, describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
@@ -82,7 +82,8 @@ class WorkTester:
 
     def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
         job = surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
-        return replace(job, withheld_files=self._blame.get_base(workspace).local_files.withheld)
+        files = self._blame.get_base(workspace).local_files
+        return replace(job, withheld_files=files.withheld, variables={**job.variables, **build_secret_variables(files)})
 
     async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
         """Place the local files, and run the set-up and the links if that is due. Return a result if that fails."""

@@ -254,3 +254,14 @@ async def test_pin_is_moved_and_tested_with_the_file_and_its_commit_lacks_it(tmp
         assert morning.get_branch().head != reviewed
         assert "settings.ini" not in morning.lab.files("web")
         assert not (tmp_path / "lacked").exists()
+
+
+async def test_question_that_an_agent_asks_by_command_has_neither_a_long_nor_a_short_secret(machine, tmp_path):
+    give_env(machine, tmp_path / "shop.env")
+    (tmp_path / "shop.env").write_text(f"{ENV}DB_PASSWORD=plumtree9x\n")
+    machine.configure(variables=("PYTHONPATH",))
+
+    await machine.run_once(f'cat > /dev/null; "{sys.executable}" -m bot ask "$ECOS_ITEM" "Is it $(cat .env)?"')
+
+    comments = "\n".join(machine.lab.comments("shop/api#1"))
+    assert ("localhost" in comments, "plum" in comments) == (True, False)
