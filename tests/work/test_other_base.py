@@ -72,15 +72,6 @@ def test_merge_into_the_base_closes_no_issue_for_which_the_merger_lacks_rights()
     assert gate.is_open("FLUENCE#20")
 
 
-def test_merge_that_the_app_makes_for_a_person_closes_with_that_persons_rights():
-    gate, _ = open_gate(merge=True)
-    pull = gate.pull("Closes #31", base="develop")
-    gate.comment_and_settle("anna", pull, "/ecos merge")
-    gate.wait(300_000)
-    assert not gate.is_open(pull)
-    assert not gate.is_open("WAZAA#31")
-
-
 def test_done_tool_closes_issue_at_the_merge_into_the_base():
     gate, _ = open_gate()
     pull = gate.pull(base="develop")

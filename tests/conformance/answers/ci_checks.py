@@ -1,7 +1,8 @@
 """Checks what ecos reads from real answers about workflow runs, check runs and commit statuses."""
 
+from bot.basics.vocabulary import RepoId
 from bot.features.pulls.merging.checks.ci_results import fetch_ci_results
-from bot.features.upkeep.polling.ci_results import _build_result_webhook
+from bot.features.upkeep.polling.ci_results import PolledCommit, _build_result_webhook
 from bot.github import ci
 from bot.github.evidence.failures import fetch_failures
 from bot.github.writes.commit_status import CommitStatus, write_commit_status
@@ -22,7 +23,7 @@ def _check_polling(recording, endpoint):
     entries = endpoint.parse_page(recording.answer)
     assert [entry.json for entry in entries] == recording.body[endpoint.within]
     for entry in entries:
-        webhook = _build_result_webhook(entry, recording.answer, "main")
+        webhook = _build_result_webhook(entry, recording.answer, PolledCommit(RepoId(1), ""), "main")
         polled = translate_polled(webhook.event, webhook.payload)
         end = entry.json.get("conclusion") or entry.json.get("state")
         is_job = entry.json.get("app", {}).get("slug") == "github-actions"

@@ -13,6 +13,7 @@ from bot.github import reader
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
@@ -206,11 +207,14 @@ async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources)
     named_issues = await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
     issues = [issue for issue in named_issues if issue.repo in closing_repos][:MAX_ISSUES_CLOSED_PER_PULL]
     merger = _find_merger(merge, state)
-    repos = sorted({issue.repo for issue in issues})
-    calls = tuple(reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos)
-    outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
-    rights = {repo: reader.read_permission(outcome, merger.id) for repo, outcome in zip(repos, outcomes, strict=True)}
-    issues = [issue for issue in issues if rights[issue.repo].is_at_least(Permission.TRIAGE)]
+    if merger != DASHBOARD_OPERATOR:  # The operator has all rights, and no role on GitHub.
+        repos = sorted({issue.repo for issue in issues})
+        calls = tuple(reader.build_permission_call(*closing_repos[repo], merger.login) for repo in repos)
+        outcomes = await decision_needs.ask_github(fetcher, calls, request.own)
+        rights = {
+            repo: reader.read_permission(outcome, merger.id) for repo, outcome in zip(repos, outcomes, strict=True)
+        }
+        issues = [issue for issue in issues if rights[issue.repo].is_at_least(Permission.TRIAGE)]
     request.wanted.update(
         make_item_key(input_item) for issue in issues for input_item in find_items_to_read_for_status(issue, state)
     )

@@ -105,13 +105,17 @@ def start_with_library_for_develop():
 
 
 @pytest.mark.slow
-def test_plan_merges_through_a_library_that_has_another_base():
+@pytest.mark.parametrize("is_by_comment", [True, False], ids=["comment", "terminal"])
+def test_plan_merges_through_a_library_that_has_another_base(is_by_comment):
     desk = start_with_library_for_develop()
     audience = Audience(desk.state, lambda _: None, "", None, desk.state.recorded_at)
 
     assert len(predict_from_state(desk.get_item_id(desk.plan), audience).listed) == 3
     assert [row.base for row in desk.ask(ListMerge(desk.plan)).pulls] == ["develop", "main", "main"]
-    desk.do(acts.Comment, desk.plan, "/ecos merge")
+    if is_by_comment:
+        desk.do(acts.Comment, desk.plan, "/ecos merge")
+    else:
+        desk.merge()
     desk.settle()
 
     assert desk.list_merged() == list(PULLS)
