@@ -73,7 +73,6 @@ BRANCH = find_shapes(
 PROTECTION = find_shapes("features.pulls.merging.remote.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.remote.branch_rules:BranchRule")
 COMMIT = find_shapes(
-    "github.files.comparison:ComparedCommit",
     "features.pulls.merging.remote.remote_repository:_PullCommit",
     "github.files.comparison:ComparedCommit",
     "github.files.git_objects:_Commit",
