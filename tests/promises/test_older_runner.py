@@ -125,3 +125,21 @@ async def test_released_runner_finishes_joint_run_and_its_pull_requests_are_merg
         starts = sum(len(lab.scripts.starts(issue)) for issue in ISSUES)
         assert starts == len(ISSUES) + 1, "an agent starts for each issue, and for the repair"
         assert lab.faults() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("commit", RULES_VERSION_BY_RELEASE)
+async def test_released_runner_gets_no_work_in_a_repository_with_another_base(tmp_path: Path, commit: str) -> None:
+    release = unpack_release(commit, tmp_path / "release")
+    async with run_lab(tmp_path / "lab", shop("api", "web", policy={"base_branches": {"shop/api": "develop"}})) as lab:
+        lab.person.merges = False
+        issues = [lab.open(name, "Add a table") for name in ("api", "web")]
+        for issue in issues:
+            lab.scripts.set(issue, Step(write=REPAIR))
+        await lab.stage.rest()
+
+        async with lab.runner("--once", **release) as runner:
+            await lab.until(lambda: runner.ended)
+
+        assert [list_attempt_endings(runner, issue) for issue in issues] == [[], ["pull-request"]]
+        assert "in need of a newer runner" in runner.events[-1]["detail"]

@@ -10,6 +10,7 @@ from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_obstacle, describe_settings
 from bot.record.looks import CopySource, CopyState, LookQuestion
+from bot.runner.plan_checkout.targets import fetch_target
 from bot.runner_api.preflight import PreflightRequest, Problem
 from tests.runner.git.origin import commit_files
 from tests.runner.looks.harness import find_repo, look
@@ -81,6 +82,13 @@ async def test_searches_and_copies_read_the_base(machine):
 
     assert [row.found for row in found.sightings] == [search.searches, ()]
     assert [row.copy_state for row in copied.sightings] == [CopyState.EQUAL, CopyState.MISSING]
+
+
+async def test_checkout_of_a_repository_without_a_pull_request_has_its_base(machine):
+    await make_branch(machine.lab, {"next.txt": ""})
+    target = await fetch_target(machine.parts, "shop/api", ())
+    assert target.branch == "develop"
+    assert "next.txt" in await target.source.git("ls-tree", "--name-only", target.commit)
 
 
 async def test_pin_moves_to_the_merge_into_the_librarys_base(tmp_path):
