@@ -8,6 +8,7 @@ from bot.dashboard.submitting import format_item_path
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.holds import find_open_question
+from bot.work.repairs import has_revert_failed
 
 
 class QuestionRow(TypedDict):
@@ -20,6 +21,7 @@ class QuestionRow(TypedDict):
     at: str | None
     not_planned: bool
     needs_no_change: bool
+    has_revert_failed: bool
     version: TextId | None
     """Identifies the question. It is None if the viewer may not answer."""
     longest: int
@@ -39,6 +41,7 @@ async def describe_open_question(viewer: Viewer, item: IssueId) -> QuestionRow |
         "at": format_iso_time(pending.at),
         "not_planned": pending.not_planned,
         "needs_no_change": pending.unchanged_in is not None,
+        "has_revert_failed": has_revert_failed(item, viewer.audience.state),
         "version": pending.text if may_answer else None,
         "longest": MAX_ANSWER_LENGTH,
     }

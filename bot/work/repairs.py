@@ -6,7 +6,12 @@ Only what lasts until a person acts is considered. The limits and faults of one 
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.approvals import needs_approval
-from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    BUDGET_EXHAUSTED_NEEDS,
+    InterventionReason,
+    find_intervention_reason,
+)
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import has_state
@@ -71,6 +76,12 @@ def takes_early_remarks(item: IssueId, state: State) -> bool:
     ):
         return False
     return item in AGENT_RUNS.of(state) or item in RUN_REQUESTS.of(state)
+
+
+def has_revert_failed(issue: IssueId, state: State) -> bool:
+    """Return whether ecos has given up the revert ``issue``, so that a repair helps and an answer does not."""
+    has_failed = find_intervention_reason(issue, state) in (InterventionReason.ATTEMPTS, InterventionReason.TURNS)
+    return has_failed and find_script(issue, state) == REVERT_PROFILE
 
 
 def is_by_script(pull: IssueId, state: State) -> bool:

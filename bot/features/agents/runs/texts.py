@@ -43,7 +43,9 @@ def render_script_question(
         return render_question(need, name, language)
     is_repair = need is InterventionReason.TURNS
     paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
-    if failure.detail and failure.exit_code is None:
+    if failure.detail and is_revert:  # The brief quotes only the start.
+        paragraphs = [f"{say.revert_cause()} {failure.detail}"]
+    elif failure.detail and failure.exit_code is None:
         paragraphs.append(f"{say.script_cause()} {failure.detail}")
     if failure.output:
         paragraphs.append(f"{say.script_output()}\n{failure.output}")

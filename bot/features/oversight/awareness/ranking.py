@@ -25,6 +25,7 @@ from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.repairs import has_revert_failed
 from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
@@ -272,6 +273,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         if signal.rule is AwarenessRuleId.QUESTION:
             values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
             values["needs_no_change"] = bool(question and question.unchanged_in)
+            has_failed = has_revert_failed(signal.item, audience.state)
+            values["failed_revert"] = str(audience.render_short_name(signal.item)) if has_failed else ""
             values["is_at_pull"] = is_persons_pull(signal.item, audience.state)
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))

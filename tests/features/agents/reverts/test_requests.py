@@ -5,14 +5,18 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, RepoName
 from bot.features.agents.reverts.tools.arguments import ListRevert, RequestRevert
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
 from bot.record.reverts import REVERT_PROFILE
-from bot.runner_api.runs import Enroll, Next
+from bot.runner_api.runs import End, Enroll, Next, ScriptFailure
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.work.endings import is_dropped
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
+from tests.features.agents.runs.waits_harness import read_brief
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, REPOSITORIES, SECOND, THIRD
 from tests.replica.harness import build_test_policy
 
@@ -138,6 +142,29 @@ def test_button_needs_write_rights_everywhere_and_a_double_click_opens_one_plan(
 
     assert harness.list_revert_titles() == TITLES
     assert "/revert/" not in anna.html(f"/issues/{path}")
+
+
+def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it_to_an_agent():
+    harness = RevertHarness(policy=free_runners_from_label(MERGE_ENABLED_POLICY))
+    harness.tell("/ecos revert --yes", THIRD)
+    (issue,) = harness.list_revert_issues()
+    plan = harness.format_issue_name(BATCH_ISSUES.of(harness.state)[harness.get_item_id(issue)].plan)
+    for profile in ("coder", REVERT_PROFILE):
+        harness.ask(Enroll(profile))
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    failure = ScriptFailure(detail="the revert conflicts with later changes in a.py")
+    harness.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.REFUSED, script_failure=failure))
+    harness.settle()
+
+    brief = read_brief(harness)
+    assert "later changes in a.py" in brief
+    for view in (brief, harness.read_thread(plan), str(harness.ask(ListMerge(plan)).warnings)):
+        assert ("ecos repair" in view, "ecos answer" in view, "Answer it" in view) == (True, False, False), view
+    anna = Visitor(harness, "anna")
+    form = parse_form_fields(anna.html(f"/issues/gerivdb/{issue.replace('#', '/')}"), "/actions/send-comments")
+    assert anna.post("/actions/send-comments", **form).status_code == 303
+    harness.settle()
+    assert harness.ask(Next("coder", "laptop", can_join=True, plan=plan)).job.revert
 
 
 def test_plan_with_a_private_part_is_opened_where_all_of_it_may_be_named():

@@ -19,6 +19,7 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
+from bot.work.repairs import has_revert_failed
 
 MAX_SENDING_COMMANDS = 3
 
@@ -85,6 +86,8 @@ def _add_circumstances(words: str, warning: Finding, audience: Audience, languag
             return describe_outside_users(library, warning.unread, audience, language)
         case PlanObjection(is_outdated=True):
             return " ".join((str(say.outdated_review()), words))
+        case OpenQuestion(item=issue) if issue and has_revert_failed(issue, audience.state):
+            return str(TEXTS[language].revert_failed())
         case OpenQuestion(kind=FindingKind.QUESTION, is_left_out=True):
             return " ".join((words, str(say.in_no_pull())))
         case _:
@@ -107,6 +110,7 @@ def _word_next_step(warning: Finding, audience: Audience, language: Language) ->
         commands=[format_sending_command(target, audience) for target in targets],
         address=Markdown(f"{audience.pages}/{repository}/{warning.page_path}"),
         is_comment=audience.where is not None,
+        has_revert_failed=has_revert_failed(warning.item, audience.state),
         has_no_agent=not _may_agent_change(warning.item, audience.state),
     )
     return str(step)
