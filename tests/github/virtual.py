@@ -34,7 +34,7 @@ from bot.lab.sandbox.wire import Answered, Observer, Request
 from bot.lab.sandbox.world import World
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time, perform_task, settle_task
 from bot.record.action import Action, ActionId
-from tests.lab.sandbox.client import public_key
+from tests.lab.sandbox.client import app_jwt, public_key
 
 START = Instant(1_772_442_000_000)
 REPOSITORY_NAME = RepoName("gerivdb", "WAZAA")
@@ -176,7 +176,8 @@ class ActionHarness:
     def send(self, call: Call) -> TimedOutcome:
         """Send one request to the simulated GitHub, advance the clock by its duration, and return the outcome."""
         self.calls.append(call)
-        headers = {"authorization": f"Bearer {TOKEN}"}
+        token = app_jwt(self.now, iss=str(self.world.store.app.id)) if call.path.startswith("/app/") else TOKEN
+        headers = {"authorization": f"Bearer {token}"}
         request = Request(call.method, unquote(call.path), dict(call.query), headers, encode(call.body))
         answer = self.world.handle(request, self.now)
         took = ROUND_TRIP

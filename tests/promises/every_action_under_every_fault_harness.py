@@ -33,6 +33,7 @@ from bot.features.pulls.branches.closing import CloseMerged
 from bot.features.pulls.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.pulls.checks.facts import QUEUE_CHECK, TESTS_CHECK, VERDICT_CHECK
 from bot.features.pulls.ci.rerun import RerunFailedJobs
+from bot.features.pulls.merging.branch_deletion import DeleteMergedBranch
 from bot.features.pulls.merging.request.plan_closing import CloseMergedPlan
 from bot.features.upkeep.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.upkeep.config_files.check import ConfigCheckPlan
@@ -136,11 +137,29 @@ def an_outdated_reply(stage: ActionHarness) -> WriteTask:
 def a_rerun(stage: ActionHarness) -> WriteTask:
     item = pull(stage).at
     run = stage.world.act(acts.EndWorkflow("anna", REPOSITORY_NAME, "CI", "never_started", item.number), stage.now)
+    grant_write_right(stage, "actions")
+    return stage.task(RerunFailedJobs(item, run.id, 1))
+
+
+def grant_write_right(stage: ActionHarness, permission: str) -> None:
     store = stage.world.store
     token = store.tokens[TOKEN]
-    token = replace(token, permissions={**token.permissions, "actions": "write"})
-    stage.world.store = replace(store, tokens=store.tokens.set(TOKEN, token))
-    return stage.task(RerunFailedJobs(item, run.id, 1))
+    token = replace(token, permissions={**token.permissions, permission: "write"})
+    app = replace(store.app, permissions={**store.app.permissions, permission: "write"})
+    stage.world.store = replace(store, app=app, tokens=store.tokens.set(TOKEN, token))
+
+
+def a_merged_branch(stage: ActionHarness) -> WriteTask:
+    stage.world.act(acts.OpenPull("anna", REPOSITORY_NAME, "Work", "", 900, {"a": "1"}, head="ecos/29-work"), stage.now)
+    stage.world.act(acts.MergePull("anna", REPOSITORY_NAME, 900), stage.now)
+    grant_write_right(stage, "contents")
+    merged = stage.world.store.issues[IssueId(stage.item.repo, 900)]
+    assert merged.branch is not None
+    return stage.task(DeleteMergedBranch(merged.at), plan=frozenset([merged.branch.head]))
+
+
+def list_runner_branches(stage: ActionHarness) -> list[str]:
+    return [ref.name for ref in stage.world.store.tips if ref.name.startswith("ecos/")]
 
 
 def count_attempts(stage: ActionHarness) -> list[int]:
@@ -438,6 +457,7 @@ CASES = {
     "a reaction taken back": Case((Unreact, None), "DELETE", a_reaction_taken_back, ActionHarness.reactions, []),
     "a withdrawal": Case((WithdrawOwnComment, None), "DELETE", a_withdrawal, ActionHarness.comments, []),
     "a re-run": Case((RerunFailedJobs, None), "POST", a_rerun, count_attempts, [2]),
+    "a merged branch": Case((DeleteMergedBranch, None), "POST", a_merged_branch, list_runner_branches, []),
     "a folded reply": Case((MinimizeComment, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]),
     "a closed proposal": Case(
         (CloseProposal, None), "PATCH", a_closed_proposal, ActionHarness.comments, [f"{TEXT}\n\n<sub>Approved.</sub>"]
