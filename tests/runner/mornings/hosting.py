@@ -2,20 +2,23 @@
 
 import re
 import subprocess
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from tempfile import mkdtemp
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import OWNER, REVIEWER, Lab
 from bot.lab.runs.person import name_of
+from bot.lab.sandbox.model.records import Ref
 from tests.runner.git.origin import run_git_command
 from tests.runner.mornings.project import EDITING_FUNCTIONS, LIBRARY, LINT_SCRIPT, TEST_SCRIPT
+
+DEFAULT_BRANCH = "main"
 
 
 @dataclass(frozen=True)
 class Results:
-    """The outcome of the tests and the lint on a default branch."""
+    """The outcome of the tests and the lint on a base."""
 
     failing: frozenset[str]
     passes_lint: bool
@@ -26,6 +29,8 @@ class Hosting:
     """The repositories and pull requests of the simulated GitHub."""
 
     lab: Lab
+    bases: dict[str, str] = field(default_factory=dict)
+    """The base of each repository that has another one than its default branch."""
 
     @property
     def store(self):
@@ -40,13 +45,21 @@ class Hosting:
     def get_name(self, pull):
         return name_of(self.store, pull.at)
 
+    def get_base(self, repository):
+        return self.bases.get(repository, DEFAULT_BRANCH)
+
+    def get_tip(self, repository, branch=None):
+        return self.store.tips[Ref(self.get_id(repository), branch or self.get_base(repository))]
+
     def list_open_pulls(self):
+        """List the open pull requests, apart from those that are stacked on another."""
         pulls = [item for item in self.store.issues.values() if item.branch and item.open]
-        return sorted(pulls, key=lambda pull: pull.at)
+        unstacked = (pull for pull in pulls if pull.branch.into in (DEFAULT_BRANCH, *self.bases.values()))
+        return sorted(unstacked, key=lambda pull: pull.at)
 
     def find_unmerged_pull(self, task):
         """Return the open pull request that would bring the work on ``task``, if there is one."""
-        if task.file in self.lab.files(task.repository):
+        if task.file in self.read_base(task.repository):
             return None
         pulls = self.list_open_pulls()
         return next((pull for pull in pulls if task.file in self.read_files(pull)), None)
@@ -54,18 +67,35 @@ class Hosting:
     def read_files(self, pull):
         return self.store.commits[pull.branch.head].files
 
+    def read_tree(self, commit):
+        """Map each path of ``commit`` to the text of its file, or to the commit of its submodule."""
+        tree = self.store.commits[commit].tree
+        return {path: entry.content.decode() for path, entry in tree.items()}
+
+    def read_base(self, repository):
+        return self.read_tree(self.get_tip(repository))
+
+    def branch_off(self, repository, base):
+        """Go on with the project on ``base``, and leave a default branch on which nothing works."""
+        checkout = self.clone(repository)
+        run_git_command(checkout, "switch", "--create", base)
+        run_git_command(checkout, "commit", "--allow-empty", "-m", "Begin the next version")
+        self.push(checkout)
+        self.push_edit(repository, "git rm -qr .; write released/README.md 'The last release'")
+        self.bases[repository] = base
+
     def allow_squash(self, pull_name):
         store = self.store
         repo = self.lab.issue(pull_name).at.repo
         changed = replace(store.repositories[repo], merge_methods=("squash",))
         self.lab.stage.world.store = replace(store, repositories=store.repositories.set(repo, changed))
 
-    def clone(self, repository, branch="main", parent=None):
+    def clone(self, repository, branch=None, parent=None):
         parent = parent or Path(mkdtemp(dir=self.lab.folder))
         repo = self.get_id(repository)
         self.lab.git.write_branches(repo)
         source = str(self.lab.git.git.path(repo))
-        options = ("--shared", "--template=", "--branch", branch)
+        options = ("--shared", "--template=", "--branch", branch or self.get_base(repository))
         run_git_command(parent, "clone", *options, source, repository)
         return parent / repository
 
@@ -76,7 +106,7 @@ class Hosting:
         self.lab.git.people.add(reviewer)
         self.lab.git.read_branches(self.get_id(checkout.name), reviewer)
 
-    def push_edit(self, repository, script, branch="main"):
+    def push_edit(self, repository, script, branch=None):
         checkout = self.clone(repository, branch)
         subprocess.run(("sh", "-c", EDITING_FUNCTIONS + script), cwd=checkout, check=True)
         run_git_command(checkout, "add", "--all")
@@ -84,7 +114,7 @@ class Hosting:
         self.push(checkout)
 
     def test_fresh_clone(self, repository):
-        """Run the tests and the lint in a fresh clone of the default branch. No test is unsteady here."""
+        """Run the tests and the lint in a fresh clone of the base. No test is unsteady here."""
         checkout = self.clone(repository)
         if (checkout / ".gitmodules").exists():
             pin = run_git_command(checkout, "rev-parse", f"HEAD:{LIBRARY}")

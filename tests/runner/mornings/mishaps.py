@@ -10,12 +10,12 @@ from bot.lab.sandbox import acts
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.oracle import Oracle
-from tests.runner.mornings.project import WORKFLOW
+from tests.runner.mornings.project import WORKFLOW, build_workflow
 
 
 @dataclass
 class People:
-    """The user and a colleague. What they push to a default branch passes there, unless a mishap breaks it."""
+    """The user and a colleague. What they push to a base passes there, unless a mishap breaks it."""
 
     hosting: Hosting
     oracle: Oracle
@@ -23,25 +23,43 @@ class People:
 
     def open_own_pulls(self, repository):
         """Open two pull requests by hand: one renames the job of CI, and one adds a test that fails."""
-        renaming = {WORKFLOW: "{on: pull_request, jobs: {renamed: {}}}\n"}
-        changes = {"fix/job": renaming, "fix/broken": {"calls/by-hand": "defs/nothing.1\n"}}
+        renaming = {WORKFLOW: build_workflow("renamed", has_ci=self.oracle.habits.ci_ending is not None)}
+        # The first name looks like that of a runner's branch.
+        changes = {"ecos/job": renaming, "fix/broken": {"calls/by-hand": "defs/nothing.1\n"}}
         for branch, files in changes.items():
-            self.hosting.lab.act(acts.OpenPull(USER, RepoName(OWNER, repository), branch, files=files, head=branch))
-            (pull,) = (pull for pull in self.hosting.list_open_pulls() if pull.branch.ref.name == branch)
-            self.oracle.own_pulls[self.hosting.get_name(pull)] = files is renaming
+            pull = self._open_pull(repository, branch, files, self.hosting.get_base(repository))
+            self.oracle.own_pulls[pull] = files is renaming
 
-    def push_to_main(self, task, _):
+    def _open_pull(self, repository, branch, files, base):
+        repo = RepoName(OWNER, repository)
+        opened = self.hosting.lab.act(acts.OpenPull(USER, repo, branch, files=files, head=branch, base=base))
+        self.oracle.branches.of_people.add((repository, branch))
+        return f"{repo}#{opened.number}"
+
+    def go_on_with_merged_branch(self, pull):
+        """Push to the branch of ``pull``, or base a pull request on it, in the moment of its merge."""
+        repository = self.hosting.get_repository(pull)
+        branch = pull.branch.ref.name
+        if self.dice.random() < 0.5:
+            self.hosting.push_edit(repository, "write ideas/later 1", branch)
+        else:
+            self._open_pull(repository, f"idea/{pull.at.number}", {"ideas/stacked": "1\n"}, branch)
+
+    def push_empty_commit(self, pull):
+        self.hosting.push_edit(self.hosting.get_repository(pull), "", pull.branch.ref.name)
+
+    def push_to_base(self, task, _):
         new_call = f"call calls/by-hand-{self.dice.randrange(10**6)} defs/core"
         self.hosting.push_edit(task.repository, new_call if task.bumps_core else "bump core")
 
-    def break_test_on_main(self, task, _):
+    def break_test_on_base(self, task, _):
         self.hosting.push_edit(task.repository, "rm -f data/sample")
 
-    def break_lint_on_main(self, task, _):
+    def break_lint_on_base(self, task, _):
         self.hosting.push_edit(task.repository, "write notes/legacy-by-hand none")
 
     def change_lint_rule(self, task, _):
-        """Give main a rule that its own notes follow, and those of the open pull requests do not."""
+        """Give the base a rule that its own notes follow, and those of the open pull requests do not."""
         self.hosting.push_edit(task.repository, f"write style/rule {self.dice.randrange(2, 10**6)}; restyle")
 
     def push_to_branch(self, task, pull):
@@ -91,15 +109,15 @@ class People:
 
 
 MISHAPS = (
-    People.push_to_main,
+    People.push_to_base,
     People.push_to_branch,
     People.request_changes,
     People.drop,
     People.close_as_unwanted,
     People.revert,
     People.force_push,
-    People.break_test_on_main,
-    People.break_lint_on_main,
+    People.break_test_on_base,
+    People.break_lint_on_base,
     People.change_lint_rule,
 )
 REMOVING_MISHAPS = (People.drop, People.close_as_unwanted, People.revert, People.force_push)

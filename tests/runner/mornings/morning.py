@@ -24,7 +24,6 @@ from bot.lab.demo.run import Variant
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import PROFILE, STILL_S, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule
-from bot.lab.sandbox.model.records import MERGE_METHODS
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
@@ -34,9 +33,11 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import place_in_root
 from tests.runner.machine import open_machine
-from tests.runner.mornings.actions import ENDINGS, Actions
+from tests.runner.mornings.actions import Actions
+from tests.runner.mornings.branch_oracle import BranchOracle
 from tests.runner.mornings.direct_reads import read_without_http
-from tests.runner.mornings.hosting import Hosting
+from tests.runner.mornings.habits import draw_habits
+from tests.runner.mornings.hosting import DEFAULT_BRANCH, Hosting
 from tests.runner.mornings.mishaps import MISHAPS, REMOVING_MISHAPS, People
 from tests.runner.mornings.oracle import Oracle
 from tests.runner.mornings.project import (
@@ -75,7 +76,7 @@ class Morning:
     def __init__(self, seed):
         self._counts = Counter()
         dice = self._dice = Random(seed)
-        self._method = MERGE_METHODS[seed % len(MERGE_METHODS)]
+        self._habits = draw_habits(seed)
         self._has_pin = dice.random() < 0.25
         self._poll = PollAs.TOKEN if dice.random() < 0.4 else None
         self._tasks = draw_tasks(dice)
@@ -87,7 +88,6 @@ class Morning:
         self._faults = ["lost answer"] * 3 + ["kill of the bot", "kill of the runner"]
         dice.shuffle(self._faults)
         self._health = draw_health(dice)
-        self._ci_ending = ENDINGS[seed // len(MERGE_METHODS) % len(ENDINGS)]
         self._own_repository = dice.choice((None, *REPOSITORIES))
         """Where the user opens pull requests by hand."""
         self._may_lose_work = any(mishap in REMOVING_MISHAPS for mishap in self._mishaps)
@@ -100,9 +100,9 @@ class Morning:
 
     async def play(self, folder):
         shared = [[f"shop/{name}" for name in REPOSITORIES]]
-        policy = {"share_code": shared, "merge": True, "master_issues": PLANS}
-        story = shop(*REPOSITORIES, policy=policy, merge_methods=(self._method,))
-        print(f"{self._method}, pin: {self._has_pin}, polling: {self._poll}, {self._health}, CI: {self._ci_ending}")
+        policy = {"share_code": shared, "merge": True, "master_issues": PLANS, **self._habits.build_policy()}
+        story = shop(*REPOSITORIES, policy=policy, merge_methods=self._habits.allowed_methods)
+        print(f"{self._habits}, pin: {self._has_pin}, polling: {self._poll}, {self._health}")
         async with open_machine(folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)) as machine:
             await self._prepare(machine)
             self._start_runner()
@@ -118,18 +118,23 @@ class Morning:
         self._machine = machine
         lab = self._lab = machine.lab
         hosting = self._hosting = Hosting(lab)
-        self._oracle = Oracle(hosting, self._tasks)
+        habits = self._habits
+        self._oracle = Oracle(hosting, self._tasks, habits, BranchOracle(hosting, habits))
         self._people = People(hosting, self._oracle, self._dice)
-        self._actions = Actions(hosting, self._ci_ending)
+        self._actions = Actions(hosting, habits.ci_ending)
         self._user = User(machine, self._people)
         if not self._poll:
             await read_without_http(lab.stage)
+        has_ci = habits.ci_ending is not None
         for repository in REPOSITORIES:
-            hosting.push_edit(repository, build_first_commit(repository, self._tasks, self._health))
+            hosting.push_edit(repository, build_first_commit(repository, self._tasks, self._health, has_ci=has_ci))
         steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))
         if self._has_pin:
             add_submodule(lab, hosting.get_id("web"), hosting.get_id(LIBRARY))
             steps["shop/web"] = RepositorySteps(setup=place_in_root(SETUP_COMMAND))
+        for repository, base in habits.bases.items():
+            hosting.branch_off(repository, base)
+            self._oracle.branches.default_tips[repository] = hosting.get_tip(repository, DEFAULT_BRANCH)
         agent = ("sh", "-c", build_agent_script(self._tasks, has_pin=self._has_pin))
         self._test_log = lab.folder / "test-runs"
         self._test_log.touch()
@@ -182,11 +187,15 @@ class Morning:
         return Way.LOST
 
     def _watch_for_merge(self, handle, request, _):
-        """Answer a request to GitHub, and let the oracle judge a merge before anything else happens."""
+        """Answer a request to GitHub, and let the oracle judge a merge or a deletion before anything else happens."""
         path = re.fullmatch(r"/repos/shop/(\w+)/pulls/(\d+)/merge", request.path)
         if request.method != "PUT" or path is None:
             self._notice_change()
-            return handle(request, self._lab.stage.clock())
+            store = self._hosting.store
+            answer = handle(request, self._lab.stage.clock())
+            if self._hosting.store.tips is not store.tips:
+                self._oracle.violations += self._oracle.branches.list_wrong_deletions(store)
+            return answer
         repository, number = path.groups()
         name = f"shop/{repository}#{number}"
         was_open = self._lab.issue(name).open
@@ -199,8 +208,13 @@ class Morning:
         answer = handle(request, self._lab.stage.clock())
         pull = self._lab.issue(name)
         if was_open and pull.merged_at:
-            self._note("merge", f"{name} by {json.loads(request.body)['merge_method']}")
-            self._oracle.judge_merge(pull, before, was_raced=is_raced)
+            method = json.loads(request.body)["merge_method"]
+            self._note("merge", f"{name} by {method}")
+            self._oracle.judge_merge(pull, before, method, was_raced=is_raced)
+            self._actions.notice_pushes()
+            if self._habits.deletes_branches and self._dice.random() < 0.3:
+                self._note("more work on a merged branch", name)
+                self._people.go_on_with_merged_branch(pull)
             if is_raced:
                 self._note("push after the last read", name)
                 self._hosting.push_edit(repository, "mend defs/")
@@ -210,6 +224,8 @@ class Morning:
         if self._own_repository:
             self._people.open_own_pulls(self._own_repository)
             await self._let_ecos_work()
+        if self._habits.is_quiet:
+            self._actions.delete_all_checks()
         self._is_morning = True
         if self._changes_until_mishap == 0:
             self._play_mishap()

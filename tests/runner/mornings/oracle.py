@@ -4,10 +4,20 @@ from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import IssueId
 from bot.lab.sandbox.model.records import Issue
+from tests.runner.mornings.branch_oracle import BranchOracle
+from tests.runner.mornings.habits import Habits
 from tests.runner.mornings.hosting import Hosting
-from tests.runner.mornings.project import PLANS, REPOSITORIES, Task
+from tests.runner.mornings.project import LIBRARY, PLANS, REPOSITORIES, Task
 
 RACE_WORDS = "was not tested before the merge"
+
+
+@dataclass(frozen=True)
+class Request:
+    """The user's request to merge one pull request."""
+
+    head: str
+    waives_ci: bool
 
 
 @dataclass
@@ -16,6 +26,12 @@ class Oracle:
 
     hosting: Hosting
     tasks: tuple[Task, ...]
+    habits: Habits
+    branches: BranchOracle
+    requests: dict[str, list[Request]] = field(default_factory=dict)
+    """The requests for each pull request, oldest first."""
+    arrivals: dict[Task, str] = field(default_factory=dict)
+    """The commit with which a merge has brought the work on each issue to its base."""
     dropped: set[Task] = field(default_factory=set)
     wishes: dict[str, tuple[IssueId, Task | None]] = field(default_factory=dict)
     """The files that people have asked for and not yet seen, with the pull request, and any issue they named."""
@@ -29,23 +45,51 @@ class Oracle:
     """The number of merges into a branch on which tests failed."""
     violations: list[str] = field(default_factory=list)
 
-    def judge_merge(self, pull, before, *, was_raced):
-        """Look at the default branch into which ecos has just merged ``pull``, and whose results were ``before``."""
+    def judge_merge(self, pull, before, method, *, was_raced):
+        """Look at the base into which ecos has just merged ``pull``, and whose results were ``before``."""
         hosting = self.hosting
         repository = hosting.get_repository(pull)
-        problems = []
+        problems = self._check_request(pull) or self._check_ci(pull)
         if was_raced:
             self.raced_pulls.append(pull)
         else:
             problems += self._compare_results(pull, before, hosting.test_fresh_clone(repository))
         self.red_merge_count += bool(before.failing)
-        files = hosting.lab.files(repository)
-        problems += [f"main has the dropped {task.file}" for task in self.dropped if task.file in files]
+        if pull.branch.into != hosting.get_base(repository):
+            problems.append(f"its work is in {pull.branch.into}")
+        if (
+            method != self.habits.method
+            and self.habits.method in hosting.store.repositories[pull.at.repo].merge_methods
+        ):
+            problems.append(f"the base has a {method}")
+        files = hosting.read_base(repository)
+        self.arrivals = {task: pull.branch.merged for task in self.tasks if task.file in files} | self.arrivals
+        problems += [f"the base has the dropped {task.file}" for task in self.dropped if task.file in files]
         for wish, (asked_at, task) in self.wishes.items():
             if asked_at == pull.at and wish not in files and task not in self.dropped:
-                problems.append(f"main lacks the requested {wish}")
+                problems.append(f"the base lacks the requested {wish}")
         name = hosting.get_name(pull)
         self.violations += [f"After the merge of {name}, {problem}." for problem in problems]
+
+    def _check_request(self, pull):
+        """Compare the head of ``pull`` with those for which the user has asked. Only its pin may have moved since."""
+        heads = [request.head for request in self.requests.get(self.hosting.get_name(pull), ())]
+        trees = [self.hosting.read_tree(head) | {LIBRARY: ""} for head in (pull.branch.head, *heads)]
+        return [] if trees[0] in trees[1:] else ["the base has a commit for which nobody has asked"]
+
+    def _check_ci(self, pull):
+        """Look for a run that has passed on ``pull``, and on each merge of the library that its work builds on."""
+        if self.habits.ci_ending is None or self.requests[self.hosting.get_name(pull)][-1].waives_ci:
+            return []
+        store = self.hosting.store
+        passed = {run.head_sha for run in store.workflows.values() if store.newest_job(run).conclusion == "success"}
+        problems = [] if pull.branch.head in passed else ["no run has passed on its head"]
+        files = self.hosting.read_files(pull)
+        for task in self.tasks:
+            is_new = task.file in files and task not in self.arrivals
+            if is_new and task.builds_on in self.arrivals and self.arrivals[task.builds_on] not in passed:
+                problems.append(f"no run has passed on the merge of {task.builds_on.issue}")
+        return problems
 
     def _compare_results(self, pull, before, after):
         problems = [f"{test} newly fails" for test in sorted(after.failing - before.failing)]
@@ -57,13 +101,14 @@ class Oracle:
 
     def judge_issues(self):
         lab = self.hosting.lab
+        self.violations += self.branches.list_moved_default_branches()
         for pull in self.hosting.list_open_pulls():
             for path in self.hosting.read_files(pull):
                 self.wishes.pop(path, None)
         for task in self.tasks:
             issue = lab.issue(task.issue)
             is_rejected = task in self.dropped and issue.reason in ("not_planned", "duplicate")
-            if not (issue.open or is_rejected or task.file in lab.files(task.repository)):
+            if not (issue.open or is_rejected or task.file in self.hosting.read_base(task.repository)):
                 self.violations.append(f"{task.issue} is closed without its work.")
 
     def is_finished(self):
@@ -73,6 +118,7 @@ class Oracle:
 
     def check_end(self):
         assert not self.hosting.lab.git.forbidden, self.hosting.lab.git.forbidden
+        assert not self.branches.list_left_branches(), self.branches.list_left_branches()
         for repository in REPOSITORIES:
             failing = self.hosting.test_fresh_clone(repository).failing
             assert all(test.startswith("legacy/") for test in failing), failing

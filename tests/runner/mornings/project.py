@@ -78,7 +78,7 @@ restyle() {
 
 @dataclass(frozen=True)
 class Health:
-    """How the default branches stand in the evening."""
+    """How the bases stand in the evening."""
 
     has_broken_tests: bool
     has_broken_lint: bool
@@ -93,11 +93,17 @@ def draw_health(dice):
     )
 
 
-def build_first_commit(repository, tasks, health):
-    """Return the script that writes the default branch of ``repository``."""
+def build_workflow(job, *, has_ci):
+    """Return the text of the workflow. Without CI, only a person could start it."""
+    events = "{pull_request: {}, push: {branches: [main, develop]}}" if has_ci else "workflow_dispatch"
+    return f"{{name: ci, on: {events}, jobs: {{{job}: {{}}}}}}"
+
+
+def build_first_commit(repository, tasks, health, *, has_ci):
+    """Return the script that writes the base of ``repository``."""
     lines = ["write defs/core.1 'core 1'", "write style/rule 1", "write notes/first 1"]
     lines += ("write data/sample 1", "write legacy/sample data/sample", "write legacy/rule style/rule")
-    lines.append(f"mkdir .github; write {WORKFLOW} '{{on: pull_request, jobs: {{test: {{}}}}}}'")
+    lines.append(f"mkdir .github; write {WORKFLOW} '{build_workflow('test', has_ci=has_ci)}'")
     if health.has_broken_tests:
         lines.append("write legacy/lost data/lost")
         # Each issue mends a test, so a merge that breaks another may leave their number as it was.

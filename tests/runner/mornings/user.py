@@ -13,7 +13,11 @@ from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.orchestrator.say.audience import Audience
 from tests.runner.machine import RunnerMachine
 from tests.runner.mornings.mishaps import People
+from tests.runner.mornings.oracle import Request
 from tests.runner.mornings.project import LINT_FILE, PLANS
+
+DELETED_CHECK_WORDS = "If GitHub has deleted it"
+"""They begin advice that the user prefers to a merge without CI."""
 
 
 async def read_brief(machine):
@@ -32,6 +36,8 @@ class User:
     people: People
     options: dict[str, bool] = field(default_factory=dict)
     """The options of a merge that ecos has advised."""
+    restarted: set[str] = field(default_factory=set)
+    """The pull requests that have got an empty commit, since GitHub had deleted their checks."""
 
     async def take_turn(self):
         lines = await read_brief(self.machine)
@@ -42,12 +48,14 @@ class User:
                 await self._ask_for_merge(item)
 
     def _note_options(self, text):
-        advised = re.findall("--(without-ci|despite-checks)", text)
+        advised = [] if DELETED_CHECK_WORDS in text else re.findall("--(without-ci|despite-checks)", text)
         self.options |= {option.replace("-", "_"): True for option in advised}
 
     def _follow_advice(self, line):
         """Return whether ``line`` asked for something, which is now done."""
         print(f"  ecos says: {line}")
+        if self._restart_checks(line):
+            return True
         self._note_options(line)
         people = self.people
         for task in people.oracle.tasks:
@@ -62,6 +70,20 @@ class User:
                 self.machine.lab.comment(task.issue, "/ecos release")
             return True
         return False
+
+    def _restart_checks(self, line):
+        """Push an empty commit to each pull request that has no run, if ``line`` advises that."""
+        if DELETED_CHECK_WORDS not in line:
+            return False
+        hosting = self.people.hosting
+        checked = {run.head_sha for run in hosting.store.workflows.values()}
+        pulls = [pull for pull in hosting.list_open_pulls() if pull.branch.head not in checked]
+        for pull in pulls:
+            if (name := hosting.get_name(pull)) not in self.restarted:
+                print(f"the user pushes an empty commit to {name}")
+                self.restarted.add(name)
+                self.people.push_empty_commit(pull)
+        return bool(pulls)
 
     def _remove_dependency(self, line):
         if found := re.match(r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line):
@@ -96,6 +118,8 @@ class User:
         if listed.pulls and not (listed.is_running or is_change_missing):
             shown = tuple(ShownPull(row.item, row.head, row.base, gap=row.gap) for row in listed.pulls)
             self.people.oracle.warned_of_lint |= {row.item: LINT_FILE in row.test for row in listed.pulls}
+            for row in listed.pulls:
+                self.people.oracle.requests.setdefault(row.item, []).append(Request(row.head, bool(options)))
             with suppress(UserMistake):  # A pull request has just changed.
                 await bot.call(REQUEST_OPERATION, RequestMerge(plan, shown, listed_at=listed.listed_at, **options))
                 print(f"the user asks to merge {plan} {options}")
