@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 
+from bot.lab.sandbox.model.records import Ref
 from tests.runner.mornings.habits import Habits
 from tests.runner.mornings.hosting import DEFAULT_BRANCH, Hosting
 
@@ -14,6 +15,8 @@ class BranchOracle:
     """The commit of each default branch that is not its repository's base."""
     of_people: set[tuple[str, str]] = field(default_factory=set)
     """The repository and the name of each branch that a person has made."""
+    rewritten: set[Ref] = field(default_factory=set)
+    """The branches of runners whose commits a person has replaced. They may stay or go."""
 
     def list_moved_default_branches(self):
         return [
@@ -30,7 +33,9 @@ class BranchOracle:
 
     def list_left_branches(self):
         store = self.hosting.store
-        return [ref.name for ref in store.tips if not self._find_reason_to_keep(ref, store)]
+        return [
+            ref.name for ref in store.tips if ref not in self.rewritten and not self._find_reason_to_keep(ref, store)
+        ]
 
     def _find_reason_to_keep(self, ref, store):
         pulls = [item for item in store.issues_in(ref.repo) if item.branch]

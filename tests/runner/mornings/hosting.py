@@ -18,8 +18,9 @@ DEFAULT_BRANCH = "main"
 
 @dataclass(frozen=True)
 class Results:
-    """The outcome of the tests and the lint on a base."""
+    """The files of a base, and the outcome of the tests and the lint on them."""
 
+    files: dict[str, str]
     failing: frozenset[str]
     passes_lint: bool
 
@@ -124,6 +125,7 @@ class Hosting:
         tests = subprocess.run(("sh", "-c", TEST_SCRIPT), cwd=checkout, capture_output=True, text=True, check=False)
         lint = subprocess.run(("sh", "-c", LINT_SCRIPT), cwd=checkout, capture_output=True, check=False)
         return Results(
+            files=self.read_base(repository),
             failing=frozenset(re.findall(r"^FAILED (\S+)", tests.stdout, re.MULTILINE)),
             passes_lint=lint.returncode == 0,
         )

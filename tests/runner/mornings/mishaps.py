@@ -83,6 +83,7 @@ class People:
         checkout = self.hosting.clone(task.repository, pull.branch.ref.name)
         run_git_command(checkout, "reset", "--hard", f"{_find_commit(checkout, task)}~")
         commit_files(checkout, {f"{task.name}.md": f"Think again about {task.name}.\n"})
+        self.oracle.branches.rewritten.add(pull.branch.ref)
         self.hosting.push(checkout)
 
     def drop(self, task, _):

@@ -1,4 +1,5 @@
 """Plays one seed: agents do two plans at night, and in the morning a person has them merged amid mishaps.
+On some mornings, the person then takes one of them back.
 
 The seed fixes the set-up and the kinds of mishaps. Their exact moments also depend on the speed of the machine.
 """
@@ -24,10 +25,13 @@ from bot.lab.demo.run import Variant
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import PROFILE, STILL_S, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import load_script
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
+from bot.runner_api.operations import ENROLL
 from bot.state.feature_tables.attempts import get_profile_account
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait
@@ -53,6 +57,7 @@ from tests.runner.mornings.project import (
     draw_health,
     draw_tasks,
 )
+from tests.runner.mornings.revert_oracle import RevertOracle
 from tests.runner.mornings.user import User
 from tests.runner.sweep.network import GIT_PUSH, Network, Way
 
@@ -65,6 +70,7 @@ CALM_LEAPS = 4
 """After so many leaps of the clock without a change, it is the user's turn."""
 MAX_WAITING_LEAPS = 16
 """The same while a request to merge waits."""
+FAULTS = (*["lost answer"] * 3, "kill of the bot", "kill of the runner")
 _POLLING = replace(PACE, active=15_000, quiet=15_000, repositories=600_000)
 _TIMEOUTS = replace(TIMEOUTS, polling=_POLLING, loop=replace(TIMEOUTS.loop, roll_up_gap=600_000))
 """Frequent polls and roll-ups would take most of the time."""
@@ -85,12 +91,15 @@ class Morning:
         self._raced_merge = dice.randrange(12)
         """The number of merges before the one that a push overtakes. Most runs have fewer."""
         self._fault_dice = Random(dice.random())
-        self._faults = ["lost answer"] * 3 + ["kill of the bot", "kill of the runner"]
+        self._faults = [*FAULTS]
         dice.shuffle(self._faults)
         self._health = draw_health(dice)
         self._own_repository = dice.choice((None, *REPOSITORIES))
         """Where the user opens pull requests by hand."""
         self._may_lose_work = any(mishap in REMOVING_MISHAPS for mishap in self._mishaps)
+        self._reverts_plan = seed % 4 < 2
+        self._runners = {}
+        """The task of each profile's runner."""
         self._is_morning = False
         self._progress = None
 
@@ -105,13 +114,16 @@ class Morning:
         print(f"{self._habits}, pin: {self._has_pin}, polling: {self._poll}, {self._health}")
         async with open_machine(folder, story, Variant(poll=self._poll, timeouts=_TIMEOUTS)) as machine:
             await self._prepare(machine)
-            self._start_runner()
+            self._start_runner(PROFILE)
             try:
                 await self._let_ecos_work()
                 assert all(map(self._hosting.find_unmerged_pull, self._tasks))
                 await self._merge_plans()
+                if self._reverts_plan:
+                    await self._revert_plan()
             finally:
-                await cancel_and_wait(self._running)
+                for running in self._runners.values():
+                    await cancel_and_wait(running)
                 self._print_comments()
 
     async def _prepare(self, machine):
@@ -119,15 +131,20 @@ class Morning:
         lab = self._lab = machine.lab
         hosting = self._hosting = Hosting(lab)
         habits = self._habits
-        self._oracle = Oracle(hosting, self._tasks, habits, BranchOracle(hosting, habits))
+        agent_log = lab.folder / "agent-starts"
+        agent_log.touch()
+        reverts = RevertOracle(hosting, self._tasks, agent_log)
+        self._oracle = Oracle(hosting, self._tasks, habits, BranchOracle(hosting, habits), reverts)
         self._people = People(hosting, self._oracle, self._dice)
         self._actions = Actions(hosting, habits.ci_ending)
         self._user = User(machine, self._people)
         if not self._poll:
             await read_without_http(lab.stage)
         has_ci = habits.ci_ending is not None
+        # The revert of work that has mended a test would break that test, which no agent here can help.
+        mending_tasks = () if self._reverts_plan else self._tasks
         for repository in REPOSITORIES:
-            hosting.push_edit(repository, build_first_commit(repository, self._tasks, self._health, has_ci=has_ci))
+            hosting.push_edit(repository, build_first_commit(repository, mending_tasks, self._health, has_ci=has_ci))
         steps = dict.fromkeys(("shop/web", "shop/cli"), RepositorySteps(siblings=("shop/api",)))
         if self._has_pin:
             add_submodule(lab, hosting.get_id("web"), hosting.get_id(LIBRARY))
@@ -135,7 +152,8 @@ class Morning:
         for repository, base in habits.bases.items():
             hosting.branch_off(repository, base)
             self._oracle.branches.default_tips[repository] = hosting.get_tip(repository, DEFAULT_BRANCH)
-        agent = ("sh", "-c", build_agent_script(self._tasks, has_pin=self._has_pin))
+        work = build_agent_script(self._tasks, has_pin=self._has_pin)
+        agent = ("sh", "-c", f'echo "$ECOS_ITEM" >> "{agent_log}"{work}')
         self._test_log = lab.folder / "test-runs"
         self._test_log.touch()
         unsteady = UNSTEADY_SCRIPT if self._health.has_unsteady_tests else ""
@@ -151,7 +169,9 @@ class Morning:
         for task in self._tasks:
             blocker = f"Depends-On: {task.builds_on.issue}" if task.builds_on else ""
             lab.open(task.repository, f"Add {task.name}", f"Part-Of: {task.plan}\n{blocker}")
+        began_at = time.monotonic()
         while len(lab.stage.run.bot.state.items) < len(hosting.store.issues):
+            assert time.monotonic() < began_at + STILL_S, "ecos does not read the plans."
             if asleep(lab.stage.bot, lab.stage.box):
                 lab.skip(LEAP_MS)
             await asyncio.sleep(GLANCE_SECONDS)
@@ -161,11 +181,18 @@ class Morning:
         world.handle = partial(self._watch_for_merge, world.handle)
         Network(self._choose_fault).connect(machine)
 
-    def _start_runner(self):
+    def _start_runner(self, name):
+        """Start the runner of the agent, or that of the built-in script for reverts, which has the same tests."""
         parts = self._machine.parts
+        profile = parts.profile
+        request = runs.Next(name, "laptop")
+        if name == REVERT_PROFILE:
+            script = load_script(name, {"XDG_CONFIG_HOME": str(self._lab.folder)})
+            profile = replace(script, test=profile.test, repositories=profile.repositories)
+            request = runs.Next(name, "laptop-2", is_script=True, makes_copies=True)
         workspaces = WorkspaceStore(parts.folder.work_folder, parts.pulls, parts.environment)
-        parts = replace(parts, workspaces=workspaces, report=self._report)
-        self._running = asyncio.create_task(AgentRunner(parts, runs.Next(PROFILE, "laptop")).run())
+        parts = replace(parts, profile=profile, workspaces=workspaces, report=self._report)
+        self._runners[name] = asyncio.create_task(AgentRunner(parts, request).run())
 
     def _report(self, event):
         if event.ending or event.event == "notice":
@@ -183,7 +210,8 @@ class Morning:
         if fault == "kill of the bot":
             self._lab.stage.bot.kill()
         elif fault == "kill of the runner":
-            self._running.cancel()
+            for running in self._runners.values():
+                running.cancel()
         return Way.LOST
 
     def _watch_for_merge(self, handle, request, _):
@@ -230,6 +258,32 @@ class Morning:
         if self._changes_until_mishap == 0:
             self._play_mishap()
             await self._let_ecos_work()
+        await self._follow_ecos_to_the_end()
+        assert self._may_lose_work or not self._oracle.dropped, "Harmless work is left out."
+        assert self._oracle.red_merge_count or not self._health.has_broken_tests, "Nothing is merged into a red base."
+        assert not self._mishaps[1:], "Nobody has disturbed the merges."
+
+    async def _revert_plan(self):
+        """Take back a plan after an unrelated commit, with new faults."""
+        reverts = self._oracle.reverts
+        plan = self._dice.choice([plan for plan in PLANS if reverts.list_merged_tasks(plan)])
+        self._mishaps.clear()
+        self._raced_merge = None
+        for repository in REPOSITORIES:
+            self._hosting.push_edit(repository, "write ideas/unrelated 1")
+        await self._let_ecos_work()
+        await self._machine.parts.bot.call(ENROLL, runs.Enroll(REVERT_PROFILE))
+        self._start_runner(REVERT_PROFILE)
+        self._faults = self._dice.sample(FAULTS, k=len(FAULTS))
+        reverts.expect_revert(plan)
+        for _ in range(2):  # To ask twice must do no harm.
+            with suppress(Outage):
+                await self._user.ask_for_revert(plan)
+            await self._let_ecos_work()
+        assert await self._user.follow_revert(plan), "The revert has no plan."
+        await self._follow_ecos_to_the_end()
+
+    async def _follow_ecos_to_the_end(self):
         for _ in range(MAX_ROUNDS):
             with suppress(Outage):  # The bot was killed, and the user comes back later.
                 await self._user.take_turn()
@@ -240,9 +294,6 @@ class Morning:
         self._oracle.check_end()
         merged = [item for item in self._hosting.store.issues.values() if item.merged_at]
         assert len(merged) == self._counts["merge"], "The oracle has missed a merge."
-        assert self._may_lose_work or not self._oracle.dropped, "Harmless work is left out."
-        assert self._oracle.red_merge_count or not self._health.has_broken_tests, "Nothing is merged into a red base."
-        assert not self._mishaps[1:], "Nobody has disturbed the merges."
 
     def _play_mishap(self):
         find_pull = self._hosting.find_unmerged_pull
@@ -259,7 +310,7 @@ class Morning:
         bot = self._lab.stage.bot
         store = self._hosting.store
         state = bot.run.bot.state
-        attempts = get_profile_account(PROFILE, state).running
+        attempts = self._list_attempts(state)
         test_runs = self._test_log.stat().st_size
         progress = (store.tips, store.issues, MERGE_REQUESTS.of(state), attempts, test_runs)
         if progress != self._progress:
@@ -281,9 +332,10 @@ class Morning:
         while True:
             await asyncio.sleep(GLANCE_SECONDS)
             await stage.bot.mind()
-            if self._running.done():
-                assert self._running.cancelled(), self._running.result()
-                self._start_runner()
+            for name, running in self._runners.items():
+                if running.done():
+                    assert running.cancelled(), running.result()
+                    self._start_runner(name)
             self._actions.run_on_new_heads()
             self._notice_change()
             assert not self._oracle.violations, self._oracle.violations
@@ -291,7 +343,7 @@ class Morning:
             if not asleep(stage.bot, stage.box):
                 continue
             state = stage.run.bot.state
-            if get_profile_account(PROFILE, state).running or await self._has_chores():
+            if any(self._list_attempts(state)) or await self._has_chores():
                 await asyncio.sleep(BUSY_GLANCE_SECONDS)
             elif asleep(stage.bot, stage.box) and stage.run.bot.state.applied_index == state.applied_index:
                 is_waiting = any(not row.is_reported for row in MERGE_REQUESTS.of(state).values())
@@ -299,6 +351,9 @@ class Morning:
                     return
                 self._leaps += 1
                 self._lab.skip(LEAP_MS)
+
+    def _list_attempts(self, state):
+        return [get_profile_account(name, state).running for name in self._runners]
 
     async def _has_chores(self):
         chores = await self._machine.parts.bot.call_with_retry(CHORES, ListChores())

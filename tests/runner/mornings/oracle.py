@@ -8,6 +8,7 @@ from tests.runner.mornings.branch_oracle import BranchOracle
 from tests.runner.mornings.habits import Habits
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.mornings.project import LIBRARY, PLANS, REPOSITORIES, Task
+from tests.runner.mornings.revert_oracle import Merge, RevertOracle
 
 RACE_WORDS = "was not tested before the merge"
 
@@ -28,6 +29,7 @@ class Oracle:
     tasks: tuple[Task, ...]
     habits: Habits
     branches: BranchOracle
+    reverts: RevertOracle
     requests: dict[str, list[Request]] = field(default_factory=dict)
     """The requests for each pull request, oldest first."""
     arrivals: dict[Task, str] = field(default_factory=dict)
@@ -63,6 +65,8 @@ class Oracle:
         ):
             problems.append(f"the base has a {method}")
         files = hosting.read_base(repository)
+        if hosting.get_name(pull) not in self.own_pulls:
+            problems += self.reverts.judge_merge(Merge(repository, before.files, files))
         self.arrivals = {task: pull.branch.merged for task in self.tasks if task.file in files} | self.arrivals
         problems += [f"the base has the dropped {task.file}" for task in self.dropped if task.file in files]
         for wish, (asked_at, task) in self.wishes.items():
@@ -102,23 +106,26 @@ class Oracle:
     def judge_issues(self):
         lab = self.hosting.lab
         self.violations += self.branches.list_moved_default_branches()
+        self.violations += self.reverts.list_wrong_agent_starts() + self.reverts.list_redone_work()
         for pull in self.hosting.list_open_pulls():
             for path in self.hosting.read_files(pull):
                 self.wishes.pop(path, None)
         for task in self.tasks:
             issue = lab.issue(task.issue)
             is_rejected = task in self.dropped and issue.reason in ("not_planned", "duplicate")
-            if not (issue.open or is_rejected or task.file in self.hosting.read_base(task.repository)):
+            has_arrived = task in self.reverts.unwanted or task.file in self.hosting.read_base(task.repository)
+            if not (issue.open or is_rejected or has_arrived):
                 self.violations.append(f"{task.issue} is closed without its work.")
 
     def is_finished(self):
-        return self.hosting.lab.is_closed(
+        return self.reverts.is_finished() and self.hosting.lab.is_closed(
             *(task.issue for task in self.tasks), *(pull for pull, is_sound in self.own_pulls.items() if is_sound)
         )
 
     def check_end(self):
         assert not self.hosting.lab.git.forbidden, self.hosting.lab.git.forbidden
-        assert not self.branches.list_left_branches(), self.branches.list_left_branches()
+        left = self.branches.list_left_branches()
+        assert not left, f"The merged branches {left} are not deleted."
         for repository in REPOSITORIES:
             failing = self.hosting.test_fresh_clone(repository).failing
             assert all(test.startswith("legacy/") for test in failing), failing

@@ -1,4 +1,4 @@
-"""Whatever happens while ecos merges two plans, nothing that passed breaks, and exactly the wanted work arrives."""
+"""Whatever happens while ecos merges and reverts, nothing that passed breaks, and exactly the wanted work arrives."""
 
 import pytest
 

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 from bot.basics.errors import UserMistake
 from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.features.agents.reverts.operations import FOLLOW_REVERT, LIST_REVERT, REQUEST_REVERT
+from bot.features.agents.reverts.tools.arguments import FollowRevert, ListRevert, RequestRevert
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
@@ -38,12 +40,29 @@ class User:
     """The options of a merge that ecos has advised."""
     restarted: set[str] = field(default_factory=set)
     """The pull requests that have got an empty commit, since GitHub had deleted their checks."""
+    plans: tuple[str, ...] = PLANS
+    """The plans that the user wants to merge."""
+
+    async def ask_for_revert(self, plan):
+        """Confirm the list of the revert, unless ecos refuses, as it does if the revert is under way."""
+        bot = self.machine.parts.bot
+        with suppress(UserMistake):
+            listed = await bot.call(LIST_REVERT, ListRevert(plan))
+            print(f"the user asks to revert {plan}:", *listed.steps, *listed.sentences)
+            await bot.call(REQUEST_REVERT, RequestRevert(plan, listed.version))
+
+    async def follow_revert(self, plan):
+        """Turn to the plan that takes ``plan`` back, and return whether it is there."""
+        progress = await self.machine.parts.bot.call(FOLLOW_REVERT, FollowRevert(plan))
+        self.plans = (progress.plan,)
+        return progress.stage == "filed"
 
     async def take_turn(self):
         lines = await read_brief(self.machine)
         if not ([*filter(self._follow_advice, lines)] or [*filter(self._remove_dependency, lines)]):
             lab = self.machine.lab
-            items = [*PLANS, *(pull for pull in self.people.oracle.own_pulls if not lab.is_closed(pull))]
+            own_pulls = self.people.oracle.own_pulls if self.plans == PLANS else ()
+            items = [*self.plans, *(pull for pull in own_pulls if not lab.is_closed(pull))]
             for item in self.people.dice.sample(items, k=len(items)):
                 await self._ask_for_merge(item)
 
@@ -54,7 +73,7 @@ class User:
     def _follow_advice(self, line):
         """Return whether ``line`` asked for something, which is now done."""
         print(f"  ecos says: {line}")
-        if self._restart_checks(line):
+        if self._restart_checks(line) or self._repair_revert(line):
             return True
         self._note_options(line)
         people = self.people
@@ -84,6 +103,20 @@ class User:
                 self.restarted.add(name)
                 self.people.push_empty_commit(pull)
         return bool(pulls)
+
+    def _repair_revert(self, line):
+        """Accept the offer of a repair, if it is for the revert. Other work gets its repairs unasked."""
+        oracle = self.people.oracle
+        offer = re.search(r"""ecos repair ["'](?:shop/)?((\w+)#\d+)""", line)
+        question = re.match(r"((\w+)#\d+) has a question", line)
+        if question and any("/ecos repair" in text for text in self.machine.lab.comments(f"shop/{question[1]}")):
+            offer = question
+        if not (offer and oracle.reverts.unwanted) or f"shop/{offer[1]}" in oracle.own_pulls:
+            return False
+        print(f"the user answers: repair {offer[1]}")
+        oracle.reverts.repaired.add(offer[2])
+        self.machine.lab.comment(f"shop/{offer[1]}", "/ecos repair")
+        return True
 
     def _remove_dependency(self, line):
         if found := re.match(r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line):
