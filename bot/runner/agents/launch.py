@@ -368,7 +368,7 @@ class LaunchJob:
             "workspace": self.workspace,
             "clone": self.clone,
             "files": self.agent_files_folder,
-            "profiles": self.profile.file.parent,
+            "profiles": self.profile.profiles_folder,
             "id": self.id,
             "variable": repeated_value,
             "sibling": repeated_value,

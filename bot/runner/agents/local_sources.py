@@ -61,7 +61,7 @@ def describe_unplaced_file(unplaced: UnplacedFile) -> SetUpFailure:
 def _locate_source(source: str, profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Path:
     if source.startswith("~"):
         return Path(environment.get("USERPROFILE") or environment.get("HOME") or Path.home(), source[2:])
-    return Path(source.replace("{profiles}", str(profile.file.parent)))
+    return Path(source.replace("{profiles}", str(profile.profiles_folder)))
 
 
 def _read_source(source: Path) -> FileContent:

@@ -89,6 +89,11 @@ class AgentLaunchProfile:
         return self.file == _SHIPPED_PROFILES_FILE
 
     @property
+    def profiles_folder(self) -> Path:
+        """The folder for which ``{profiles}`` stands. A shipped profile has that word only from its predecessor."""
+        return self.predecessor.profiles_folder if self.is_shipped and self.predecessor else self.file.parent
+
+    @property
     def is_built_in(self) -> bool:
         """Whether this is a script that comes with ecos. It has no command: the runner makes the change itself."""
         return self.name in (COPY_PROFILE, REVERT_PROFILE)

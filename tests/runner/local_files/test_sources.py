@@ -6,9 +6,10 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.cli.client.remote import mask_secrets_in_agent_run
+from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.local_sources import MAX_SECRETS_PER_FILE, build_secret_variables, read_local_files
-from bot.runner.agents.profiles import load_profiles
+from bot.runner.agents.profiles import AGENT_VARIABLE, load_profiles
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, LocalFiles, find_obstacle
 from bot.runner_api.agent_tools import Ask
 
@@ -139,3 +140,11 @@ def test_agents_command_masks_a_short_secret_of_a_given_file_but_no_ordinary_wor
     masked = mask_secrets_in_agent_run(Ask("a/b#1", "plumtree9x on localhost"), {**variables, "ECOS_CLAIM": "1"})
     assert masked == Ask("a/b#1", "*** on localhost")
     assert OLD not in variables.values()
+
+
+def test_shipped_profile_that_inherits_the_files_finds_them_beside_the_users_profiles(tmp_path):
+    load(tmp_path, "{.env: '{profiles}/shop.env'}", "  fallback: codex\n")
+    profiles = load_profiles(tmp_path / "p.yml", {AGENT_VARIABLE: "claude"})
+
+    for profile in (profiles[REVERT_PROFILE], *profiles["claude"].fallback_profiles):
+        assert [file.source for file in read(profile, tmp_path).given] == [tmp_path / "shop.env"]
