@@ -115,9 +115,7 @@ class FailureJudge:
 
     async def choose_local_files(self, workspace: Workspace, siblings: Sequence[Sibling]) -> None:
         """Decide which local files the work and its base get from now on. Raises Outage and OSError."""
-        is_copy = self._parts.profile.makes_copies
-        base = self.get_base(workspace)
-        base = await supply_local_files(self._parts, base, workspace.head_commit, siblings, is_copy=is_copy)
+        base = await supply_local_files(self._parts, self.get_base(workspace), workspace.head_commit, siblings)
         self._local_files = base.local_files
 
     def get_base(self, workspace: Workspace) -> BaseCommit:

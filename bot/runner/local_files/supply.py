@@ -1,4 +1,4 @@
-"""Gives a run its local files, unless it has unmerged commits of another person."""
+"""Gives a run its local files, unless it is that of a copy, or has unmerged commits of another person."""
 
 import asyncio
 from collections.abc import Sequence
@@ -20,7 +20,7 @@ from bot.runner.parts import RunnerParts
 
 
 async def supply_local_files(
-    parts: RunnerParts, base: BaseCommit, head: str = "", siblings: Sequence[Sibling] = (), *, is_copy: bool = False
+    parts: RunnerParts, base: BaseCommit, head: str = "", siblings: Sequence[Sibling] = ()
 ) -> BaseCommit:
     """Return ``base`` with the local files for a run of ``head`` beside ``siblings``. Raises Outage and OSError.
 
@@ -33,7 +33,7 @@ async def supply_local_files(
     # A pull request may be based on somebody's unmerged branch.
     heads = [(base.repository, base.remote, commit) for commit in dict.fromkeys((head, base.commit)) if commit]
     heads += ((sibling.repository, sibling.remote, sibling.commit) for sibling in siblings)
-    is_withheld = is_copy
+    is_withheld = parts.profile.makes_copies
     for repository, remote, commit in heads:
         is_withheld = is_withheld or await _has_commits_of_others(parts, repository, remote, commit)
     if is_withheld:

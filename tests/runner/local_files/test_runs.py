@@ -237,6 +237,9 @@ async def test_copy_is_tested_without_the_file_and_so_is_its_commit_later(tmp_pa
         (pull,) = shared.lab.pulls()[ISSUE]
         assert "test -e .env (without .env)" in pull.body
         base = await fetch_base_tip(machine.parts, "shop/web")
+        # A copy of an older runner has no mark, so the script's own jobs get no file at all.
+        assert (await supply_local_files(machine.parts, base)).local_files.withheld
+        machine.configure(name="coder")
         assert (await supply_local_files(machine.parts, base)).local_files.given
         assert (await supply_local_files(machine.parts, base, pull.branch.head)).local_files.withheld
 
