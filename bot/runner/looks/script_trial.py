@@ -45,7 +45,7 @@ class ScriptTrials:
         await trial.check_out()
         job = self._build_launch_job(trial, files)
         installed: Collection[str] = ()
-        if job.setup_commands:
+        if job.setup_commands or job.profile.local_files_for(job.repository):
             job = await self._set_up(trial, job)
             installed = await (await trial.open_tree()).list_untracked("--ignored")
         summary = SummaryStore(job.folder)
@@ -76,7 +76,7 @@ class ScriptTrials:
         )
 
     async def _set_up(self, trial: TrialTree, job: LaunchJob) -> LaunchJob:
-        """Run the set-up, of which nothing is part of the change, and return ``job`` with its private dependencies."""
+        """Place the local files and run the set-up, outside the change. Return ``job`` with private dependencies."""
         clone = trial.clone
         project = await read_project_files(clone.bare.git, clone.commit)
         dependencies = await fetch_git_dependencies(self._parts, job.repository, [(clone.remote, project)])

@@ -8,6 +8,7 @@ from bot.features.agents.looks.asking import LookFailed, look_at
 from bot.lab.runs.lab import PROFILE, TOKEN, shop
 from bot.lab.sandbox.journal import Requested
 from bot.record.looks import CopySource, CopyState, LookQuestion, Sighting
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.looks import LookFailure
 from tests.runner.looks.harness import (
     ask,
@@ -160,3 +161,16 @@ async def test_machine_without_an_agent_searches_and_runs_a_script_that_has_no_r
 
     assert (searched.found, "b/new" in tried.diff) == (("file:README.md",), True)
     assert failure.value.reason is LookFailure.UNKNOWN_SCRIPT
+
+
+async def test_script_without_a_set_up_is_tried_with_its_local_files_and_shows_none_of_their_keys(machine, tmp_path):
+    (tmp_path / "shop.env").write_text("API_KEY=plum-orchard-lantern\n")
+    steps = RepositorySteps(local_files={".env": str(tmp_path / "shop.env")})
+    script = "case $ECOS_ITEM in */api*) wc -l < .env > count;; */web*) cat .env; exit 1;; *) cat .env > notes;; esac"
+    define_script(machine, script, repositories={"shop/*": steps})
+
+    api, web, docs = (await look(machine, SCRIPT, "api", "web", "docs")).sightings
+
+    assert (api.fault, api.diff.count("diff --git"), api.diff.splitlines()[-1]) == ("", 1, "+1")
+    assert ("API_KEY=***" in web.fault, "notes holds a secret" in docs.fault) == (True, True)
+    assert "plum" not in f"{api} {web} {docs}"
