@@ -118,7 +118,17 @@ async def check_changes(
     for batch in _split_into_batches(files_to_read, sizes):
         contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
         problems |= await asyncio.to_thread(_check_contents, batch, contents, rules)
+    # A local file often begins as a copy of the repository's example, which a revert may bring back.
+    for path in [path for path in problems if problems[path] is PathProblem.LOCAL_FILE and not rules.is_local(path)]:
+        if await _has_history_content(git, diffs_by_parent, diffs[0][path].new_id):
+            del problems[path]
     return problems
+
+
+async def _has_history_content(git: Git, tips: Iterable[str], object_id: str) -> bool:
+    """Return whether a file has had the content ``object_id`` in the history of one of ``tips``."""
+    options = ("--no-show-signature", "--max-count=1", "--format=%H", f"--find-object={object_id}")
+    return bool((await git("log", *options, *tips, "--")).strip())
 
 
 async def _exempt_known_siblings(git: Git, parents: Iterable[str], rules: PublishRules) -> PublishRules:

@@ -7,9 +7,12 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
+from bot.features.agents.reverts.operations import LIST_REVERT
+from bot.features.agents.reverts.tools.arguments import ListRevert
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.reverts import REVERT_PROFILE
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_script
 from bot.runner_api.operations import ENROLL
 from bot.runner_api.runs import Enroll
@@ -113,3 +116,42 @@ async def test_line_ends_modes_and_files_of_agents_come_back_exactly(tmp_path):
 
         head = repository.plan.get_branch("shop/api#4").head
         assert repository.plan.run_git("api", "diff", "--summary", "--stat", before, head) == ""
+
+
+async def test_list_names_the_default_branch_that_has_the_work_too_and_only_the_releases_with_it(tmp_path):
+    async with open_repository(tmp_path, policy={"base_branches": {"shop/api": "develop"}}) as repository:
+        lab = repository.lab
+        await lab.push_as_person("api", await repository.plan.clone("api"), "HEAD:refs/heads/develop")
+
+        async def tag_main(name):
+            await lab.push_as_person("api", await repository.plan.clone("api"), f"HEAD:refs/tags/{name}")
+
+        async def read_list():
+            return " ".join((await repository.reverter.parts.bot.call(LIST_REVERT, ListRevert(item))).sentences)
+
+        await repository.plan.push("api", {"hotfix.txt": "1\n"})
+        await tag_main("v1")
+        number = await repository.open_pull("work", {"a.txt": "1\n"}, start="develop", base="develop")
+        item = f"shop/api#{number}"
+        await repository.merge(number)
+        assert "`main`" not in await read_list()
+
+        await repository.merge(lab.act(acts.OpenPull(USER, API, "Release", head="develop")).number)
+        await tag_main("v2")
+
+        listed = await read_list()
+        assert "has released the work as `v2`." in listed
+        assert "`main` has the work too" in listed
+
+
+async def test_example_comes_back_although_the_local_file_is_a_copy_of_it(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        example = "REGION=north\n"
+        (tmp_path / "shop.env").write_text(example)
+        steps = RepositorySteps(local_files={".env": str(tmp_path / "shop.env")})
+        repository.reverter.configure(repositories={"shop/api": steps})
+        await repository.plan.push("api", {".env.example": example})
+        number = await repository.open_pull("work", {".env.example": f"{example}CURRENCY=euro\n"})
+        await repository.merge(number)
+
+        assert await repository.revert(f"shop/api#{number}") == ("main", ["M", ".env.example"])

@@ -62,6 +62,8 @@ class RepositoryRevert:
     """The repositories whose reverts are merged before this one."""
     tags: tuple[str, ...] = ()
     """The tags that have some of the work. They stay."""
+    other_branch: str = ""
+    """The base or the default branch, if it has the work too, and the revert goes into the other."""
 
     def list_pulls(self) -> list[IssueId]:
         return [IssueId(self.repo, number) for number in self.task.list_pull_numbers()]
@@ -168,6 +170,9 @@ def _fold_plan_changed(branch: State, fact: RevertPlanChanged, index: Index, now
 def _fold_merged(branch: State, fact: RevertMerged, index: Index, now: Instant) -> None:
     if row := REVERT_ISSUES.of(branch).get(fact.item):
         REVERT_ISSUES.put(branch, fact.item, replace(row, is_merged=True), index)
+        for issue in row.task.issues:  # It may have taken back another revert.
+            if earlier := REVERT_ISSUES.of(branch).get(issue):
+                REVERT_ISSUES.put(branch, issue, replace(earlier, is_merged=False), index)
 
 
 FOLDS = (FactFold(RevertPlanChanged, _fold_plan_changed), FactFold(RevertMerged, _fold_merged))

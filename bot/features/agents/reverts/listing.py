@@ -14,7 +14,11 @@ from bot.features.agents.reverts.facts import (
     StayingPull,
     StayReason,
 )
-from bot.features.agents.reverts.merged_change import fetch_merged_change, fetch_tags_with_work
+from bot.features.agents.reverts.merged_change import (
+    fetch_commits_with_work,
+    fetch_merged_change,
+    fetch_tags_of_commits,
+)
 from bot.features.agents.runs.drops.plan_effects import RightsLookup
 from bot.features.pulls.merging.remote.remote_repository import (
     MergeablePull,
@@ -26,7 +30,7 @@ from bot.github import reader
 from bot.github.objects import GitHubRepository
 from bot.github.pulls import Send
 from bot.record.reverts import MergedChange, RevertTask
-from bot.state.base_branches import is_side_branch
+from bot.state.base_branches import find_configured_base, is_side_branch
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -139,8 +143,21 @@ class _RevertLister:
         task = RevertTask(base, tuple(changes))
         pulls = [IssueId(repo, number) for number in task.list_pull_numbers()]
         issues = reverted_work.list_issues_of_pulls(pulls, self._item, self._work)
-        tags = await fetch_tags_with_work(remote, changes[-1], base)
-        return RepositoryRevert(repo, replace(task, issues=tuple(issues)), tags=tags)
+        other = await self._fetch_other_branch(repo, remote, base)
+        in_base = await fetch_commits_with_work(remote, changes[-1], base)
+        in_other = await fetch_commits_with_work(remote, changes[-1], other) if other else set()
+        return RepositoryRevert(
+            repo,
+            replace(task, issues=tuple(issues)),
+            tags=await fetch_tags_of_commits(remote, in_base | in_other),
+            other_branch=other if in_other else "",
+        )
+
+    async def _fetch_other_branch(self, repo: RepoId, remote: RemoteRepository, branch: str) -> str:
+        """Fetch the name of the base if ``branch`` is the default branch, and the reverse; "" if they are one."""
+        base = find_configured_base(self._state, repo)
+        other = (await remote.fetch_merge_settings()).default_branch if base == branch else base
+        return other if other and other != branch else ""
 
     async def _takes_issues(self, repo: RepoId) -> bool:
         """Return whether ecos can open an issue in ``repo``. Only GitHub knows whether issues are turned on."""

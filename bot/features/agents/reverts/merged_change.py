@@ -3,7 +3,7 @@
 The branch of the pull request may be deleted, so only the ids of commits are used.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import reader
@@ -12,6 +12,7 @@ from bot.github.files.comparison import CommitComparison, CommitId, ComparedComm
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
 from bot.record.reverts import MergedChange
+from bot.work.graph import find_reachable
 
 _PAGE_SIZE = 100
 """GitHub rebases no pull request with more commits."""
@@ -77,15 +78,23 @@ def count_replayed_commits(own_messages: Sequence[str], base_messages: Sequence[
     return len(base_messages)
 
 
-async def fetch_tags_with_work(remote: RemoteRepository, change: MergedChange, base: str) -> tuple[str, ...]:
-    """Fetch the names of the tags that ``base`` has got at the merge of ``change`` or since."""
-    call = _build_list_call(remote, "tags")
-    tags = reader.parse_if_present(await remote.send(call), list[_Tag], "tags")
-    if not tags:
-        return ()
-    since = await _fetch_comparison(remote, change.after, base)
-    commits = {change.after, *(commit.sha for commit in (since.commits if since else ()))}
-    return tuple(sorted(tag.name for tag in tags if tag.commit.sha in commits))
+async def fetch_commits_with_work(remote: RemoteRepository, change: MergedChange, branch: str) -> set[str]:
+    """Fetch the commits of ``branch`` that have the merge of ``change``. There are none if it lacks that merge."""
+    since = await _fetch_comparison(remote, change.after, branch)
+    if since is None or since.merge_base_commit is None or since.merge_base_commit.sha != change.after:
+        return set()
+    if since.total_commits > len(since.commits):  # The list has a gap, so that its parents lead nowhere.
+        return {change.after, *(commit.sha for commit in since.commits)}
+
+    def list_children(sha: str) -> list[str]:
+        return [commit.sha for commit in since.commits if any(parent.sha == sha for parent in commit.parents)]
+
+    return {change.after, *find_reachable(change.after, list_children)}
+
+
+async def fetch_tags_of_commits(remote: RemoteRepository, commits: Collection[str]) -> tuple[str, ...]:
+    tags = reader.parse_if_present(await remote.send(_build_list_call(remote, "tags")), list[_Tag], "tags")
+    return tuple(sorted(tag.name for tag in tags or () if tag.commit.sha in commits))
 
 
 async def _fetch_first_parent_history(remote: RemoteRepository, newest: str) -> list[ComparedCommit]:

@@ -56,13 +56,17 @@ def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
 
 def is_revert_done(issue: IssueId, state: State) -> bool:
     """Return whether the revert's ``issue`` was merged, or found the work gone. To close it by hand proves nothing."""
-    if any(pull.repo == issue.repo and _is_done_pull(pull, state) for pull in find_closing_items(issue, state)):
+    if any(pull.repo == issue.repo and _is_pull_in_effect(pull, state) for pull in find_closing_items(issue, state)):
         return True
     return find_accepted_no_change(issue, state) is not None and is_done(issue, state)
 
 
-def _is_done_pull(pull: IssueId, state: State) -> bool:
-    return has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
+def _is_pull_in_effect(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is merged into a base or default branch, and no revert has taken it out again."""
+    if not (has_state(pull, ItemState.MERGED, state) and is_done(pull, state)):
+        return False
+    rows = (row for issue, row in REVERT_ISSUES.of(state).items() if issue.repo == pull.repo)
+    return not any(row.is_merged and pull.number in row.task.list_pull_numbers() for row in rows)
 
 
 def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkModel) -> list[IssueId]:

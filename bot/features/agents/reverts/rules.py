@@ -30,9 +30,9 @@ from bot.record.inbound import Inbound
 from bot.record.link import Provenance
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.drops import DropStage, IssueDrop
+from bot.state.feature_tables.drops import DropStage, IssueDrop, is_reverted
 from bot.state.feature_tables.joint_runs import TogetherChosen
-from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -108,12 +108,21 @@ def _decide_merge(news: RevertMergeSeen, situation: Situation) -> Decision:
     for issue in news.undone:
         # GitHub changes no reason of a closed issue, so only a comment can show the drop there.
         decision += Decision((DropChanged(issue, drop),)) + decide_reply(issue, WorkReverted(news.item), situation)
+    for issue in _list_restored_issues(news, situation.known):
+        notice = WorkReverted(news.item, is_back=True)
+        decision += Decision((DropChanged(issue, None),)) + decide_reply(issue, notice, situation)
     return decision
+
+
+def _list_restored_issues(news: RevertMergeSeen, state: State) -> list[IssueId]:
+    """List the dropped issues whose work is back, since the merge has taken back their revert."""
+    tasks = filter(None, (find_revert_task(issue, state) for issue in news.undone))
+    return sorted({issue for task in tasks for issue in task.issues if is_reverted(issue, state)})
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RevertMergeSeen):
-        yield from map(make_item_key, inbound.undone)
+        yield from map(make_item_key, (*inbound.undone, *_list_restored_issues(inbound, state)))
     if isinstance(inbound, RevertAdvanced) and (revert := REVERT_PLANS.of(state).get(inbound.item)) and revert.master:
         yield make_item_key(revert.master)
 

@@ -35,6 +35,8 @@ class WorkReverted(Message):
     """Tells the thread of an issue that it counts as dropped, since the issue ``revert`` has taken its last work."""
 
     revert: IssueId
+    is_back: bool = False
+    """Whether ``revert`` has instead brought the work back, by taking back the revert of it."""
 
 
 def describe_steps(listed: RevertList, audience: Audience, language: Language) -> list[Markdown]:
@@ -75,8 +77,10 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
             reverts = _name_items(dict.fromkeys(row.revert for row in rows), audience)
             yield say.stays(why=reason.value, names=names, reverts=reverts)
     for part in _list_visible_parts(listed, audience):
+        repository = audience.render_repo_name(part.repo)
+        if part.other_branch:
+            yield say.branch_keeps(repository=repository, branch=part.other_branch, base=part.task.base)
         if part.tags:
-            repository = audience.render_repo_name(part.repo)
             tags = part.tags[:MAX_NAMED_TAGS]
             yield say.tags_stay(repository=repository, tags=tags, other_count=len(part.tags) - len(tags))
     if not listed.refusal:
@@ -109,7 +113,9 @@ def _render_opened(message: RevertOpened, audience: Audience) -> str:
 
 
 def _render_reverted(message: WorkReverted, audience: Audience) -> str:
-    return TEXTS[audience.language].reverted(revert=_name_items([message.revert], audience))
+    say = TEXTS[audience.language]
+    revert = _name_items([message.revert], audience)
+    return say.work_is_back(revert=revert) if message.is_back else say.reverted(revert=revert)
 
 
 MESSAGE_RENDERERS = (

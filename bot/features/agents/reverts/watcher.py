@@ -3,9 +3,16 @@
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import DAY, IssueId
-from bot.features.agents.reverts.facts import REVERT_PLANS, RevertAdvanced, RevertMergeSeen, RevertPlan, RevertStage
+from bot.features.agents.reverts.facts import (
+    REVERT_PLANS,
+    RevertAdvanced,
+    RevertMergeSeen,
+    RevertPlan,
+    RevertStage,
+    StayReason,
+)
 from bot.features.agents.reverts.opening import OpenRevert
-from bot.features.agents.reverts.reverted_work import is_revert_done, select_undone_issues
+from bot.features.agents.reverts.reverted_work import is_revert_done, map_earlier_reverts, select_undone_issues
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
@@ -72,11 +79,6 @@ class RevertWatcher(FeatureWorker):
     def _list_undone_issues(self, done: IssueId) -> tuple[IssueId, ...]:
         """List the issues of the revert ``done`` that have no work left, not even where its requester could not see."""
         state = self._context.state
-        rows = REVERT_ISSUES.of(state)
-        reverted = {
-            IssueId(issue.repo, number)
-            for issue, row in rows.items()
-            if row.is_merged or is_revert_done(issue, state)
-            for number in row.task.list_pull_numbers()
-        }
-        return tuple(select_undone_issues(rows[done].task.issues, reverted, build_work_for_readers(state, None)))
+        reverted = {pull for pull, row in map_earlier_reverts(state).items() if row.reason is StayReason.REVERTED}
+        issues = REVERT_ISSUES.of(state)[done].task.issues
+        return tuple(select_undone_issues(issues, reverted, build_work_for_readers(state, None)))

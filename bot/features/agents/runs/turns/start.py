@@ -12,6 +12,7 @@ from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.state.base_branches import find_configured_base
+from bot.state.feature_tables.reverts import find_revert_task
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.status import WorkModel
 
@@ -54,7 +55,7 @@ class StartChecker:
             return obstacle
         if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
             return TurnCause.OLD_RUNNER
-        if not self.runner.knows_bases and involves_configured_base(issue, self._work):
+        if not self.runner.knows_bases and self._needs_knowledge_of_bases(issue):
             return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
@@ -62,3 +63,8 @@ class StartChecker:
         if would_push_to_pull_awaiting_merge(issue, self._work):
             return TurnCause.MERGING
         return TurnCause.ELSEWHERE if pull and pull.repo != issue.repo else None
+
+    def _needs_knowledge_of_bases(self, issue: IssueId) -> bool:
+        """Return whether a runner that knows no bases would do ``issue`` wrongly. It knows no reverts either."""
+        is_revert_for_agent = not self.runner.is_script and find_revert_task(issue, self._work.state) is not None
+        return is_revert_for_agent or involves_configured_base(issue, self._work)

@@ -1,0 +1,59 @@
+"""Work counts as dropped exactly while a merged revert keeps it out."""
+
+import pytest
+
+from bot.features.agents.reverts.tools.arguments import ListRevert
+from bot.record.clients import AgentAttemptEnding
+from bot.record.reverts import REVERT_PROFILE
+from bot.runner_api.runs import End, Enroll, Next
+from bot.work.endings import is_done, is_dropped
+from tests.features.agents.reverts.harness import RevertHarness
+from tests.features.agents.runs.run_harness import free_runners_from_label
+from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, THIRD
+
+pytestmark = pytest.mark.slow
+
+
+def request_revert(harness, item):
+    """Return the issue of the revert of ``item``."""
+    earlier = harness.list_revert_issues()
+    harness.tell("/ecos revert --yes", item)
+    (issue,) = {*harness.list_revert_issues()}.difference(earlier)
+    return issue
+
+
+def revert_and_merge(harness, item):
+    issue = request_revert(harness, item)
+    harness.merge_revert(issue)
+    return issue
+
+
+def test_work_is_done_again_once_its_revert_is_taken_back_and_dropped_again_after_the_next():
+    harness = RevertHarness()
+    issue = harness.get_item_id(harness.issues[2])
+    first = revert_and_merge(harness, THIRD)
+
+    second = revert_and_merge(harness, first)
+
+    assert is_done(issue, harness.state)
+    assert "is back" in harness.read_last_comment(harness.issues[2])
+    assert harness.ask(ListRevert(THIRD)).pull_requests == (f"gerivdb/{THIRD}",)
+
+    revert_and_merge(harness, second)
+
+    assert is_dropped(issue, harness.state)
+    assert "Reverted already" in harness.tell("/ecos revert", THIRD)
+
+
+@pytest.mark.guard
+def test_older_runner_gets_no_revert_since_its_agent_would_find_the_work_untouched():
+    harness = RevertHarness(policy=free_runners_from_label(MERGE_ENABLED_POLICY))
+    issue = request_revert(harness, THIRD)
+    for profile in ("coder", REVERT_PROFILE):
+        harness.ask(Enroll(profile))
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    harness.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.REFUSED))
+    harness.tell("/ecos repair", issue)
+
+    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
+    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True, knows_bases=True)).job.revert
