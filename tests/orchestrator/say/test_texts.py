@@ -16,7 +16,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message
 from bot.state.check_judge import UnstartedChecks
-from bot.state.feature_tables.merges import UnawaitedChecks
+from bot.state.feature_tables.merges import GitHubOnly, UnawaitedChecks
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from tests.english_words import list_english_lines
 from tests.orchestrator.say.harness import HOSTILE
@@ -30,8 +30,11 @@ REPAIRS = tuple(
     {"is_promised": is_promised, "is_by_script": is_by_script, "other_way": HOSTILE}
     for is_promised, is_by_script in ((True, True), (True, False), (False, False))
 )
+MERGED_CHANGE = dict.fromkeys(("number", "before", "after"), HOSTILE)
 CHOSEN: dict[str, tuple[object, ...]] = {
     **{f"{macro}.repair": REPAIRS for macro in ("stage", "who_resolves", "script_outdated")},
+    **{f"{macro}.reason": tuple(GitHubOnly) for macro in ("merge_on_github", "merge_on_github_later")},
+    **{f"{macro}.changes": ([MERGED_CHANGE],) for macro in ("revert_issue_body", "revert_summary")},
     "state": ("open",),
     "value": ("open",),
     "purpose": tuple(DraftPurpose),
