@@ -61,6 +61,13 @@ def test_pull_request_whose_red_run_is_deleted_merges_only_after_the_advised_com
     assert desk.list_merged() == [pull]
 
 
+def test_list_announces_the_run_that_the_merge_will_wait_for():
+    desk, pull = open_old_red_pull()
+    (row,) = desk.ask(ListMerge(pull)).pulls
+    assert "`CI`" in str(row)
+    assert "--without-ci" in str(row)
+
+
 def test_merge_without_ci_names_the_workflow_whose_run_is_deleted():
     desk, pull = open_old_red_pull()
     assert "`CI`" in desk.ask(ListMerge(pull, without_ci=True)).pulls[0].unawaited_checks

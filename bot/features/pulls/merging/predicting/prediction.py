@@ -5,7 +5,8 @@ from dataclasses import replace
 from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId
-from bot.features.pulls.merging.checks.workflow_files import fetch_changed_workflows
+from bot.features.pulls.merging.checks.ci_results import fetch_ci_results
+from bot.features.pulls.merging.checks.workflow_files import fetch_changed_workflows, fetch_workflows
 from bot.features.pulls.merging.guards.check_guard import find_unawaited_checks
 from bot.features.pulls.merging.guards.judge import judge_merge
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
@@ -99,7 +100,7 @@ async def fetch_prediction(
         if is_shown and pull in listing.pulls:
             other_methods[pull] = await _fetch_other_method(pull, facts.shown.base, audience.state, reads)
         with_history = is_thorough or (
-            is_shown and (merge.request.without_ci or await _changes_workflows(pull, listing, audience, reads))
+            is_shown and (merge.request.without_ci or await _may_lack_a_run(pull, listing, audience, reads))
         )
         if with_history or facts.shown.mergeable_state != "clean" or facts.checks.report.failed:
             await reader.read(pull, FactGroup.CHECKS, with_history=with_history)
@@ -140,9 +141,15 @@ async def _fetch_other_method(pull: IssueId, base: str, state: State, reads: Sha
     return None if used is chosen else MethodSubstitute(chosen, used)
 
 
-async def _changes_workflows(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:
+async def _may_lack_a_run(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:
+    """Return whether the listed ``pull`` changes a workflow, or has one and no check at all. Raises Outage."""
     remote = find_remote_repository(pull.repo, audience.state, reads)
-    return bool(remote and pull in listing.pulls and await fetch_changed_workflows(listing.pulls[pull], remote))
+    if remote is None or pull not in listing.pulls:
+        return False
+    if await fetch_changed_workflows(listing.pulls[pull], remote):
+        return True
+    head = listing.pulls[pull].head_commit
+    return bool(await fetch_workflows(head, remote)) and not (await fetch_ci_results(head, remote)).checks
 
 
 async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: SharedReads) -> MergePrediction:
