@@ -16,7 +16,8 @@ _GITHUB_SETTINGS = re.compile(
 )
 _AUTOMATION = (".github/workflows/", ".github/actions/", ".githooks/", ".husky/", ".pre-commit-config.yaml")
 _ROOT_DOCUMENT = re.compile(
-    r"(?i)(?:readme|change(?:s|log)|history|news|contributing|code_of_conduct|security|architecture|agents)"
+    r"(?i)(?:readme|change(?:s|log)|history|news|contributing|code_of_conduct|security|support|governance"
+    r"|architecture|agents)"
     r"(?:[._-]\w\w)?\.(?:md|rst|adoc)"
 )
 _DOCUMENT_SUFFIXES = (".md", ".mdx", ".rst", ".adoc", ".png", ".jpg", ".gif", ".svg")

@@ -8,7 +8,7 @@ PATHS_BY_REACH = {
     "no-user": (".github/dependabot.yml", ".github/CODEOWNERS .github/ISSUE_TEMPLATE/bug.yml"),
     "checkouts": (
         "tests/test_vat.py tests/conftest.py tests/data/prices.csv",
-        "README.md docs/guide/start.md .github/dependabot.yml",
+        "README.md SUPPORT.md docs/guide/start.md .github/dependabot.yml",
         "src/vat.test.ts packages/shop/__tests__/cart.js vat_test.go",
         ".github/workflows/ci.yml .github/actions/setup/action.yml",
         ".githooks/pre-commit .husky/commit-msg .pre-commit-config.yaml",
