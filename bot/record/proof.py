@@ -82,7 +82,7 @@ class EarlierTestsCheck:
     failure_count: int = 0
     """How many tests fail in the failed commands of the commit's own run, which ``after`` leaves out."""
     own_removed_count: int = 0
-    """How many of the passing tests in ``before`` a repair removes that an agent had added for the same issue."""
+    """How many passing tests in ``before`` may go, since the issue itself or the reverted work had added them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -65,6 +65,7 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
         )
         review = await merged.plan.run_command("plan", REVERT_PLAN)
         assert review.count("nothing found") >= 2, review
+        assert "Tests: 1 passed, 0 skipped. Before: 2 passed, 0 skipped." in review
         await merged.plan.push("api", {"notes.py": "MOVED = True\n"})
         assert not (await merged.plan.request_merge(REVERT_PLAN)).warnings
         await merged.finish_merge()

@@ -77,6 +77,7 @@ class WorkChecker:
         starts = await self._starts.find_starts(self._commit)
         if self._job and (dropped_issue := self._job.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
+        unreverted_starts = starts
         if self._job and self._job.revert and not self._job.turn:
             starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
             # A file with a conflict still has the tests of that work.
@@ -85,6 +86,7 @@ class WorkChecker:
         checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
+        unreverted_start = unreverted_starts[checks.index(check)]
         lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
         if self._job and (self._job.turn or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
@@ -97,7 +99,7 @@ class WorkChecker:
             if on_new_code is None:
                 check = replace(check, outcome=EarlierTestsOutcome.COULD_NOT_RUN)
         check = await self._checker.doubt_unloaded_files(check, start, self._commit)
-        return replace(
+        check = replace(
             check,
             lost_tests=lost_tests,
             before=on_old_code,
@@ -105,6 +107,16 @@ class WorkChecker:
             skips_earlier_tests=_skips_more(on_new_code, on_old_code),
             changed_places=await read_changed_places(self._checker.git, start, self._commit, check.changed_files),
         )
+        return check if start == unreverted_start else await self._count_reverted_tests(check, unreverted_start)
+
+    async def _count_reverted_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
+        """Give a revert's ``check`` the counts of ``start``, which still has the tests that may go with the work."""
+        run = await self._find_run(start) if check.before and self._checker.removable_tests.tests else None
+        counts = get_counts(run.report) if run and run.is_complete else None
+        if not (counts and check.before):
+            return check
+        reverted_count = max(0, counts.passed - check.before.passed)
+        return replace(check, before=counts, own_removed_count=check.own_removed_count + reverted_count)
 
     async def _read_added_tests(self, changes: Sequence[MergedChange]) -> OwnTests:
         """Return the tests that the merged ``changes`` have added, which are those that taking them back loses."""
