@@ -8,7 +8,6 @@ from typing import Any
 from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
 from bot.api.caller import Caller
-from bot.api.operator import INVALID_REQUEST_TEXT
 from bot.basics.errors import BrokenInvariant, Outage, UserMistake
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, TextId
@@ -186,7 +185,7 @@ class OperatorHandlers:
 
     async def ask_github(self, _: Caller, params: types.AskGitHub) -> JsonObject:
         if not is_allowed_path(params.ask):
-            raise UserMistake(INVALID_REQUEST_TEXT)
+            raise UserMistake(f"the running ecos does not ask GitHub for {params.ask}: after an upgrade, restart it")
         asked_at = (self.ports.machine or self.ports.now)()
         installation = None if params.installation is None else InstallationId(params.installation)
         return {"at": asked_at, **await fetch_raw_answer(self.ports.github, params.ask, installation)}

@@ -28,7 +28,7 @@ _BODY_READ_TIMEOUT = Duration(10_000)
 _LOCAL_HOST_NAMES = frozenset({"localhost", "127.0.0.1", "[::1]"})
 _PROXY_HEADERS = ("forwarded", "x-forwarded-for", "x-forwarded-host", "via")
 
-INVALID_REQUEST_TEXT = "an act has words, a path, a cause and a verdict, or texts to erase"
+_INVALID_REQUEST_TEXT = "an act has words, a path, a cause and a verdict, or texts to erase"
 
 OperatorPayload = Mapping[str, Any]
 """The JSON object of a request to ``/operator``, or of its answer."""
@@ -47,7 +47,7 @@ async def dispatch_operator_request(
             result: OperatorPayload = await run(operation, OPERATOR_GRANT, params)
             return result
     no_group_text = "this ecos runs alone: `ecos group init` makes a group"
-    raise UserMistake(no_group_text if "group" in payload else INVALID_REQUEST_TEXT)
+    raise UserMistake(no_group_text if "group" in payload else _INVALID_REQUEST_TEXT)
 
 
 @dataclass(frozen=True, slots=True)

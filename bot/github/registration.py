@@ -23,18 +23,18 @@ TOKEN_EXPIRY_HEADER = "github-authentication-token-expiration"
 _ALLOWED_PATHS = frozenset(
     {USER_PATH, APP_PATH, WEBHOOK_CONFIG_PATH, INSTALLATIONS_PATH, RATE_LIMIT_PATH, DELIVERIES_PATH}
 )
-_ALLOWED_REPOSITORY_PATH = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:/rules/branches/[\w.%-]+)?", re.ASCII)
+_ALLOWED_REPOSITORY_PATH = re.compile(r"/repos/[\w.-]+/[\w.-]+(?:(?:/rules)?/branches/[\w.%~-]+)?", re.ASCII)
 
 _FORWARDED_HEADERS = ("date", SCOPES_HEADER, TOKEN_EXPIRY_HEADER)
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
 def is_allowed_path(path: str) -> bool:
-    """Return whether ``path`` may be requested. Allowed are the App, the user, a repository itself, and the
-    rules of its branches.
+    """Return whether ``path`` may be requested. Allowed are the App, the user, a repository itself, its
+    branches, and their rules.
 
     https://docs.github.com/rest/apps, https://docs.github.com/rest/rate-limit,
-    https://docs.github.com/rest/repos/rules
+    https://docs.github.com/rest/branches/branches, https://docs.github.com/rest/repos/rules
     """
     return path in _ALLOWED_PATHS or (_ALLOWED_REPOSITORY_PATH.fullmatch(path) is not None and ".." not in path)
 

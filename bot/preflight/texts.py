@@ -96,6 +96,8 @@ def describe_proposed_commands(
 
 def classify_base_test(test: BaseTest) -> str:
     """Return the word by which a template chooses the sentence for ``test``. It is empty until there is a result."""
+    if test.outcome == "failed" and test.local_file:
+        return "no-local-file"
     if test.outcome == "failed" and test.can_be_compared:
         if test.unchecked_commands:
             return "checks-nothing"
@@ -122,6 +124,7 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
         detail=detail,
         log=test.log,
         programs=_format_programs(test),
+        local_file=test.local_file,
     )
     if not (test.uncovered_folders and test.can_be_compared):
         return sentence

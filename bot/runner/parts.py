@@ -40,6 +40,8 @@ class RunnerEvent:
     item: str | None = None
     attempt: int | None = None
     ending: AgentAttemptEnding | None = None
+    local_file: str = ""
+    """The local file for whose lack the attempt has ended."""
     detail: str = ""
     """A text for people, which may name folders of this machine."""
 

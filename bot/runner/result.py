@@ -26,7 +26,7 @@ class AttemptResult(NamedTuple):
     delivered: PushedWork | None = None
     passed: PassedTests | None = None
     failed_command: FailedCommand | None = None
-    """The set-up command that fails on ``base``."""
+    """The command that holds up the repository, such as a set-up command that fails on ``base``."""
     whole_output: str = ""
     """All that the failed test commands wrote. The next agent gets it as a file."""
     reply: str = ""

@@ -64,7 +64,7 @@ class PassedTests(Struct, frozen=True, kw_only=True):
 
 
 class FailedCommand(Struct, frozen=True):
-    """The set-up command, or the test command without its program, that holds up a repository."""
+    """The fetch, the set-up command, or the test command without its program, that holds up a repository."""
 
     command: CommandText
     unreadable: RepositoryName = ""
@@ -73,6 +73,10 @@ class FailedCommand(Struct, frozen=True):
     """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
     missing_program: CommandText = ""
     """The program that the command lacks, if that is the cause."""
+    local_file: CommandText = ""
+    """The path in the checkout of the local file that cannot be supplied, if that is the cause."""
+    missing_base: CommandText = ""
+    """The branch that the policy names as the base, if the cause is that GitHub lacks it."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

@@ -250,6 +250,8 @@ class BaseTest:
     """The files of tests that have an absolute path through a folder with the repository's name."""
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands fail."""
+    local_file: str = ""
+    """The path in the checkout of a local file that cannot be supplied. ``detail`` then says why."""
 
     def lacks_program_of(self, result: CommandResult) -> bool:
         """Return whether ``missing_programs`` has the cause for which ``result`` fails."""

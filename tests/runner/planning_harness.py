@@ -94,9 +94,9 @@ class Planner:
 
 
 @asynccontextmanager
-async def open_planner(folder, text=PLAN_TEXT, variant=Variant()):
+async def open_planner(folder, text=PLAN_TEXT, variant=Variant(), **policy):
     """Yield a planner for a plan in the private ``api``. ``web`` is public, and the code of ``vault`` is not shared."""
-    story = shop("api", "web", "vault", "hidden", policy={"trust": [["shop/api", "shop/web", "shop/vault"]]})
+    story = shop("api", "web", "vault", "hidden", policy={"trust": [["shop/api", "shop/web", "shop/vault"]], **policy})
     api, web, *others = story.ecosystem.repositories
     repositories = (api, replace(web, visibility=Visibility.PUBLIC), *others)
     story = replace(story, ecosystem=replace(story.ecosystem, repositories=repositories))

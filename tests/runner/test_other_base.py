@@ -132,3 +132,24 @@ async def test_lock_moves_only_if_its_requirement_follows_the_librarys_base(tmp_
         assert changed == (["uv.lock"] if followed else [])
         logs = "".join(log.read_text() for log in plan.machine.parts.folder.root.rglob("*.log"))
         assert ("follows the branch main. Bring the work there" in logs) == (not followed)
+
+
+async def test_doctor_names_a_missing_base_although_no_work_awaits_agents(machine):
+    async with machine.lab.command("doctor", "--quick") as running:
+        _, report = await running
+
+    assert "there is no branch develop, so no work starts: push it, or correct `base_branches`" in report
+    assert "not all was checked" not in report
+
+
+async def test_brief_and_issue_name_the_missing_base_and_its_key(machine):
+    issue = machine.lab.open("api", "Add a table")
+
+    assert await machine.run_once("echo 1 > table.txt") == ["clone-failed"]
+
+    async with machine.lab.command("brief") as running:
+        _, brief = await running
+    for text in (" ".join(brief.split()), machine.lab.comments(issue)[-1]):
+        assert "has no branch `develop`" in text
+        assert "`base_branches`" in text
+    assert "disk" not in brief

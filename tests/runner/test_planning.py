@@ -464,3 +464,16 @@ async def test_sentence_is_called_a_maintainers_request_only_if_one_has_typed_it
         prompt = planner.prompts[0]
         assert ("A maintainer wants the following" in prompt) is (writer in ("maintainer", "operator"))
         assert ("read those that are about this plan" in prompt) is (writer in ("file", "approved outsider"))
+
+
+@pytest.mark.parametrize("name", ["api", "web"], ids=["of the plan", "of another repository"])
+async def test_proposal_names_the_missing_base_for_which_the_planner_got_no_checkout(tmp_path, name):
+    async with open_planner(tmp_path, base_branches={f"shop/{name}": "devlop"}) as planner:
+        planner.script(build_answer())
+        await planner.ask()
+        await planner.serve()
+        proposal = await planner.read_reply()
+
+        assert f"`{name}` has no branch `devlop`" in proposal
+        assert "`base_branches`" in proposal
+        assert "did not give all the files" not in proposal

@@ -70,7 +70,7 @@ def _format_event(event: RunnerEvent) -> str:
     log_hint = (
         substitute_program_name(f" (`ecos run logs '{event.item}'`)") if event.ending in _ENDINGS_WITH_LOG_HINT else ""
     )
-    if event.item and event.ending in BASE_FAULTS:
+    if event.item and event.ending in BASE_FAULTS and not event.local_file:
         search = f"ecos run tests {event.item.partition('#')[0]} --ask-agent"
         log_hint += substitute_program_name(f". If the commands are at fault, `{search}` finds others.")
     return f"{clock_time}  {event.item}  {description}{log_hint}"

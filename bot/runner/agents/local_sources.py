@@ -55,7 +55,7 @@ def describe_unplaced_file(unplaced: UnplacedFile) -> SetUpFailure:
     detail = f"the local file {file.path} cannot be placed, since {unplaced.problem}"
     output = f"{detail}. Its source is {file.source}"
     command = ProjectCommand(("local_files", file.path))
-    return SetUpFailure(command, f"local_files: {file.path}", detail, output, printed=output)
+    return SetUpFailure(command, f"local_files: {file.path}", detail, output, printed=output, local_file=file.path)
 
 
 def _locate_source(source: str, profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Path:

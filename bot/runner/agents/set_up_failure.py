@@ -33,6 +33,8 @@ class SetUpFailure:
     """The ``output`` without the runner's own lines."""
     missing_program: str = ""
     """The program that the command has not found, if that is the cause."""
+    local_file: str = ""
+    """The path in the checkout of the local file that cannot be supplied, if that is the cause."""
 
     @property
     def is_for_namesake(self) -> bool:

@@ -215,7 +215,8 @@ class AttemptClaim:
     def _report_end(self, result: AttemptResult, detail: str) -> None:
         if self.unpublished_work_path and result.pull_request is None and self.unpublished_work_path not in detail:
             detail += f". The work is kept in {self.unpublished_work_path}"
-        self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
+        local_file = result.failed_command.local_file if result.failed_command else ""
+        self.report_event(RunnerEvent(event="ended", ending=result.ending, local_file=local_file, detail=detail))
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""

@@ -14,6 +14,7 @@ from typing import Any
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import IssueRef
 from bot.record.clients import FAILURES_OF_WORK, INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.agent_stage import AgentStage
@@ -27,6 +28,7 @@ from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
+from bot.runner.git.clone import ConfiguredBaseMissing
 from bot.runner.git.push_errors import (
     ForeignCommitsConflict,
     NeedsPerson,
@@ -41,6 +43,7 @@ from bot.runner.result import AttemptResult
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context, ContextReport
 from bot.runner_api.operations import CONTEXT
+from bot.runner_api.pins import FailedCommand
 from bot.system.tasks import cancel_and_wait
 
 COST_REPORT_GRACE_SECONDS = 20
@@ -163,7 +166,10 @@ class AttemptExecutor:
         ending = _OUTAGE_ENDINGS_BY_STAGE[self.claim.stage]
         if self._script and ending is AgentAttemptEnding.CRASHED:  # The script has succeeded.
             ending = AgentAttemptEnding.REFUSED
-        return AttemptResult(ending, str(error), cause="outage")
+        fetch = None
+        if isinstance(error, ConfiguredBaseMissing):
+            fetch = FailedCommand("git fetch", missing_base=error.branch[:MAX_COMMAND_CHARS])
+        return AttemptResult(ending, str(error), failed_command=fetch, cause="outage")
 
     def _save_result(self, result: AttemptResult) -> None:
         """Save what the next attempt must know about ``result``, and add a fault or a refusal to the issue's log."""

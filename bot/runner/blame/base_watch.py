@@ -150,6 +150,8 @@ class BaseBranchWatcher:
         remedy = f"`ecos run tests {name} --ask-agent` lets the agent find commands that work."
         if run.missing_programs:
             remedy = f"Install {', '.join(f'`{program}`' for program in run.missing_programs)}."
+        if run.set_up_failure and run.set_up_failure.local_file:
+            remedy = "The runner tries again once that file or the profile changes."
         if makes_work_wait(run):
             stage = "setup-failed" if run.set_up_failure else "base-failed"
             detail = f"{name} still waits: on {base.branch}, {explain_failed_run(run)}. {remedy} The output is in {log}"

@@ -132,6 +132,10 @@ class FailureJudge:
 def _blame_set_up(base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
     detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
     failed_command = FailedCommand(
-        failure.label[:MAX_COMMAND_CHARS], failure.unreadable[:200], failure.is_link, failure.missing_program
+        command=failure.label[:MAX_COMMAND_CHARS],
+        unreadable=failure.unreadable[:200],
+        is_link=failure.is_link,
+        missing_program=failure.missing_program,
+        local_file=failure.local_file[:MAX_COMMAND_CHARS],
     )
     return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path, PurePosixPath
 
 from bot.basics.branch_names import BRANCH_PREFIX
+from bot.basics.errors import Outage
 from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
@@ -86,8 +87,18 @@ class BranchMissing(GitFailed):
     """GitHub has no branch of the name on which work is to be based."""
 
     def __init__(self, remote: RemoteRepository, branch: str) -> None:
-        advice = ": push it, or correct `base_branches` in ecosystem.yml" if branch == remote.configured_base else ""
+        self.configured_base = branch if branch == remote.configured_base else ""
+        """The missing branch, if it is the one that the policy names."""
+        advice = ": push it, or correct `base_branches` in ecosystem.yml" if self.configured_base else ""
         super().__init__(f"its repository has no branch {branch}{advice}")
+
+
+class ConfiguredBaseMissing(Outage):
+    """A workspace cannot be prepared, since GitHub lacks the ``branch`` that the policy names as the base."""
+
+    def __init__(self, message: str, branch: str) -> None:
+        super().__init__(message)
+        self.branch = branch
 
 
 class PushRejected(GitFailed):

@@ -133,6 +133,8 @@ def describe_suite_run(test: BaseTest, run: SuiteRun, profile: AgentLaunchProfil
     )
     if run.has_passed:
         return replace(test, outcome="no-test" if run.report.had_no_test else "passed")
+    if (failure := run.set_up_failure) and failure.local_file:
+        return replace(test, outcome="failed", detail=failure.detail, local_file=failure.local_file)
     return replace(test, outcome="failed", detail=(run.set_up_failure or run.failed_commands[0]).label)
 
 

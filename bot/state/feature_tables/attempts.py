@@ -120,7 +120,7 @@ class JobBooking:
 
 @dataclass(frozen=True, slots=True)
 class SetUpFault:
-    """The set-up command, or the test command without its program, that fails even without an agent's work."""
+    """The fetch, the set-up command, or the test command without its program, that fails without an agent's work."""
 
     command: TextId
     unreadable: TextId | None = None
@@ -129,6 +129,10 @@ class SetUpFault:
     """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
     missing_program: TextId | None = None
     """The name of the program that the command lacks, if that is the cause."""
+    local_file: TextId | None = None
+    """The path in the checkout of the local file that cannot be supplied, if that is the cause."""
+    missing_base: TextId | None = None
+    """The name of the branch that the policy names as the base, if the cause is that GitHub lacks it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -448,3 +452,11 @@ def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
 
 def add_usage_today(account: ProfileAccount, use: Usage, now: Instant) -> ProfileAccount:
     return replace(account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use)
+
+
+def find_last_set_up_fault(repo: RepoId, state: State) -> SetUpFault | None:
+    """Return the fault of the attempt in ``repo`` that ended last, if it had one."""
+    runs = (run for item, run in AGENT_RUNS.of(state).items() if item.repo == repo)
+    ended = (attempt for run in runs for attempt in run.attempts if attempt.ended is not None)
+    last = max(ended, key=lambda attempt: attempt.ended or 0, default=None)
+    return last.set_up_fault if last else None

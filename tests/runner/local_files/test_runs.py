@@ -7,9 +7,11 @@ import sys
 
 import pytest
 
-from bot.basics.vocabulary import RepoName
+from bot.basics.vocabulary import Language, RepoName
+from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
+from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.offered_profiles import offer_profile
@@ -17,6 +19,7 @@ from bot.runner.local_files.supply import supply_local_files
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import TAKE_JOB
+from bot.runner_api.preflight import Preflight
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from tests.runner.copies.harness import ISSUE, open_shared_files
 from tests.runner.git.origin import run_git_command, write_files
@@ -268,3 +271,20 @@ async def test_question_that_an_agent_asks_by_command_has_neither_a_long_nor_a_s
 
     comments = "\n".join(machine.lab.comments("shop/api#1"))
     assert ("localhost" in comments, "plum" in comments) == (True, False)
+
+
+async def test_views_name_a_missing_local_file_and_offer_no_search_for_commands(machine, tmp_path):
+    give_env(machine, tmp_path / "shop.env")
+    (tmp_path / "shop.env").unlink()
+    assert await machine.run_once(WORK) == ["setup-failed"]
+    test = await run_base_test(machine.parts, await fetch_base_tip(machine.parts, "shop/api"))
+
+    async with machine.lab.command("brief") as running:
+        _, brief = await running
+    preflight = Preflight(("shop/api",), base_tests=(test,))
+    comments = [machine.lab.comments("shop/api#1")[-1], *(render_preflight(preflight, code) for code in Language)]
+    for text in (" ".join(brief.split()), *comments, *(describe_base_test(test, code) for code in Language)):
+        assert ("`.env`" in text, "`local_files`" in text, "--ask-agent" in text) == (True, True, False), text
+    assert "its source does not exist" in describe_base_test(test)
+    assert str(tmp_path) not in "".join(comments)
+    assert not any("--ask-agent" in event.detail for event in machine.events)

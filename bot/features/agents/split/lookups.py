@@ -172,6 +172,7 @@ class SplitLookups(TextTrustChecker):
         """The items whose words the crew has got. An item with number 0 stands for the files of its repository."""
         tools = self.code_tools
         repos = {*tools.seen_texts, *tools.unshared_repos, *tools.unavailable_repos, *tools.unread_repos}
+        repos.update(tools.missing_bases)
         return self._shown_item_ids | {IssueId(repo, 0) for repo in repos}
 
     @property
@@ -283,7 +284,11 @@ class SplitLookups(TextTrustChecker):
             paragraphs.append(texts.saw_not_all_comments())
         if names := _render_repository_names(self.code_tools.unshared_repos, audience):
             paragraphs.append(texts.saw_no_unshared_code(names=names))
-        if names := _render_repository_names(self.code_tools.unavailable_repos, audience):
+        missing_bases = self.code_tools.missing_bases
+        for repo, branch in sorted(missing_bases.items()):
+            if name := _render_repository_names({repo}, audience):
+                paragraphs.append(texts.saw_no_base(name=name, branch=branch))
+        if names := _render_repository_names(self.code_tools.unavailable_repos - missing_bases.keys(), audience):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
         if names := _render_repository_names(self.code_tools.unread_repos, audience):
             paragraphs.append(texts.had_no_checkout(names=names))

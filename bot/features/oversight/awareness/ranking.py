@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.basics.vocabulary import Instant, IssueId, Language
+from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.texts import quote_question
 from bot.features.oversight.awareness import ci_outages, concerns
 from bot.features.oversight.awareness.old_pins.rule import build_old_pin_values, find_old_pin_signals
@@ -258,6 +259,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["program"] = (fault and fault.missing_program and audience.words(fault.missing_program)) or ""
         values["is_link"] = bool(attempt and attempt.set_up_fault and attempt.set_up_fault.is_link)
+        values |= read_fault_names(attempt.set_up_fault if attempt else None, audience)
         values["name"] = str(audience.render_short_name(shown_by))
         values["repository"] = str(audience.state.repositories[shown_by.repo].snapshot.name)
     if signal.rule is AwarenessRuleId.OLD_PIN:

@@ -9,7 +9,7 @@ from bot.basics.errors import Outage
 from bot.runner.git import rebasing
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PublishRules
-from bot.runner.git.clone import BareClone
+from bot.runner.git.clone import BareClone, BranchMissing, ConfiguredBaseMissing
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
@@ -198,7 +198,10 @@ class WorkspaceBase:
                 yield git
         except (GitFailed, OSError) as error:
             kept_note = f". The work is kept in {self.path}" if self.path.exists() else ""
-            raise Outage(f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}") from None
+            message = f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}"
+            if isinstance(error, BranchMissing) and error.configured_base:
+                raise ConfiguredBaseMissing(message, error.configured_base) from None
+            raise Outage(message) from None
 
     async def _open_tree(self, git: Git) -> WorkingTree:
         """Return the working tree, after making its ``.git`` safe for the runner's git."""

@@ -240,3 +240,13 @@ def test_planner_search_result_echoes_the_query():
     world = World()
     world.split(PUBLIC_PLAN, [LookupQuestion(LookupKind.SEARCH, "paper vouchers")])
     assert world.answers[0]["words"] == "paper vouchers"
+
+
+def test_proposal_names_the_missing_base_in_which_the_planner_found_no_files():
+    world = World(base_branches={"gerivdb/WAZAA": "devlop"})
+    world.write("WAZAA", {"fees.py": FEES})
+
+    proposal = world.split(PUBLIC_PLAN, [ask_files(LookupKind.FILE, "WAZAA", "fees.py")])
+
+    assert "`WAZAA` has no branch `devlop`" in proposal
+    assert "`base_branches`" in proposal

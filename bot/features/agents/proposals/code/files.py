@@ -51,6 +51,18 @@ class CodeFetcher:
         self._context = context
         self._checkouts: dict[RepoId, RepositoryFiles] = {}
         self._requests_left = MAX_REQUESTS_PER_SPLIT
+        self.missing_bases: dict[RepoId, str] = {}
+        """The branches that the policy names as bases, and that GitHub was found to lack."""
+
+    async def fetch_base_tip(self, repo: RepoId, installation: InstallationId, name: RepoName) -> str | None:
+        """Return the newest commit of the repository's base branch, or ``None`` if it has none."""
+        base = find_configured_base(self._context.state, repo)
+        commit = tree.read_newest_commit(
+            await self._context.send(tree.build_newest_commit_call(installation, name, base))
+        )
+        if base and commit is None:
+            self.missing_bases[repo] = base
+        return commit
 
     async def check_out(
         self, repo: RepoId, installation: InstallationId, name: RepoName, commit: str | None = None
@@ -62,9 +74,7 @@ class CodeFetcher:
         if repo not in self._checkouts:
             send = self._context.send
             if commit is None:
-                base = find_configured_base(self._context.state, repo)
-                newest = await send(tree.build_newest_commit_call(installation, name, base))
-                commit = tree.read_newest_commit(newest)
+                commit = await self.fetch_base_tip(repo, installation, name)
             whole_tree = FileTree({})
             if commit is not None:
                 whole_tree = tree.read_tree(await send(tree.build_tree_call(installation, name, commit)))

@@ -2,7 +2,8 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Mapping
+from contextlib import suppress
 from functools import cache, partial
 
 from bot.basics.errors import Outage
@@ -21,6 +22,7 @@ from bot.github.writes.marker import hash_text
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import FoundQuotes
+from bot.state.base_branches import find_configured_base
 from bot.state.visibility import may_show_code
 from bot.text.code_quotes import (
     PrivateCodeDetector,
@@ -68,6 +70,20 @@ class CodeTools:
         """The repositories for which an agent has proposed issues without a checkout of them."""
         self._local_phrases: list[str] = []
         """What an agent's answer shares with files of its machine, which nobody has published."""
+
+    @property
+    def missing_bases(self) -> Mapping[RepoId, str]:
+        """The configured base of each repository that had no files to read, since GitHub lacks that branch."""
+        return self._files.missing_bases
+
+    async def look_for_missing_bases(self, repos: Iterable[RepoId]) -> None:
+        """Ask GitHub for the configured bases of ``repos``, which a runner could not check out."""
+        for repo in repos:
+            state = self._context.state
+            repository = state.repositories.get(repo)
+            if repository and repository.installation is not None and find_configured_base(state, repo):
+                with suppress(Outage):  # The proposal says that files were missing in any case.
+                    await self._files.fetch_base_tip(repo, repository.installation, repository.snapshot.name)
 
     def admit_checkouts(self, repos: Iterable[RepoId]) -> list[RepoId]:
         """Return those of ``repos`` whose code an agent may get, and record them as seen and the others as unshared."""

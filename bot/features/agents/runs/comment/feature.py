@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from bot.basics.vocabulary import Instant, IssueId, ItemState
+from bot.features.agents.runs.fault_names import read_fault_names
 from bot.github.limits import MINUTE
 from bot.github.writes.maintained_comment import settle_maintained_comment, update_maintained_comment
 from bot.github.writes.marker import hash_text
@@ -80,6 +81,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             is_pull=run.pull == item or is_persons_pull(item, audience.state),
             waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
             program=(fault and fault.missing_program and audience.words(fault.missing_program)) or "",
+            **read_fault_names(fault, audience),
         )
     )
 

@@ -438,6 +438,12 @@ class RunService:
         if failed is None:
             return call, []
         command = self._calls.build_text(failed.command, call.item)
+        if failed.local_file:
+            path = self._calls.build_text(failed.local_file, call.item)
+            return replace(call, set_up_fault=SetUpFault(command.id, local_file=path.id)), [command, path]
+        if failed.missing_base:
+            branch = self._calls.build_text(failed.missing_base, call.item)
+            return replace(call, set_up_fault=SetUpFault(command.id, missing_base=branch.id)), [command, branch]
         if failed.missing_program and not failed.unreadable:
             program = self._calls.build_text(failed.missing_program, call.item)
             return replace(call, set_up_fault=SetUpFault(command.id, missing_program=program.id)), [command, program]

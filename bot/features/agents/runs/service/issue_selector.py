@@ -25,7 +25,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.runner_api import runs as types
-from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, find_last_set_up_fault
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, list_run_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repairs import RepairReason, is_persons_pull, list_flaw_names
@@ -82,6 +82,9 @@ _ADVICE_BY_FAULT = {
     "If an issue asks to fix the branch, start it with `ecos run ISSUE --agent {profile}`.",
 }
 """For each fault of a repository, the sentences that follow the numbers of issues in a message."""
+_LOCAL_FILE_ADVICE = (
+    "A local file of {repository} cannot be supplied: create its source, or correct `local_files` in the profile."
+)
 
 
 class IssueSelector:
@@ -280,8 +283,12 @@ class IssueSelector:
         placeholders = {"label": self._state.policy.agent_rules.runner_label, "profile": self.budget.profile}
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
         waiting = (item.repo for item in reasons.get(SKIP_REASON_TEXTS[TurnCause.BASE], ()) if item.repo in caller.sees)
-        names = (str(self._state.repositories[repo].snapshot.name) for repo in waiting)
-        placeholders["repository"] = next(names, "OWNER/REPO")
+        placeholders["repository"] = "OWNER/REPO"
+        advice_by_fault = dict(_ADVICE_BY_FAULT)
+        if (repo := next(waiting, None)) is not None:
+            placeholders["repository"] = str(self._state.repositories[repo].snapshot.name)
+            if (set_up_fault := find_last_set_up_fault(repo, self._state)) and set_up_fault.local_file:
+                advice_by_fault[TurnCause.BASE] = _LOCAL_FILE_ADVICE
         parts = [self._describe_issues(issues, text, placeholders) for text, issues in reasons.items() if issues]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if sorted_items.others and not self.plan:
@@ -292,7 +299,7 @@ class IssueSelector:
             fallback_text = f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"
         fault_advice = [
             advice.format_map(placeholders)
-            for fault, advice in _ADVICE_BY_FAULT.items()
+            for fault, advice in advice_by_fault.items()
             if SKIP_REASON_TEXTS[fault] in reasons
         ]
         reason = "nothing-ready"

@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
 from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, list_dropped_issues
@@ -11,6 +12,7 @@ from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_jo
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
+from bot.state.feature_tables.attempts import find_last_set_up_fault
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
@@ -36,6 +38,7 @@ _CAUSES_FOR_OPERATOR = (
     *DAILY_LIMITS,
 )
 """The causes that nothing on GitHub can remove."""
+_CAUSES_AFTER_FAULT = (TurnCause.BASE, TurnCause.BACKOFF, TurnCause.LASTING_FAULT)
 
 
 def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
@@ -44,6 +47,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     reasons = work.explain_status(turn.item).reasons
     named_item = _find_item_for_command(turn, audience)
     is_dropped_work = turn.cause is TurnCause.DROPPED_WORK
+    fault = find_last_set_up_fault(turn.item.repo, audience.state) if turn.cause in _CAUSES_AFTER_FAULT else None
     text = TEXTS[language].turn(
         cause=turn.cause.value,
         item=audience.render_item_link(turn.item) + audience.render_title(turn.item),
@@ -66,6 +70,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         in_thread=audience.where is not None,
         can_drop=bool(is_dropped_work and turn.pull and can_drop_take_out(named_item, turn.pull, audience.state)),
         is_practice=audience.state.is_practice,
+        **read_fault_names(fault, audience),
     )
     return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
 

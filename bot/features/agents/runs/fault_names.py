@@ -1,0 +1,21 @@
+"""Names the local file or the base branch for whose lack a repository waits."""
+
+from typing import TypedDict
+
+from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.attempts import SetUpFault
+
+
+class FaultNames(TypedDict):
+    """Values for a template. Each is empty unless it is the cause."""
+
+    local_file: str
+    missing_base: str
+
+
+def read_fault_names(fault: SetUpFault | None, audience: Audience) -> FaultNames:
+    """Return the names in ``fault`` that a thread may show too, since they have no path of the runner's machine."""
+    return FaultNames(
+        local_file=(fault and fault.local_file and audience.words(fault.local_file)) or "",
+        missing_base=(fault and fault.missing_base and audience.words(fault.missing_base)) or "",
+    )
