@@ -477,3 +477,4 @@ async def test_proposal_names_the_missing_base_for_which_the_planner_got_no_chec
         assert f"`{name}` has no branch `devlop`" in proposal
         assert "`base_branches`" in proposal
         assert "did not give all the files" not in proposal
+        assert "the disk" not in proposal

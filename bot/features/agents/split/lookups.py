@@ -273,6 +273,15 @@ class SplitLookups(TextTrustChecker):
         check = partial(verify.verify_proposal, lookup_results=lookup_results)
         return await self._context.run_in_thread(partial(check, marked_proposal, brief, self._build_audience()))
 
+    def describe_missing_bases(self) -> list[Markdown]:
+        """Return the proposal's paragraph on each repository whose configured base GitHub lacks."""
+        audience = self._build_audience()
+        return [
+            TEXTS[audience.language].saw_no_base(name=name, branch=branch)
+            for repo, branch in sorted(self.code_tools.missing_bases.items())
+            if (name := _render_repository_names({repo}, audience))
+        ]
+
     def describe_unseen_sources(self, brief: Brief) -> list[Markdown]:
         """Return the proposal's paragraphs on the code and comments that the planner could not see."""
         audience = self._build_audience()
@@ -284,11 +293,8 @@ class SplitLookups(TextTrustChecker):
             paragraphs.append(texts.saw_not_all_comments())
         if names := _render_repository_names(self.code_tools.unshared_repos, audience):
             paragraphs.append(texts.saw_no_unshared_code(names=names))
-        missing_bases = self.code_tools.missing_bases
-        for repo, branch in sorted(missing_bases.items()):
-            if name := _render_repository_names({repo}, audience):
-                paragraphs.append(texts.saw_no_base(name=name, branch=branch))
-        if names := _render_repository_names(self.code_tools.unavailable_repos - missing_bases.keys(), audience):
+        unavailable_repos = self.code_tools.unavailable_repos - self.code_tools.missing_bases.keys()
+        if names := _render_repository_names(unavailable_repos, audience):
             paragraphs.append(texts.saw_no_unavailable_code(names=names))
         if names := _render_repository_names(self.code_tools.unread_repos, audience):
             paragraphs.append(texts.had_no_checkout(names=names))

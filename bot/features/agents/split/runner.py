@@ -160,9 +160,8 @@ class SplitRunner(DraftRunner):
         caveats = lookups.describe_unseen_sources(brief)
         caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
         audience = self._build_audience(item)
-        split = await context.run_in_thread(
-            partial(writer.render_proposal, brief, finished, verified, audience, caveats, files=files)
-        )
+        render = partial(writer.render_proposal, files=files, missing_bases=lookups.describe_missing_bases())
+        split = await context.run_in_thread(partial(render, brief, finished, verified, audience, caveats))
         # This raises if something was erased or hidden meanwhile.
         draft, _ = self._require_draft_and_brief(draft_id)
         split = add_choice_remarks(split, choice, self._build_audience(item))

@@ -75,11 +75,13 @@ def render_proposal(
     gaps: Sequence[Markdown],
     *,
     files: FilesByRepo,
+    missing_bases: Sequence[Markdown] = (),
 ) -> RenderedProposal:
     """Render the proposal of a split from the crew's answer, or else from the plan's open lines.
 
     ``verified`` is the crew's proposal, if it made one. ``gaps`` are paragraphs on what the crew could not
     see or got wrong. ``files`` are those of the repositories in which the plan creates files.
+    ``missing_bases`` are paragraphs on base branches that GitHub lacks, which also a proposal without a model gets.
     """
     writer = _ProposalRenderer(brief, audience)
     fault = finished.fault
@@ -89,7 +91,7 @@ def render_proposal(
         lines_read = finished.proposal.lines_read if finished.proposal else None
         remarks = [say.by_model(model=finished.model, agent=finished.agent)]
         remarks += [say.in_part(count=lines_read)] if lines_read else []
-        remarks += gaps
+        remarks += (*missing_bases, *gaps)
         remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
         signature = "\n\n".join(remarks)
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
@@ -102,10 +104,13 @@ def render_proposal(
     failure_reason = fault and explain_crew_fault(
         fault, flaws, audience.language, is_practice=audience.state.is_practice
     )
+    if missing_bases and fault is CrewFault.NO_CHECKOUT:
+        failure_reason = say.lacks_base()
     has_details = fault not in (None, CrewFault.ABSENT)
     signature = say.by_lines(why=failure_reason or "", has_details=has_details)
     if finished.agent:
         signature = say.agent_fell_back(agent=finished.agent, why=failure_reason)
+    signature = Markdown("\n\n".join((signature, *missing_bases)))
     return replace(writer.render_from_units(signature, files), fault=fault, flaws=flaws)
 
 

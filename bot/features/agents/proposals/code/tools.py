@@ -76,7 +76,7 @@ class CodeTools:
         """The configured base of each repository that had no files to read, since GitHub lacks that branch."""
         return self._files.missing_bases
 
-    async def look_for_missing_bases(self, repos: Iterable[RepoId]) -> None:
+    async def detect_missing_bases(self, repos: Iterable[RepoId]) -> None:
         """Ask GitHub for the configured bases of ``repos``, which a runner could not check out."""
         for repo in repos:
             state = self._context.state

@@ -82,9 +82,7 @@ class AgentPlanning:
             proposal, result = await self._ask_and_correct(steps, render_prompt)
         missing = [repo for repo in repos if repo in result.missing_checkouts]
         self.lookups.code_tools.unavailable_repos.update(missing)
-        await self.lookups.code_tools.look_for_missing_bases(
-            repos if result.fault is CrewFault.NO_CHECKOUT else missing
-        )
+        await self.lookups.code_tools.detect_missing_bases(repos if result.fault is CrewFault.NO_CHECKOUT else missing)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
         if not all(map(self._may_readers_see, repos)):
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
