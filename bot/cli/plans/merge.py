@@ -156,7 +156,8 @@ def merge_command(
         merge_list, is_confirmed = _compare_with_github(environment, asked, merge_list)
     may_ask_to_close = has_terminal() and not (yes or wants_json())
     if merge_list.is_merged:
-        message = f"Nothing to do: everything of {merge_list.item} is merged already."
+        ending = "was merged, and then reverted" if merge_list.is_reverted else "is merged already"
+        message = f"Nothing to do: everything of {merge_list.item} {ending}."
         exit_code = _show_outcome(merge_list, replace(merge_list, request=()), message)
         offer_to_close_plan(environment, merge_list, may_ask=may_ask_to_close)
         return exit_code

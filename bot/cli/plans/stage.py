@@ -20,6 +20,7 @@ _CONDITIONS_NAMED_BY_HEADLINE = (
     PlanCondition.PROPOSED,
     PlanCondition.REVIEW,
     PlanCondition.MERGED,
+    PlanCondition.REVERTED,
 )
 
 

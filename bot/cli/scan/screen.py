@@ -331,7 +331,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     """Return a plan's progress bar, followed by the counts of its work by status."""
     done = plan["done"]
     total = plan["total"]
-    parts = [f"{done} of {total} done" if total else "no work is linked yet"]
+    without_work = "no work is left" if plan["dropped"] else "no work is linked yet"
+    parts = [f"{done} of {total} done" if total else without_work]
     labels = _GROUP_LABELS | {"tasks": f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"}
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
     if plan["criteria"]:

@@ -15,6 +15,7 @@ from bot.dashboard.review.proofs import list_readable_pin_repos, select_readable
 from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
+from bot.features.agents.reverts.reverted_work import has_work_to_revert
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.conversation import describe_unanswered_comments
 from bot.features.oversight.review.data import NamedItem, UnansweredComment
@@ -62,6 +63,8 @@ class MergePage(TypedDict):
     warnings: Sequence[MergeListRow]
     unanswered: list[UnansweredComment]
     is_merged: bool
+    is_reverted: bool
+    has_work_to_revert: bool
     progress: Sequence[MergeListRow]
     shown: str
     """What the form sends back."""
@@ -126,6 +129,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         ],
         "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,
+        "is_reverted": described.is_reverted,
+        "has_work_to_revert": has_work_to_revert(item, audience.work),
         "progress": described.request,
         "shown": json.dumps(
             [[row.item, row.head, row.base, row.tester, row.gap, row.trial] for row in described.pulls]

@@ -56,6 +56,7 @@ class MergeOutlook:
     is_incomplete: bool
     """Whether a merge would take a pull request or a commit that the review does not show."""
     is_merged: bool
+    is_reverted: bool
     is_under_way: bool
     has_stopped: bool
     """Whether the last request stopped at these commits, for a cause that may remain."""
@@ -110,6 +111,7 @@ def describe_outlook(
         answer="",
         is_incomplete=is_incomplete,
         is_merged=prospect.is_merged,
+        is_reverted=prospect.is_reverted,
         is_under_way=prospect.requested is not None,
         has_stopped=prospect.has_stopped,
         awaits_checks=is_waiting or any(map(_awaits_checks, listed.values())),
@@ -153,6 +155,7 @@ def _name_answer(outlook: MergeOutlook) -> str:
     """Return the word that sums up ``outlook``: the first of these that applies."""
     answers = {
         "incomplete": outlook.is_incomplete,
+        "reverted": outlook.is_reverted,
         "merged": outlook.is_merged,
         "merging": outlook.is_under_way,
         "stopped": outlook.has_stopped,

@@ -29,6 +29,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
 from bot.github import reader
 from bot.github.objects import GitHubRepository
 from bot.github.pulls import Send
+from bot.orchestrator.say.merged_work import find_work
 from bot.record.reverts import MergedChange, RevertTask
 from bot.state.base_branches import find_configured_base, is_side_branch
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -74,7 +75,7 @@ class _RevertLister:
         self._work = work
         self._state = work.state
         self._send = send
-        self._own_work = reverted_work.find_work(item, work)
+        self._own_work = find_work(item, work)
         self._staying: list[StayingPull] = []
 
     async def fetch(self) -> RevertList:

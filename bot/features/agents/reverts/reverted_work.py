@@ -2,34 +2,17 @@
 
 from collections.abc import Collection, Iterable, Sequence
 
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
+from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.features.agents.reverts.facts import StayingPull, StayReason
-from bot.orchestrator.say.merge_sequence import list_contributing_items
-from bot.state.feature_tables.batches import find_accepted_no_change
-from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.landings import LANDINGS
+from bot.orchestrator.say.merged_work import find_work, is_merged, is_revert_done
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
-from bot.work.endings import is_done, is_dropped, is_open
+from bot.work.endings import is_dropped, is_open
 from bot.work.graph import find_reachable
 from bot.work.plan import is_pull_request
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel
-
-
-def find_work(item: IssueId, work: WorkModel) -> set[IssueId]:
-    """Find ``item`` and all known items that belong to it, as a merge of it would."""
-    if is_pull_request(item, work):
-        return {item}
-    parts = find_reachable(item, lambda whole: list_contributing_items(whole, work))
-    return {part for part in (item, *parts) if part in work.state.items}
-
-
-def is_merged(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` is merged. With polling, ecos knows of its own merge before it reads the item again."""
-    return has_state(pull, ItemState.MERGED, state) or pull in LANDINGS.of(state)
 
 
 def has_work_to_revert(item: IssueId, work: WorkModel) -> bool:
@@ -52,21 +35,6 @@ def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
             pull = IssueId(issue.repo, number)
             earlier[pull] = StayingPull(pull, reason, issue)
     return earlier
-
-
-def is_revert_done(issue: IssueId, state: State) -> bool:
-    """Return whether the revert's ``issue`` was merged, or found the work gone. To close it by hand proves nothing."""
-    if any(pull.repo == issue.repo and _is_pull_in_effect(pull, state) for pull in find_closing_items(issue, state)):
-        return True
-    return find_accepted_no_change(issue, state) is not None and is_done(issue, state)
-
-
-def _is_pull_in_effect(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` is merged into a base or default branch, and no revert has taken it out again."""
-    if not (has_state(pull, ItemState.MERGED, state) and is_done(pull, state)):
-        return False
-    rows = (row for issue, row in REVERT_ISSUES.of(state).items() if issue.repo == pull.repo)
-    return not any(row.is_merged and pull.number in row.task.list_pull_numbers() for row in rows)
 
 
 def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkModel) -> list[IssueId]:
@@ -95,6 +63,18 @@ def select_undone_issues(issues: Iterable[IssueId], reverted: Collection[IssueId
         if not is_dropped(issue, state)
         if not any(is_open(part, state) for part in parts_by_issue[issue].difference(candidates, reverted))
     )
+
+
+def list_items_to_reopen(issue: IssueId, work: WorkModel) -> list[IssueId]:
+    """List the plans and dependencies that keep ``issue`` from starting again, now or after their own revert."""
+    state = work.state
+    wholes = work.find_ancestors(issue)
+    needed = {item for part in (issue, *wholes) for item in find_reachable(part, work.find_stated_dependencies)}
+    being_undone = {
+        item for revert, row in REVERT_ISSUES.of(state).items() if is_open(revert, state) for item in row.task.issues
+    }
+    others = (item for item in {*wholes, *needed} - {issue} if item in state.items and not is_pull_request(item, work))
+    return sorted(item for item in others if item in being_undone or is_dropped(item, state))
 
 
 def find_dependents(pulls: Iterable[IssueId], work: WorkModel) -> set[IssueId]:

@@ -107,7 +107,8 @@ def _decide_merge(news: RevertMergeSeen, situation: Situation) -> Decision:
     decision = Decision((RevertMerged(news.item),))
     for issue in news.undone:
         # GitHub changes no reason of a closed issue, so only a comment can show the drop there.
-        decision += Decision((DropChanged(issue, drop),)) + decide_reply(issue, WorkReverted(news.item), situation)
+        notice = WorkReverted(news.item, item=issue)
+        decision += Decision((DropChanged(issue, drop),)) + decide_reply(issue, notice, situation)
     for issue in _list_restored_issues(news, situation.known):
         notice = WorkReverted(news.item, is_back=True)
         decision += Decision((DropChanged(issue, None),)) + decide_reply(issue, notice, situation)

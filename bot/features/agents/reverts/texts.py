@@ -5,9 +5,11 @@ from itertools import groupby
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.reverts.facts import RepositoryRevert, RevertList
+from bot.features.agents.reverts.reverted_work import list_items_to_reopen
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -37,6 +39,8 @@ class WorkReverted(Message):
     revert: IssueId
     is_back: bool = False
     """Whether ``revert`` has instead brought the work back, by taking back the revert of it."""
+    item: IssueId | None = None
+    """The issue or plan that now counts as dropped."""
 
 
 def describe_steps(listed: RevertList, audience: Audience, language: Language) -> list[Markdown]:
@@ -115,7 +119,14 @@ def _render_opened(message: RevertOpened, audience: Audience) -> str:
 def _render_reverted(message: WorkReverted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     revert = _name_items([message.revert], audience)
-    return say.work_is_back(revert=revert) if message.is_back else say.reverted(revert=revert)
+    item = message.item
+    if message.is_back:
+        return say.work_is_back(revert=revert)
+    is_plan = item is not None and bool(audience.work.find_child_work_items(item))
+    batch = BATCH_ISSUES.of(audience.state).get(message.revert)
+    revert_plan = _name_items([batch.plan], audience) if is_plan and batch else ""
+    others = _name_items(list_items_to_reopen(item, audience.work) if item else (), audience)
+    return say.reverted(revert=revert_plan or revert, is_plan=is_plan, others=others)
 
 
 MESSAGE_RENDERERS = (

@@ -9,10 +9,10 @@ from bot.features.agents.reverts.facts import (
     RevertMergeSeen,
     RevertPlan,
     RevertStage,
-    StayReason,
 )
 from bot.features.agents.reverts.opening import OpenRevert
-from bot.features.agents.reverts.reverted_work import is_revert_done, map_earlier_reverts, select_undone_issues
+from bot.features.agents.reverts.reverted_work import select_undone_issues
+from bot.orchestrator.say.merged_work import find_reverted_pulls, is_revert_done
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
@@ -79,6 +79,6 @@ class RevertWatcher(FeatureWorker):
     def _list_undone_issues(self, done: IssueId) -> tuple[IssueId, ...]:
         """List the issues of the revert ``done`` that have no work left, not even where its requester could not see."""
         state = self._context.state
-        reverted = {pull for pull, row in map_earlier_reverts(state).items() if row.reason is StayReason.REVERTED}
+        reverted = find_reverted_pulls(state)
         issues = REVERT_ISSUES.of(state)[done].task.issues
         return tuple(select_undone_issues(issues, reverted, build_work_for_readers(state, None)))

@@ -44,7 +44,7 @@ def render_script_question(
     is_repair = need is InterventionReason.TURNS
     paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
     if failure.detail and is_revert:  # The brief quotes only the start.
-        paragraphs = [f"{say.revert_cause()} {failure.detail}"]
+        paragraphs = [f"{say.revert_cause()} {failure.detail.removesuffix('.')}."]
     elif failure.detail and failure.exit_code is None:
         paragraphs.append(f"{say.script_cause()} {failure.detail}")
     if failure.output:

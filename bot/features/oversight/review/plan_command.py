@@ -45,6 +45,7 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_ment
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_sequence import MergeStep, is_pull
+from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten
@@ -179,7 +180,8 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
     name = audience.render_item_link(message.item)
     merged = _announce_merged(explained.merged, audience) or describe_pull_ending(message.item, audience)
     if not (sequence.free or sequence.stopped):
-        return str(merged or say.plan_empty(name=name))
+        is_reverted = is_work_reverted(message.item, audience.work)
+        return str(merged or (say.plan_reverted(name=name) if is_reverted else say.plan_empty(name=name)))
     requested = _list_requested_pulls(sequence.free, audience)
     waits = {
         pinned.pull: describe_stage(pinned, audience, audience.language)
@@ -256,6 +258,7 @@ def describe_pull_ending(item: IssueId, audience: Audience) -> str:
     return TEXTS[audience.language].plan_ended(
         name=audience.render_item_link(item),
         is_merged=item_state is ItemState.MERGED,
+        is_reverted=is_work_reverted(item, audience.work),
         is_on_side_branch=is_on_side_branch(item, audience.state),
     )
 

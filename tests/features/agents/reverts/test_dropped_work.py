@@ -7,6 +7,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api.runs import End, Enroll, Next
 from bot.work.endings import is_done, is_dropped
+from tests.dashboard.visitor import Visitor
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, THIRD
@@ -36,6 +37,7 @@ def test_work_is_done_again_once_its_revert_is_taken_back_and_dropped_again_afte
     second = revert_and_merge(harness, first)
 
     assert is_done(issue, harness.state)
+    assert "This work is merged." in Visitor(harness, "anna").html(f"/review/gerivdb/{THIRD.replace('#', '/')}")
     assert "is back" in harness.read_last_comment(harness.issues[2])
     assert harness.ask(ListRevert(THIRD)).pull_requests == (f"gerivdb/{THIRD}",)
 

@@ -156,6 +156,8 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
     harness.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.REFUSED, script_failure=failure))
     harness.settle()
 
+    comments = harness.world.store.comments_on(harness.get_item_id(issue))
+    assert any("comment `/ecos repair` here" in comment.body for comment in comments)
     brief = read_brief(harness)
     assert "later changes in a.py" in brief
     for view in (brief, harness.read_thread(plan), str(harness.ask(ListMerge(plan)).warnings)):

@@ -10,16 +10,16 @@ from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
-from bot.text.escape import escape_for_github
+from bot.text.escape import escape_keeping_code
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 
 
 def _render_quote(text: TextId | None, audience: Audience) -> Markdown:
-    """Render an agent's text as a quotation that mentions nobody, links to nothing and has no markup."""
+    """Render an agent's text as a quotation that mentions nobody, links to nothing and has no markup but code."""
     words = (audience.words(text) if text else None) or ""
-    lines = (f"> {escape_for_github(line.strip())}".rstrip() for line in words.strip().splitlines())
+    lines = (f"> {escape_keeping_code(line.strip())}".rstrip() for line in words.strip().splitlines())
     return Markdown("\n".join(lines))
 
 

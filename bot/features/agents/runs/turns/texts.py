@@ -17,6 +17,7 @@ from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.plan import compute_progress
+from bot.work.reasons import ReasonKind
 from bot.work.repairs import has_revert_failed
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
@@ -57,6 +58,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         unlinks=list_unlink_commands([turn.item], work, audience.render_short_name),
         profile=turn.profile,
         has_revert_failed=has_revert_failed(turn.item, audience.state),
+        is_plan_dropped=[reason.why for reason in reasons] == [ReasonKind.PARENT_DROPPED],
         is_built_in=turn.profile in (COPY_PROFILE, REVERT_PROFILE),
         has_token=is_run_with_token(turn.profile, audience.state),
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",

@@ -27,6 +27,7 @@ from bot.findings.kinds import Weight
 from bot.findings.stored import drop_outdated_objections, list_pull_findings
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
+from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, is_repair_given_up, list_repair_causes
@@ -146,6 +147,7 @@ def _gather_facts(
         harmful_merge=next((pull for pull, _ in find_harmful_landings(audience, {item})), None),
         is_dropped=audience.work.get_final_status(item) is WorkStatus.DROPPED,
         is_merged=is_merged,
+        is_reverted=is_work_reverted(item, audience.work),
         # What is left of a plan for agents has turns, which come first. A plan of people has none.
         can_close=summary is not None and summary.can_close and not (summary.still_open and position is None),
     )

@@ -79,6 +79,7 @@ class StepFacts:
     """A pull request whose merge has left its default branch red or untested."""
     is_dropped: bool = False
     is_merged: bool = False
+    is_reverted: bool = False
     can_close: bool = False
 
 
@@ -103,6 +104,7 @@ def sum_up_merge(facts: StepFacts) -> MergeProspect:
         has_stopped=has_stopped,
         requested=facts.requested,
         is_merged=facts.is_merged,
+        is_reverted=facts.is_reverted,
     )
 
 

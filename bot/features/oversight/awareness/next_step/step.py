@@ -46,6 +46,8 @@ class MergeProspect:
     """The plan or pull request whose request to merge is under way."""
     is_merged: bool = False
     """Whether all the item's work is merged already."""
+    is_reverted: bool = False
+    """Whether all that was merged is taken back again."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -14,6 +14,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import find_accepted_no_change
@@ -64,6 +65,9 @@ class StageFinder:
         is_open = self._work.is_open(plan)
         if is_open and plan in self.turns.items_being_filed:
             return PlanPosition(PlanCondition.FILING, StageCounts())
+        if is_work_reverted(plan, self._work):
+            proposal = self._find_proposal_position(plan, StageCounts()) if is_open else None
+            return proposal or PlanPosition(PlanCondition.REVERTED, StageCounts())
         if not compute_progress(plan, self._work).items:
             return self._find_proposal_position(plan, StageCounts()) if is_open else None
         if is_open and plan not in self.turns.asked_work:

@@ -38,6 +38,8 @@ class PlanCondition(StrEnum):
     MERGED = "merged"
     BRANCH_HARMED = "branch-harmed"
     """All is merged, but a default branch is red or untested."""
+    REVERTED = "reverted"
+    """All that was merged is taken back, and nothing else is open."""
 
 
 STAGE_BY_CONDITION = {
@@ -55,6 +57,7 @@ STAGE_BY_CONDITION = {
     PlanCondition.MERGE_STOPPED: PlanStage.MERGING,
     PlanCondition.MERGED: PlanStage.MERGED,
     PlanCondition.BRANCH_HARMED: PlanStage.MERGED,
+    PlanCondition.REVERTED: PlanStage.MERGED,
 }
 OBSTRUCTED_CONDITIONS = (
     PlanCondition.STANDS_STILL,

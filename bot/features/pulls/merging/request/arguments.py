@@ -218,6 +218,8 @@ class MergeList:
     """What is unfinished, although it does not stop the merge."""
     is_merged: bool = False
     """Whether all the work is merged already."""
+    is_reverted: bool = False
+    """Whether all that was merged is taken back again."""
     listed_at: int = 0
     """The bot's time when it began this list, in milliseconds."""
     summary: MergeSummary | None = None

@@ -81,6 +81,7 @@ from bot.github.shared_reads import SharedReads
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
+from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
@@ -256,6 +257,7 @@ def describe_merge(
         is_running=is_running,
         warnings=tuple(_make_warning_row(warning, audience) for warning in warnings),
         is_merged=listing.is_merged,
+        is_reverted=is_work_reverted(item, audience.work),
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience, reader),
         waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),

@@ -1,0 +1,64 @@
+"""Says which work of an item is merged, and whether reverts have taken that back. Pure."""
+
+from bot.basics.vocabulary import IssueId, ItemState
+from bot.orchestrator.say.merge_sequence import list_contributing_items
+from bot.state.feature_tables.batches import find_accepted_no_change
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.model import State
+from bot.work.endings import is_done, is_open
+from bot.work.graph import find_reachable
+from bot.work.plan import has_own_work_items, is_pull_request
+from bot.work.status import WorkModel
+
+
+def find_work(item: IssueId, work: WorkModel) -> set[IssueId]:
+    """Find ``item`` and all known items that belong to it, as a merge of it would."""
+    if is_pull_request(item, work):
+        return {item}
+    parts = find_reachable(item, lambda whole: list_contributing_items(whole, work))
+    return {part for part in (item, *parts) if part in work.state.items}
+
+
+def is_merged(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is merged. With polling, ecos knows of its own merge before it reads the item again."""
+    return has_state(pull, ItemState.MERGED, state) or pull in LANDINGS.of(state)
+
+
+def is_work_reverted(item: IssueId, work: WorkModel) -> bool:
+    """Return whether merged reverts have taken all merged work of ``item``, and none of its work is open."""
+    state = work.state
+    if not REVERT_ISSUES.of(state) or (is_open(item, state) and not has_own_work_items(item, work)):
+        return False
+    parts = find_work(item, work)
+    merged = {part for part in parts if is_merged(part, state)}
+    if not merged or any(is_open(part, state) for part in parts - merged - {item}):
+        return False
+    return merged <= find_reverted_pulls(state)
+
+
+def find_reverted_pulls(state: State) -> set[IssueId]:
+    """Find the pull requests whose work a revert has taken out of their branch."""
+    return {
+        IssueId(issue.repo, number)
+        for issue, row in REVERT_ISSUES.of(state).items()
+        if row.is_merged or is_revert_done(issue, state)
+        for number in row.task.list_pull_numbers()
+    }
+
+
+def is_revert_done(issue: IssueId, state: State) -> bool:
+    """Return whether the revert's ``issue`` was merged, or found the work gone. To close it by hand proves nothing."""
+    if any(pull.repo == issue.repo and _is_pull_in_effect(pull, state) for pull in find_closing_items(issue, state)):
+        return True
+    return find_accepted_no_change(issue, state) is not None and is_done(issue, state)
+
+
+def _is_pull_in_effect(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is merged into a base or default branch, and no revert has taken it out again."""
+    if not (has_state(pull, ItemState.MERGED, state) and is_done(pull, state)):
+        return False
+    rows = (row for issue, row in REVERT_ISSUES.of(state).items() if issue.repo == pull.repo)
+    return not any(row.is_merged and pull.number in row.task.list_pull_numbers() for row in rows)
