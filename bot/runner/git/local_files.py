@@ -1,14 +1,19 @@
 """Defines local files, writes them into a working tree, whose content is not trusted, and takes them out again."""
 
+from __future__ import annotations
+
 import hashlib
 import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
+from typing import TYPE_CHECKING
 
 from bot.runner.git.program import split_nul_separated
-from bot.runner.git.tree import WorkingTree
 from bot.system.files import is_link, remove_file
+
+if TYPE_CHECKING:  # `ecos up` loads this module at its start, and a tree brings all of githubkit along.
+    from bot.runner.git.tree import WorkingTree
 
 MAX_SOURCE_BYTES = 2**20
 
