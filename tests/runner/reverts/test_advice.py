@@ -47,6 +47,7 @@ async def test_reverted_work_is_done_again_once_all_that_its_comment_names_is_re
         monkeypatch.setattr(type(merged.lab), "faults", lambda lab: [])
 
 
+@pytest.mark.long
 async def test_revert_whose_test_fails_needs_no_agent_once_that_test_is_deleted(tmp_path):
     async with open_merged_plan(tmp_path) as merged:
         test = merged.lab.files("api")["test.py"]

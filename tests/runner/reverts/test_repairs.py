@@ -71,7 +71,7 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
         await merged.finish_merge()
 
 
-@pytest.mark.parametrize("keeps_later_test", [True, False])
+@pytest.mark.parametrize("keeps_later_test", [pytest.param(True, marks=pytest.mark.long), False])
 async def test_agent_that_resolves_a_conflict_in_tests_may_remove_only_those_of_the_work(tmp_path, keeps_later_test):
     async with open_merged_plan(tmp_path, TestedKit) as merged:
         later_test = HALF_TEST.replace("test_half", "test_zero").replace("half(4), 2", "double(0), 0")
@@ -89,6 +89,7 @@ async def test_agent_that_resolves_a_conflict_in_tests_may_remove_only_those_of_
         assert (warnings == "()") is keeps_later_test
 
 
+@pytest.mark.long
 async def test_conflict_that_arises_after_the_pull_request_goes_to_an_agent_only_on_request(tmp_path):
     async with open_merged_plan(tmp_path) as merged:
         await merged.request_revert()
@@ -174,6 +175,7 @@ async def test_failing_test_is_named_and_a_repair_from_the_terminal_keeps_later_
         assert merged.plan.run_git("api", "show", f"{head}:numbers_lib.py") == LIBRARY.strip()
 
 
+@pytest.mark.long
 async def test_work_that_a_person_has_reverted_needs_no_pull_request_and_counts_as_dropped(tmp_path):
     async with open_merged_plan(tmp_path) as merged:
         await merged.plan.push("api", {"numbers_lib.py": LIBRARY})

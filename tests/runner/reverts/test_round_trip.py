@@ -41,9 +41,9 @@ async def check_work_is_gone(merged):
 @pytest.mark.parametrize(
     ("method", "kit_class"),
     [
-        ("merge", SubmoduleKit),
+        pytest.param("merge", SubmoduleKit, marks=pytest.mark.long),
         ("squash", SubmoduleKit),
-        ("rebase", SubmoduleKit),
+        pytest.param("rebase", SubmoduleKit, marks=pytest.mark.long),
         pytest.param("squash", UvGitKit, marks=pytest.mark.long),
     ],
 )
@@ -76,7 +76,7 @@ async def test_terminal_restores_both_trees_and_the_pin_but_keeps_an_unrelated_c
         assert "Reverted already" in await merged.plan.run_command("revert", PLAN, "--yes")
 
 
-@pytest.mark.parametrize("language", ["en", "fr"])
+@pytest.mark.parametrize("language", ["en", pytest.param("fr", marks=pytest.mark.long)])
 async def test_comments_alone_take_a_plan_back(tmp_path, language):
     async with open_merged_plan(tmp_path, policy=CODE_SHARING_POLICY | {"language": language}) as merged:
         lab = merged.lab
