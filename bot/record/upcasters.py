@@ -72,8 +72,8 @@ VERSIONS: Mapping[str, int] = {
     "merge-listed": 4,
     "merge-refused": 4,
     "merge-unconfirmed": 2,
-    "plan-outlook-changed": 2,
-    "plan-outlook-read": 2,
+    "plan-outlook-changed": 3,
+    "plan-outlook-read": 3,
     "decided": 2,
     "done": 2,
 }
@@ -127,7 +127,9 @@ STEPS: Mapping[tuple[str, int], UpcastStep] = {
     ("merge-refused", 3): _keep_unchanged,
     ("merge-unconfirmed", 1): _keep_unchanged,
     ("plan-outlook-changed", 1): _keep_unchanged,
+    ("plan-outlook-changed", 2): _keep_unchanged,
     ("plan-outlook-read", 1): _keep_unchanged,
+    ("plan-outlook-read", 2): _keep_unchanged,
     ("decided", 1): _upcast_decided_v1,
     ("done", 1): _upcast_done_v1,
 }
