@@ -24,9 +24,6 @@ pytestmark = [
     pytest.mark.skipif(sys.platform == "win32", reason="its git is a shell script"),
 ]
 
-CALLS_BETWEEN_KILLS = 3
-"""How many more calls of git each runner may make than the one before it."""
-
 
 def write_killing_git(folder):
     """Write a ``git`` that kills the process ``pid`` once it has been called as often as ``limit`` says."""
@@ -43,8 +40,8 @@ exit $code
     (folder / "git").chmod(0o755)
 
 
-@pytest.mark.long
-async def test_killed_runner_opens_each_pull_request_once_with_one_commit(tmp_path):
+@pytest.mark.parametrize("stride", [40, pytest.param(3, marks=pytest.mark.long)])
+async def test_killed_runner_opens_each_pull_request_once_with_one_commit(tmp_path, stride):
     async with open_merged_plan(tmp_path) as merged:
         lab = merged.lab
         kit = merged.plan.kit
@@ -56,7 +53,7 @@ async def test_killed_runner_opens_each_pull_request_once_with_one_commit(tmp_pa
 
         for kills in count():
             (programs / "calls").write_text("")
-            (programs / "limit").write_text(str((kills + 1) * CALLS_BETWEEN_KILLS))
+            (programs / "limit").write_text(str((kills + 1) * stride))
             async with lab.runner("--once", agent=REVERT_PROFILE, PATH=path) as runner:
                 (programs / "pid").write_text(str(runner.process.pid))
                 await lab.until(lambda runner=runner: runner.ended)

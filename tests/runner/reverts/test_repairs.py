@@ -89,7 +89,6 @@ async def test_agent_that_resolves_a_conflict_in_tests_may_remove_only_those_of_
         assert (warnings == "()") is keeps_later_test
 
 
-@pytest.mark.long
 async def test_conflict_that_arises_after_the_pull_request_goes_to_an_agent_only_on_request(tmp_path):
     async with open_merged_plan(tmp_path) as merged:
         await merged.request_revert()
