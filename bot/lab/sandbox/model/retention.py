@@ -18,7 +18,9 @@ def delete_checks_until(store: Store, last_time: Instant) -> Store:
         if (check.run in runs if check.run else check.started_at > last_time)
     }
     checked = {sha: tuple(check for check in ids if check in checks) for sha, ids in store.checked.items()}
-    statuses = {sha: tuple(one for one in listed if one.at > last_time) for sha, listed in store.statuses.items()}
+    statuses = {
+        sha: tuple(status for status in of_commit if status.at > last_time) for sha, of_commit in store.statuses.items()
+    }
     return replace(
         store,
         workflows=Map(runs),
