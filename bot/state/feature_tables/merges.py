@@ -230,10 +230,12 @@ class UnawaitedChecks:
 
 @dataclass(frozen=True, slots=True)
 class MethodSubstitute:
-    """The method that a merge will use, since its base does not allow the one that the policy has ``chosen``."""
+    """The method that a merge will use, if the policy has ``chosen`` another, or if it harms later merges."""
 
     chosen: MergeMethod
     used: MergeMethod
+    joins_bases: bool = False
+    """Whether the pull request is between the base and the default branch, which need a merge commit."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -160,7 +160,9 @@ def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdow
 def announce_method(pinned: PinnedPull, language: Language) -> Markdown:
     """Return the sentence that says how ``pinned`` is merged, if that is not with the policy's method."""
     other = pinned.other_method
-    return TEXTS[language].other_method(chosen=other.chosen.value, used=other.used.value) if other else Markdown("")
+    if other is None:
+        return Markdown("")
+    return TEXTS[language].other_method(chosen=other.chosen.value, used=other.used.value, joins_bases=other.joins_bases)
 
 
 def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:

@@ -4,15 +4,19 @@ import asyncio
 
 import pytest
 
-from bot.basics.vocabulary import RepoName
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Language, RepoName
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
+from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.testing.tested import FilesAfterMerges
+from bot.features.pulls.merging.texts import announce_method
 from bot.features.pulls.merging.tools.stored_listing import _recall_plain_pull
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.record.policy import BaseBranch, Policy
+from bot.record.policy import BaseBranch, MergeMethod, MergeMethods, Policy
 from bot.record.snapshots import Branches, hash_branch_name
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
@@ -24,6 +28,7 @@ from tests.features.pulls.merging.merging_harness import list_notes, wait_for_me
 from tests.replica.harness import build_test_policy
 
 LIBRARY = RepoName("gerivdb", "DevTools")
+SETTING_NAMES = ("merge_commit", "squash_merge", "rebase_merge")
 
 
 def make_desk(*pinned, answers=(), base="develop"):
@@ -137,3 +142,46 @@ def test_dependents_stop_if_the_merge_turns_the_base_red():
     assert desk.list_merged() == [FIRST]
     assert "Since then `develop` is red: `ci`" in list_notes(desk)[FIRST]
     assert "turned the base branch red" in list_notes(desk)[SECOND]
+
+
+@pytest.mark.parametrize(
+    ("head", "into", "chosen", "allowed", "used", "remark"),
+    [
+        ("develop", "main", "squash", ("merge", "squash"), "merge", "gets a merge commit in place of `squash`"),
+        ("main", "develop", "rebase", ("merge", "rebase"), "merge", "gets a merge commit in place of `rebase`"),
+        ("develop", "main", "merge", ("squash",), "squash", "Later pull requests between them may conflict"),
+        ("develop", "main", "rebase", ("squash", "rebase"), "rebase", "Later pull requests between them may conflict"),
+        ("develop", "main", "merge", ("merge", "squash"), "merge", ""),
+        ("work", "main", "squash", ("merge", "squash"), "squash", ""),
+        ("develop", "side", "squash", ("merge", "squash"), "squash", ""),
+    ],
+)
+def test_pull_request_between_the_base_and_the_default_branch_gets_a_merge_commit_or_a_warning(
+    *, head, into, chosen, allowed, used, remark
+):
+    pull = show_pull(base=into)
+    pull["head"]["ref"] = head
+    settings = {f"allow_{name}": name.split("_")[0] in allowed for name in SETTING_NAMES}
+    desk = make_desk(answers={"lib/pulls/9": pull, "lib": settings, f"lib/branches/{into}": show_branch()})
+    desk.state.policy = replace(desk.state.policy, merge_methods=MergeMethods(MergeMethod(chosen)))
+    remote = find_remote_repository(LIB.repo, desk.state, desk.send)
+
+    method, substitute = asyncio.run(fetch_merge_method(LIB, remote, desk.state))
+
+    assert (method, substitute is not None) == (used, bool(remark))
+    assert remark in announce_method(pin(LIB, other_method=substitute), Language("en"))
+
+
+def test_release_is_merged_with_a_merge_commit_although_the_policy_squashes():
+    policy = build_test_policy(merge=True, merge_method="squash", base_branches={str(LIBRARY): "develop"})
+    desk = MergeHarness(policy=policy)
+    desk.act(acts.OpenPull("anna", LIBRARY, "Release", "", 899, {"next": "1"}, head="develop"))
+    desk.settle()
+    release = f"{LIBRARY}#899"
+
+    assert "gets a merge commit" in desk.ask(ListMerge(release)).pulls[0].method
+    desk.merge(release)
+
+    store = desk.world.store
+    merged = store.commits[store.issues[desk.get_item_id(release)].branch.merged]
+    assert merged.message.startswith("Merge pull request")

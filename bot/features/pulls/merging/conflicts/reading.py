@@ -8,6 +8,7 @@ from collections.abc import Collection
 
 from bot.basics.errors import Outage
 from bot.features.pulls.merging.guards.pull_facts import MutualConflict
+from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.github.files.comparison import CommitComparison, build_comparison_call, read_comparison
@@ -15,7 +16,6 @@ from bot.github.files.patch_conflicts import list_conflicting_paths, list_paths
 from bot.github.shared_reads import forget_failure
 from bot.record.policy import MergeMethod
 from bot.state.feature_tables.merges import PinnedPull
-from bot.state.repo_settings import find_chosen_merge_method
 
 MAX_NAMED_PATHS = 5
 
@@ -50,9 +50,11 @@ async def _fetch_conflicting_paths(
         return []
     if own.merge_base_commit == theirs.merge_base_commit:
         is_stacked = not {commit.sha for commit in own.commits}.isdisjoint(commit.sha for commit in theirs.commits)
+        if not is_stacked:
+            return list_conflicting_paths(own.files, theirs.files)
+        method, _ = await fetch_merge_method(other.pull, remote, candidate.audience.state)
         # After a squash or a rebase, git does not know that the base has the shared commits.
-        chosen_method = find_chosen_merge_method(candidate.audience.state, pinned.pull.repo)
-        if not is_stacked or await remote.choose_merge_method(pinned.base, chosen_method) is not MergeMethod.MERGE:
+        if method is not MergeMethod.MERGE:
             return list_conflicting_paths(own.files, theirs.files)
     return await _compare_heads(remote, pinned.head, other.head, shared_paths)
 

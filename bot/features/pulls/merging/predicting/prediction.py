@@ -16,6 +16,7 @@ from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_merge_listing
+from bot.features.pulls.merging.remote.merge_method import fetch_method_substitute
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Halt, MergeCandidate
 from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
@@ -38,7 +39,6 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, Method
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
-from bot.state.repo_settings import find_chosen_merge_method
 
 
 def predict_from_state(
@@ -97,8 +97,9 @@ async def fetch_prediction(
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
-        if is_shown and pull in listing.pulls:
-            other_methods[pull] = await _fetch_other_method(pull, facts.shown.base, audience.state, reads)
+        remote = find_remote_repository(pull.repo, audience.state, reads)
+        if is_shown and remote and pull in listing.pulls:
+            other_methods[pull] = await fetch_method_substitute(pull, remote, audience.state)
         with_history = is_thorough or (
             is_shown and (merge.request.without_ci or await _may_lack_a_run(pull, listing, audience, reads))
         )
@@ -129,16 +130,6 @@ async def fetch_prediction(
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
         other_methods=tuple((pull, other) for pull in listing.pulls if (other := other_methods.get(pull))),
     )
-
-
-async def _fetch_other_method(pull: IssueId, base: str, state: State, reads: SharedReads) -> MethodSubstitute | None:
-    """Fetch the method for ``pull``, if the policy has chosen one that ``base`` does not allow. Raises Outage."""
-    chosen = find_chosen_merge_method(state, pull.repo)
-    remote = find_remote_repository(pull.repo, state, reads)
-    if chosen is None or remote is None:
-        return None
-    used = await remote.choose_merge_method(base, chosen)
-    return None if used is chosen else MethodSubstitute(chosen, used)
 
 
 async def _may_lack_a_run(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:

@@ -360,17 +360,16 @@ class RemoteRepository:
             event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since for event in events
         )
 
-    async def choose_merge_method(self, base: str, chosen: MergeMethod | None) -> MergeMethod:
-        """Return the method that the policy has ``chosen`` if ``base`` allows it, or else the first allowed one."""
+    async def choose_merge_method(self, base: str, *preferred: MergeMethod | None) -> MergeMethod:
+        """Return the first of the ``preferred`` methods that ``base`` allows, or else the first allowed one."""
         # The ETag of a repository does not cover its merge methods, so no cached answer may count.
         call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
         settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
         # A branch that only a ruleset covers may not be shown as protected.
         rules = await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)
-        methods = list_merge_methods(settings, rules)
-        if not methods:  # GitHub then refuses the merge.
-            return chosen or MergeMethod.MERGE
-        return chosen if chosen in methods else methods[0]
+        # If it allows none, GitHub refuses the merge.
+        methods = list_merge_methods(settings, rules) or [*MergeMethod]
+        return next((method for method in preferred if method in methods), None) or methods[0]
 
 
 def find_remote_repository(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:

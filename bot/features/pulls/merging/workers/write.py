@@ -16,6 +16,7 @@ from bot.features.pulls.merging.guards.outages import find_culprit, judge_lastin
 from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_judging
+from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.remote.sending import (
     NOTHING_SENT,
@@ -54,7 +55,6 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNot
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.state.repo_settings import find_chosen_merge_method
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
 MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
@@ -199,8 +199,7 @@ async def _prepare_step(
         path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
         update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
         return partial(send_branch_update, call=update)
-    chosen_method = find_chosen_merge_method(candidate.audience.state, action.item.repo)
-    method = await remote.choose_merge_method(pinned.base, chosen_method)
+    method, _ = await fetch_merge_method(action.item, remote, candidate.audience.state)
     body = {"sha": pinned.head, "merge_method": method.value}
     if method is MergeMethod.SQUASH:  # By default, GitHub takes the messages of the commits.
         body["commit_title"] = f"{remote_pull.title} (#{number})"
