@@ -14,6 +14,7 @@ from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.drops import DropIssue, FollowDrop
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
@@ -132,6 +133,23 @@ async def test_revert_that_brings_back_a_key_or_changes_a_workflow_is_not_pushed
 
     assert get_pull(lab, table).branch.head == head
     assert await list_mergeable(machine, "shop/api#4") == []
+
+
+async def test_revert_that_brings_back_a_local_file_is_not_pushed(machine, tmp_path):
+    lab = machine.lab
+    table, _ = await plan_two_issues(machine)
+    await machine.run_once(OWN_FILE)
+    source = tmp_path / "settings.ini"
+    source.write_text("debug = true\n")
+    machine.configure(repositories={"shop/api": RepositorySteps(local_files={source.name: str(source)})})
+    branch = get_branch(lab, table)
+    await push_by_hand(lab, branch, {source.name: source.read_text()})
+    await push_by_hand(lab, branch, {source.name: None}, "Remove the settings\n\nEcos-Issue: 1")
+    head = get_pull(lab, table).branch.head
+
+    assert await drop(machine, table) == "fault"
+
+    assert get_pull(lab, table).branch.head == head
 
 
 async def test_unreported_commit_of_a_closed_issue_is_not_merged_and_a_shared_one_not_reverted(machine):

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueRef, Language, RepoName
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.author import SigningFailed, UserCommitMaker
-from bot.runner.git.check import PublishRules, check_changes, describe_path_problems
+from bot.runner.git.check import check_changes, describe_path_problems
 from bot.runner.git.clone import PushRejected, is_passing_git_failure
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget, check_out_fresh
@@ -130,7 +130,7 @@ class _RevertRun:
         head = self._head
         git = self._clone.git
         diffs = {old: await read_diff(git, old, commit) for old in (head.commit, head.base.commit)}
-        rules = PublishRules(self._parts.gather_secrets(), self._parts.profile.allow)
+        rules = self._parts.build_publish_rules(head.base.repository)
         if problems := await check_changes(git, diffs, {}, rules):
             raise ContentRefused(describe_path_problems(problems, rules.secrets))
         if await find_guarded_changes(git, commit, diffs[head.commit]):
