@@ -89,6 +89,7 @@ class WorkFact:
     """What ecos knows of the work's progress, for a crew that sums it up, or when a candidate was opened."""
     is_unlinked: bool = False
     """Whether nobody has stated a relation to the master issue: the item is only mentioned, or a search found it."""
+    is_reverted: bool = False
 
 
 @dataclass(frozen=True, slots=True)

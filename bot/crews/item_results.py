@@ -60,7 +60,7 @@ def counts_as_work(work: WorkFact) -> bool:
     """Return False if ``work`` was dropped (not planned, or closed without a merge), since it then implements
     nothing.
     """
-    return not (work.not_planned or (work.pull_request and work.state is ItemState.CLOSED))
+    return not (work.not_planned or work.is_reverted or (work.pull_request and work.state is ItemState.CLOSED))
 
 
 def _is_linked_as_work(work: WorkFact) -> bool:

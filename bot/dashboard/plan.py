@@ -25,6 +25,11 @@ from bot.work.plan import find_contained_work, is_finished_plan
 from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.texts import list_reason_texts
 
+_NAME_BY_END_REASON: dict[ReasonKind | None, str] = {
+    ReasonKind.NOT_PLANNED: "not planned",
+    ReasonKind.REVERTED: "reverted",
+}
+
 MAX_PLAN_ROWS = 25
 """The most rows of one list on the page of a master issue."""
 MAX_NAMED_ITEMS = 5
@@ -119,7 +124,7 @@ class PlanPresenter:
         explained = self.audience.work.explain_status(item)
         return {
             "item": self.viewer.describe_item(item),
-            "status": "not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else status,
+            "status": _NAME_BY_END_REASON.get(get_end_reason(item, state), status),
             "work_status": explained.status.value,
             "reasons": list_reason_texts(explained, self.audience.render_short_name, self.audience.words),
             "indirect": self.audience.is_open(item) and item not in self.contained_items,

@@ -30,7 +30,7 @@ class WorkRow(TypedDict):
 
     item: NamedItem
     status: str
-    """The name of its list at ``/work``, or "not planned" if it was closed so."""
+    """The name of its list at ``/work``, or "not planned" or "reverted" if it has ended so."""
     work_status: str
     reasons: list[str]
     indirect: bool

@@ -17,11 +17,13 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
         return None
     if snapshot.state is ItemState.OPEN:
         return _find_early_end(item, state)
+    if is_reverted(item, state):
+        return ReasonKind.REVERTED
     if snapshot.kind is ItemKind.PULL_REQUEST:
         if is_on_side_branch(item, state):
             return None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
-    if get_stored_marks(item, state).marks.not_planned or is_reverted(item, state):
+    if get_stored_marks(item, state).marks.not_planned:
         return ReasonKind.NOT_PLANNED
     return ReasonKind.COMPLETED
 
@@ -41,7 +43,7 @@ def _find_early_end(item: IssueId, state: State) -> ReasonKind | None:
     """Return why ``item`` has ended although it is open on GitHub, or None."""
     # To close a large plan takes minutes, in which no agent may go on with it.
     if (drop := DROPS.of(state).get(item)) and (drop.plan or drop.is_reverted):
-        return ReasonKind.NOT_PLANNED
+        return ReasonKind.REVERTED if drop.is_reverted else ReasonKind.NOT_PLANNED
     return _find_reason_left_out(item, state)
 
 
@@ -70,10 +72,10 @@ def find_obstacle_to_merges(repository: RepositorySnapshot) -> ReasonKind | None
 
 
 def is_done(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` was closed as completed, or was merged and is not just on a side branch."""
+    """Return whether ``item`` was completed or merged, and is neither reverted nor just on a side branch."""
     return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is WorkStatus.DONE
 
 
 def is_dropped(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` is left out, or was closed as not planned, as a duplicate, or without a merge."""
+    """Return whether ``item`` is left out, reverted, or closed as not planned, as a duplicate or without a merge."""
     return (reason := get_end_reason(item, state)) is not None and STATUS_BY_REASON[reason] is WorkStatus.DROPPED

@@ -8,6 +8,7 @@ from bot.record.action import BLOCKED_LABEL
 from bot.state import repo_settings
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
+from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
     JOINT_RUN_MEMBERS,
@@ -58,6 +59,8 @@ def _find_joint_run_issue_to_restart_first(item: IssueId, work: DependencyGraph)
     """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
     member = JOINT_RUN_MEMBERS.of(work.state).get(item)
     if member is None or member.pull is None or work.get_final_status(member.pull) is not WorkStatus.DROPPED:
+        return None
+    if is_reverted(member.pull, work.state):
         return None
     first_member = find_first_member(member.pull, work.state)
     if first_member is None or first_member == item:

@@ -201,7 +201,7 @@ def prefilter_by_status(status: WorkStatus, items: Iterable[ItemSnapshot], work:
     state = work.state
     possible_states = {
         WorkStatus.DONE: (ItemState.CLOSED, ItemState.MERGED),
-        WorkStatus.DROPPED: (ItemState.CLOSED,),
+        WorkStatus.DROPPED: (ItemState.CLOSED, ItemState.MERGED),
         WorkStatus.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
     }.get(status, (ItemState.OPEN,))
     items = (item for item in items if item.state in possible_states)

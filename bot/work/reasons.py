@@ -34,6 +34,8 @@ class ReasonKind(StrEnum):
     MERGED = "merged"
     NOT_PLANNED = "not-planned"
     UNMERGED = "unmerged"
+    REVERTED = "reverted"
+    """A revert has taken back the pull request, or all merged work of the issue."""
     REPLACED = "replaced"
     """The item was closed as a duplicate."""
     LEFT_OUT_ARCHIVED = "left-out-archived"
@@ -88,6 +90,7 @@ STATUS_BY_REASON = {
     ReasonKind.MERGED: WorkStatus.DONE,
     ReasonKind.NOT_PLANNED: WorkStatus.DROPPED,
     ReasonKind.UNMERGED: WorkStatus.DROPPED,
+    ReasonKind.REVERTED: WorkStatus.DROPPED,
     ReasonKind.REPLACED: WorkStatus.DROPPED,
     ReasonKind.LEFT_OUT_ARCHIVED: WorkStatus.DROPPED,
     ReasonKind.LEFT_OUT_NO_PULLS: WorkStatus.DROPPED,

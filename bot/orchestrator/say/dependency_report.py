@@ -16,6 +16,7 @@ from bot.orchestrator.say.unresolved import (
 from bot.record.link import Link, Origin
 from bot.state.cycles import ItemPath, find_cycle_through_link
 from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
@@ -162,7 +163,8 @@ def _list_inherited_and_own_dependencies(
     state = audience.state
     for dependency, closes in find_merge_dependencies(item, audience.work):
         record = state.links[dependency.link]
-        done = audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
+        is_merging = dependency.item in merging_together and not is_reverted(dependency.item, state)
+        done = is_merging or audience.work.is_dependency_met(item, dependency)
         yield DependencyEntry(
             item=dependency.item,
             state=audience.get_item_state(dependency.item),

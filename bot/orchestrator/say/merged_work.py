@@ -58,7 +58,4 @@ def is_revert_done(issue: IssueId, state: State) -> bool:
 
 def _is_pull_in_effect(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is merged into a base or default branch, and no revert has taken it out again."""
-    if not (has_state(pull, ItemState.MERGED, state) and is_done(pull, state)):
-        return False
-    rows = (row for issue, row in REVERT_ISSUES.of(state).items() if issue.repo == pull.repo)
-    return not any(row.is_merged and pull.number in row.task.list_pull_numbers() for row in rows)
+    return has_state(pull, ItemState.MERGED, state) and is_done(pull, state)

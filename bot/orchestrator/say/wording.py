@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
+from bot.state.feature_tables.drops import is_reverted
 from bot.text.escape import quote_as_code
 from bot.text.relations import get_canonical_relation_word
 from bot.text.templates import Markdown, MessageTemplates
@@ -30,7 +31,7 @@ def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdow
     verb = texts.verb(relation=link.relation.value, inward=inward)
     if inward and link.relation is Relation.CLOSES:
         open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
-        if any(open_ends) or is_dropped(link.source, audience.state):
+        if any(open_ends) or (is_dropped(link.source, audience.state) and not is_reverted(link.source, audience.state)):
             verb = texts.not_closed_by(pending=all(open_ends))
     return Markdown("{} {}").format(verb, audience.render_item_link(link.source if inward else link.target))
 

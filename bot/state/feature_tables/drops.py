@@ -39,18 +39,18 @@ class IssueDrop:
     plan: IssueId | None = None
     """The plan that was dropped as a whole, if so. The issue has then ended even before GitHub has closed it."""
     is_reverted: bool = False
-    """Whether its merged work was taken back. The issue then counts as dropped, whatever GitHub shows."""
+    """Whether its merged work was taken back. The item then counts as dropped, whatever GitHub shows."""
 
 
 DROPS = FeatureTable("drops", IssueId, IssueDrop)
-"""The drop of each issue, until that issue is reopened."""
+"""The drop of each issue, until that issue is reopened, and of each pull request while it is reverted."""
 DROPPED_BASES = FeatureTable("dropped-bases", IssueId, tuple[IssueId, ...])
 """For an issue or a pull request, the dropped items that it was built on, and now goes on without."""
 
 
-def is_reverted(issue: IssueId, state: State) -> bool:
-    """Return whether all merged work of ``issue`` was taken back, and nobody has reopened it since."""
-    drop = DROPS.of(state).get(issue)
+def is_reverted(item: IssueId, state: State) -> bool:
+    """Return whether all merged work of the issue or pull request ``item`` is taken back, and it was not reopened."""
+    drop = DROPS.of(state).get(item)
     return drop is not None and drop.is_reverted
 
 

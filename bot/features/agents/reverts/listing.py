@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Sequence
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.reverts import reverted_work
 from bot.features.agents.reverts.facts import (
@@ -32,6 +32,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.say.merged_work import find_work
 from bot.record.reverts import MergedChange, RevertTask
 from bot.state.base_branches import find_configured_base, is_side_branch
+from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -105,7 +106,7 @@ class _RevertLister:
         """Fetch the merged pull requests of the work. One that ecos takes to be open may have been merged just now."""
         merged = {}
         for pull in sorted(self._own_work):
-            if is_pull_request(pull, self._work) and not is_dropped(pull, self._state):
+            if is_pull_request(pull, self._work) and not has_state(pull, ItemState.CLOSED, self._state):
                 shown = await fetch_pull(pull, self._state, self._send)
                 if shown and shown.merged_at:
                     merged[pull] = shown

@@ -1,4 +1,4 @@
-"""Decides that a revert begins, that its issues are filed, and that the work's issues are dropped. Pure."""
+"""Decides that a revert begins, that its issues are filed, and that the work counts as dropped. Pure."""
 
 from collections.abc import Iterator
 
@@ -104,7 +104,9 @@ def _decide_merge(news: RevertMergeSeen, situation: Situation) -> Decision:
     if row is None or row.is_merged:
         return EMPTY_DECISION
     drop = IssueDrop(row.by, situation.now, DropStage.OUT, is_reverted=True)
-    decision = Decision((RevertMerged(news.item),))
+    reverted = (DropChanged(pull, drop) for pull in _list_pulls_of_revert(news.item, situation.known))
+    restored = (DropChanged(pull, None) for pull in _list_restored_pulls(news, situation.known))
+    decision = Decision((RevertMerged(news.item), *reverted, *restored))
     for issue in news.undone:
         # GitHub changes no reason of a closed issue, so only a comment can show the drop there.
         notice = WorkReverted(news.item, item=issue)
@@ -115,6 +117,18 @@ def _decide_merge(news: RevertMergeSeen, situation: Situation) -> Decision:
     return decision
 
 
+def _list_pulls_of_revert(issue: IssueId, state: State) -> list[IssueId]:
+    """List the pull requests that ``issue`` takes back."""
+    task = find_revert_task(issue, state)
+    return [IssueId(issue.repo, number) for number in task.list_pull_numbers()] if task else []
+
+
+def _list_restored_pulls(news: RevertMergeSeen, state: State) -> list[IssueId]:
+    """List the pull requests whose work is back, since the merge has taken back their revert."""
+    task = find_revert_task(news.item, state)
+    return [pull for issue in (task.issues if task else ()) for pull in _list_pulls_of_revert(issue, state)]
+
+
 def _list_restored_issues(news: RevertMergeSeen, state: State) -> list[IssueId]:
     """List the dropped issues whose work is back, since the merge has taken back their revert."""
     tasks = filter(None, (find_revert_task(issue, state) for issue in news.undone))
@@ -123,7 +137,8 @@ def _list_restored_issues(news: RevertMergeSeen, state: State) -> list[IssueId]:
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RevertMergeSeen):
-        yield from map(make_item_key, (*inbound.undone, *_list_restored_issues(inbound, state)))
+        pulls = (*_list_pulls_of_revert(inbound.item, state), *_list_restored_pulls(inbound, state))
+        yield from map(make_item_key, (*pulls, *inbound.undone, *_list_restored_issues(inbound, state)))
     if isinstance(inbound, RevertAdvanced) and (revert := REVERT_PLANS.of(state).get(inbound.item)) and revert.master:
         yield make_item_key(revert.master)
 

@@ -72,7 +72,8 @@ def compute_item_stamp(item: IssueId, target: IssueId, state: State) -> str:
         if target in (link.source, link.target) and state.links[link].is_confirmed
     )
     text = f"{snapshot.state} {snapshot.title} {sorted(link_summaries)}"
-    return _short_digest(f"{text} not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else text)
+    is_given_up = get_end_reason(item, state) in (ReasonKind.NOT_PLANNED, ReasonKind.REVERTED)
+    return _short_digest(f"{text} not planned" if is_given_up else text)
 
 
 def compute_text_stamp(title: TextId | None, body: TextId | None) -> str:

@@ -2,11 +2,15 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.features.agents.reverts.tools.arguments import ListRevert
+from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api.runs import End, Enroll, Next
 from bot.work.endings import is_done, is_dropped
+from bot.work.reasons import ReasonKind
+from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
@@ -59,3 +63,33 @@ def test_older_runner_gets_no_revert_since_its_agent_would_find_the_work_untouch
 
     assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
     assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True, knows_bases=True)).job.revert
+
+
+@pytest.mark.guard
+def test_dependency_on_a_reverted_pull_request_blocks_until_the_work_is_back():
+    harness = RevertHarness()
+    needs = f"Depends-On: gerivdb/{THIRD}"
+    issue = harness.get_item_id(harness.create_issue("anna", "WAZAA", "Build on it", needs))
+    harness.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Use it", needs, 950, {"b.py": "1"}))
+    pull = "WAZAA#950"
+    harness.settle()
+
+    def read_reasons():
+        return [reason.why for reason in build_work_for_readers(harness.state, None).explain_status(issue).reasons]
+
+    def read_check():
+        head = harness.state.head_commits[harness.get_item_id(pull)]
+        return harness.world.store.checks_of(head)[-1].output.summary
+
+    assert (read_reasons(), "It waits for" in read_check(), len(harness.list_shown(pull))) == ([], False, 1)
+
+    revert = revert_and_merge(harness, THIRD)
+
+    assert read_reasons() == [ReasonKind.WAITS_FOR_DROPPED]
+    assert ("It waits for" in read_check(), ": reverted" in read_check()) == (True, True)
+    assert not harness.list_shown(pull)
+    assert "(reverted)" in harness.tell("/ecos plan", pull)
+
+    revert_and_merge(harness, revert)
+
+    assert (read_reasons(), "It waits for" in read_check(), len(harness.list_shown(pull))) == ([], False, 1)

@@ -37,3 +37,7 @@ def test_plan_is_merged_until_its_last_revert_and_then_reverted_in_every_view():
     assert harness.ask(ListMerge(plan)).is_reverted
     assert "is reverted." in harness.tell("/ecos plan")
     assert "was merged, and then reverted." in harness.tell("/ecos plan", THIRD)
+    for item in (plan, harness.issues[2]):
+        status = harness.tell("/ecos status", item)
+        assert ("reverted" in status, "not planned" in status) == (True, False), status
+    assert "not planned" not in read_page(harness, "masters", plan)

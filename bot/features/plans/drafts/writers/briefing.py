@@ -284,6 +284,7 @@ def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, au
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
+        is_reverted=get_end_reason(work_item, audience.state) is ReasonKind.REVERTED,
     )
 
 

@@ -31,6 +31,7 @@ class MasterProgress:
     """The finished work, newest first, without unmerged pull requests."""
     dropped: tuple[IssueId, ...]
     """The work that was closed as not planned."""
+    reverted: tuple[IssueId, ...]
     left: tuple[IssueId, ...]
     """The work that is still open."""
     tasks: tuple[str, ...]
@@ -58,6 +59,7 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     newest_first = sorted(work, key=lambda part: (-audience.get_state_change_time(part), part))
     finished = tuple(part for part in newest_first if is_done(part, state))
     dropped = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED)
+    reverted = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.REVERTED)
     needed = (
         dependency.item for dependency in audience.work.find_direct_dependencies(item) if dependency.item not in work
     )
@@ -65,13 +67,14 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
         needed_item for needed_item in needed if get_end_reason(needed_item, state) not in (None, ReasonKind.UNMERGED)
     )
     # A pull request that counts only by its title is no news, since that would propose an edit of other issues.
-    ended = (*filter(plan_progress.items.__contains__, (*finished, *dropped)), *ended_dependencies)
+    ended = (*filter(plan_progress.items.__contains__, (*finished, *dropped, *reverted)), *ended_dependencies)
     return MasterProgress(
         status=status,
         count=count,
         blockers=blockers,
         finished=finished,
         dropped=dropped,
+        reverted=reverted,
         left=left,
         tasks=tasks,
         ended=ended,

@@ -145,8 +145,9 @@ class WorkReport:
         )
 
     def _refine_state_name(self, item: IssueId, state: str) -> str:
-        """Return "not-planned" if ``item`` was closed as not planned, and otherwise ``state``."""
-        return "not-planned" if get_end_reason(item, self._audience.state) is ReasonKind.NOT_PLANNED else state
+        """Return "not-planned" or "reverted" if ``item`` has ended so, and otherwise ``state``."""
+        reason = get_end_reason(item, self._audience.state)
+        return reason.value if reason in (ReasonKind.NOT_PLANNED, ReasonKind.REVERTED) else state
 
     def _list_blockers(self, item: IssueId) -> list[IssueId]:
         return [blocker.item for blocker in self._audience.work.find_blockers(item)]
@@ -313,6 +314,7 @@ class SummaryReport(WorkReport):
         self._items_by_status = {
             "finished": [*own.finished],
             "not-planned": [*own.dropped],
+            "reverted": [*own.reverted],
             "blocked": [item for item in own.left if audience.work.is_blocked(item)],
             "open": [item for item in own.left if not audience.work.is_blocked(item)],
         }

@@ -181,7 +181,8 @@ class ResultRenderer:
             ([work for work in counted if work.state is ItemState.MERGED], "merged"),
             ([work for work in counted if work.state is ItemState.CLOSED], "closed"),
             ([work for work in dropped if work.not_planned], "not-planned"),
-            ([work for work in dropped if not work.not_planned], "unmerged"),
+            ([work for work in dropped if work.is_reverted], "reverted"),
+            ([work for work in dropped if not (work.not_planned or work.is_reverted)], "unmerged"),
         ):
             if group:
                 named_work = group if len(group) <= MAX_NAMES_PER_STATE + 1 else group[:MAX_NAMES_PER_STATE]
