@@ -1,9 +1,7 @@
 """Parses and carries out the command ``/ecos revert``."""
 
-from collections.abc import Sequence
-
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Permission, RepoId
+from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
@@ -12,10 +10,8 @@ from bot.features.agents.reverts.facts import RevertList, RevertRefusal
 from bot.features.agents.reverts.listing import check_rights, fetch_revert_list
 from bot.features.agents.reverts.rules import begin_revert
 from bot.features.agents.reverts.texts import RevertAnswered
+from bot.features.agents.runs.drops.asked_item import fetch_asked_item
 from bot.features.agents.runs.drops.commands import YES_OPTION, parse_confirmation
-from bot.features.agents.split.rights import fetch_write_rights
-from bot.features.pulls.merging.commands import is_new_comment_by_person
-from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -23,7 +19,6 @@ from bot.orchestrator.inputs.command_answer import (
     Speaker,
     find_other_repository,
     get_speaker_right,
-    predict_command_item,
     resolve_command_item,
 )
 from bot.orchestrator.inputs.decision_needs import (
@@ -31,15 +26,12 @@ from bot.orchestrator.inputs.decision_needs import (
     GatheredDetails,
     GatherRequest,
     GatherSources,
-    ask_github,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.inbound import CommentWritten
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.text.mentions import ItemMention
-from bot.work.status import build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,27 +54,14 @@ def _format_arguments(command: Revert) -> tuple[str, ...]:
 
 async def _gather_list(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Fetch the list of a comment's first ``/ecos revert``, if a person has just written it. Raises Outage."""
-    written = asked.inbound
     command = next((command for command, _ in asked.commands if isinstance(command, Revert)), None)
-    if command is None or not isinstance(written, CommentWritten):
+    named = await fetch_asked_item(command.target, asked, asking) if command else None
+    if named is None:
         return (), ()
-    state = asked.state
-    where = written.source.repository
-    item = predict_command_item(command.target, written.item.id, where, state) if where else None
-    if item is None or not await is_new_comment_by_person(written, asked, asking):
-        return (), ()
-
-    async def send(call: Call) -> Outcome:
-        (outcome,) = await ask_github(asking, (call,), asked.own)
-        return outcome
-
-    async def list_writable(repos: Sequence[RepoId]) -> Sequence[RepoId]:
-        return (await fetch_write_rights(repos, asked, asking)).writable
-
-    if item.repo not in state.repositories or not await list_writable([item.repo]):
+    if named.item.repo not in asked.state.repositories or not await named.list_writable([named.item.repo]):
         return (), ()  # The list takes many requests, which a stranger must not cause.
-    readers = build_work_for_readers(state, written.item.id.repo)
-    return (await check_rights(await fetch_revert_list(item, state, send, readers.sees), list_writable),), ()
+    listed = await fetch_revert_list(named.item, asked.state, named.send, named.sees)
+    return (await check_rights(listed, named.list_writable),), ()
 
 
 def _handle_revert(command: Revert, speaker: Speaker, situation: Situation) -> CommandAnswer:

@@ -1,21 +1,17 @@
 """Parses and carries out the command ``/ecos drop``."""
 
-from collections.abc import Sequence
-
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Permission, RepoId
+from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
+from bot.features.agents.runs.drops.asked_item import fetch_asked_item
 from bot.features.agents.runs.drops.effects import fetch_drop_effects
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import check_rights
 from bot.features.agents.runs.drops.rules import begin_drop, list_drop_read_keys, list_effect_read_keys
 from bot.features.agents.runs.drops.texts import DropAnswered
-from bot.features.agents.split.rights import fetch_write_rights
-from bot.features.pulls.merging.commands import is_new_comment_by_person
-from bot.github.port import Call, Outcome
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -23,7 +19,6 @@ from bot.orchestrator.inputs.command_answer import (
     Speaker,
     find_other_repository,
     get_speaker_right,
-    predict_command_item,
     resolve_command_item,
 )
 from bot.orchestrator.inputs.decision_needs import (
@@ -31,15 +26,12 @@ from bot.orchestrator.inputs.decision_needs import (
     GatheredDetails,
     GatherRequest,
     GatherSources,
-    ask_github,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.inbound import CommentWritten
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.text.mentions import ItemMention
-from bot.work.status import build_work_for_readers
 
 YES_OPTION = "yes"
 
@@ -75,26 +67,14 @@ def _format_arguments(command: Drop) -> tuple[str, ...]:
 
 async def _gather_effects(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Fetch the effects of a comment's first ``/ecos drop``, if a person has just written it. Raises Outage."""
-    written = asked.inbound
     command = next((command for command, _ in asked.commands if isinstance(command, Drop)), None)
-    if command is None or not isinstance(written, CommentWritten):
+    named = await fetch_asked_item(command.target, asked, asking) if command else None
+    if named is None:
         return (), ()
     state = asked.state
-    where = written.source.repository
-    issue = predict_command_item(command.target, written.item.id, where, state) if where else None
-    if issue is None or not await is_new_comment_by_person(written, asked, asking):
-        return (), ()
-
-    async def send(call: Call) -> Outcome:
-        (outcome,) = await ask_github(asking, (call,), asked.own)
-        return outcome
-
-    async def list_writable(repos: Sequence[RepoId]) -> Sequence[RepoId]:
-        return (await fetch_write_rights(repos, asked, asking)).writable
-
-    readers = build_work_for_readers(state, written.item.id.repo)
-    effects = await check_rights(await fetch_drop_effects(issue, state, send, readers.sees), state, list_writable)
-    asked.wanted.update(list_drop_read_keys(issue, state), list_effect_read_keys(effects))
+    effects = await fetch_drop_effects(named.item, state, named.send, named.sees)
+    effects = await check_rights(effects, state, named.list_writable)
+    asked.wanted.update(list_drop_read_keys(named.item, state), list_effect_read_keys(effects))
     return (effects,), ()
 
 
