@@ -76,6 +76,25 @@ class Hosting:
     def read_base(self, repository):
         return self.read_tree(self.get_tip(repository))
 
+    def _ask_git(self, pull, *arguments):
+        self.lab.git.write_branches(pull.at.repo)
+        return run_git_command(self.lab.git.git.path(pull.at.repo), *arguments)
+
+    def list_parents(self, pull, commit):
+        return self._ask_git(pull, "rev-parse", f"{commit}^@").split()
+
+    def is_move_of_pin(self, pull, commit):
+        return self._ask_git(pull, "diff-tree", "-r", "--no-commit-id", "--name-only", commit) == LIBRARY
+
+    def is_clean_merge_of_base(self, pull, commit):
+        """Return whether ``commit`` merges what the base had before the merge of ``pull``, as git itself would."""
+        ours, *theirs = self.list_parents(pull, commit)
+        base_history = self._ask_git(pull, "rev-list", "--first-parent", pull.branch.merged).split()
+        if len(theirs) != 1 or theirs[0] not in base_history:
+            return False
+        tree = self._ask_git(pull, "rev-parse", f"{commit}^{{tree}}")
+        return self._ask_git(pull, "merge-tree", "--write-tree", ours, *theirs) == tree
+
     def branch_off(self, repository, base):
         """Go on with the project on ``base``, and leave a default branch on which nothing works."""
         checkout = self.clone(repository)

@@ -7,7 +7,7 @@ from bot.lab.sandbox.model.records import Issue
 from tests.runner.mornings.branch_oracle import BranchOracle
 from tests.runner.mornings.habits import Habits
 from tests.runner.mornings.hosting import Hosting
-from tests.runner.mornings.project import LIBRARY, PLANS, REPOSITORIES, Task
+from tests.runner.mornings.project import PLANS, REPOSITORIES, Task
 from tests.runner.mornings.revert_oracle import Merge, RevertOracle
 
 RACE_WORDS = "was not tested before the merge"
@@ -76,10 +76,18 @@ class Oracle:
         self.violations += [f"After the merge of {name}, {problem}." for problem in problems]
 
     def _check_request(self, pull):
-        """Compare the head of ``pull`` with those for which the user has asked. Only its pin may have moved since."""
-        heads = [request.head for request in self.requests.get(self.hosting.get_name(pull), ())]
-        trees = [self.hosting.read_tree(head) | {LIBRARY: ""} for head in (pull.branch.head, *heads)]
-        return [] if trees[0] in trees[1:] else ["the base has a commit for which nobody has asked"]
+        """Go back from the head of ``pull`` to a commit for which the user has asked.
+
+        Only a moved pin and git's own merge of the base may lie between.
+        """
+        hosting = self.hosting
+        asked_for = {request.head for request in self.requests.get(hosting.get_name(pull), ())}
+        commit = pull.branch.head
+        while commit not in asked_for:
+            if not (hosting.is_move_of_pin(pull, commit) or hosting.is_clean_merge_of_base(pull, commit)):
+                return [f"the base has the commit {commit[:7]}, for which nobody has asked"]
+            commit = hosting.list_parents(pull, commit)[0]
+        return []
 
     def _check_ci(self, pull):
         """Look for a run that has passed on ``pull``, and on each merge of the library that its work builds on."""
