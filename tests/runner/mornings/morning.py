@@ -237,8 +237,9 @@ class Morning:
         pull = self._lab.issue(name)
         if was_open and pull.merged_at:
             method = json.loads(request.body)["merge_method"]
-            self._note("merge", f"{name} by {method}")
             self._oracle.judge_merge(pull, before, method, was_raced=is_raced)
+            # The server answers an error of the oracle with 500. Such a merge is not counted, which fails the run.
+            self._note("merge", f"{name} by {method}")
             self._actions.notice_pushes()
             if self._habits.deletes_branches and self._dice.random() < 0.3:
                 self._note("more work on a merged branch", name)
