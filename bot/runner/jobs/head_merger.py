@@ -36,14 +36,23 @@ class HeadMerger:
         """The files of each repository so far, in the order of the calls."""
 
     async def add_unmerged_work(self, sibling: Sibling) -> Sibling:
-        """Return ``sibling``, which has its base branch, with the job's pull requests merged in."""
+        """Return ``sibling``, which has its base branch, with the job's pull requests merged in.
+
+        If they go into the default branch, that takes the place of the base.
+        """
         remote = sibling.remote
         base = BaseCommit(sibling.repository, remote, remote.base_branch, sibling.commit)
         numbers = [head.number for head in self._list_heads(base)]
+        if numbers and remote.base_branch != remote.default_branch:
+            last_pull = IssueRef(RepoName(*sibling.repository.split("/")), numbers[-1])
+            if (await self.fetch_branches(last_pull, remote)).base == remote.default_branch:
+                tip = await sibling.clone.fetch_tip(remote, remote.default_branch)
+                base = replace(base, branch=remote.default_branch, commit=tip)
         return replace(
             sibling,
             commit=await self.merge_heads(base),
             is_unmerged=bool(numbers),
+            is_off_base=base.branch != remote.base_branch,
             is_scratch_merge=bool(numbers),
             pull_numbers=tuple(sorted({*sibling.pull_numbers, *numbers})),
         )

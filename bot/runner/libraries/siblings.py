@@ -39,6 +39,8 @@ class Sibling(Copy):
     """Whether ``commit`` may be a merge of published commits that only this machine has."""
     stand_ins: tuple[int, ...] = ()
     """The ids of the libraries whose pins its own open pull request has yet to move."""
+    is_off_base: bool = False
+    """Whether ``commit`` is what a merge will put into the default branch, although the repository has another base."""
 
 
 def drop_pinned_libraries(

@@ -66,7 +66,7 @@ class MergeCause(StrEnum):
     QUEUED = "queued"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
-    """The test could not run, which is a wait. With a ``gap`` or with ``has_doubts``, it is a stop."""
+    """The test could not run, which is a wait. With a ``gap``, ``has_doubts`` or a ``missed_base``, it is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
     """Its test has met a conflict. With an item, it conflicts with that pull request, in the files of the names."""
@@ -203,6 +203,8 @@ class MergeNote:
     """Whether a foreseen stop rests on a failed test that a request runs again, of this pull request or another."""
     github_only: GitHubOnly | None = None
     """Why a person must merge it: at once with ``GITHUB_REFUSED``, and otherwise after this wait."""
+    missed_base: str = ""
+    """The base from which its dependents in other repositories take it, although it goes into the default branch."""
 
     @property
     def started_names(self) -> tuple[str, ...]:

@@ -231,6 +231,8 @@ def explain_note(
         return say.awaits_github()
     if note.users:
         return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
+    if note.missed_base:
+        return say.missed_base(branch=note.missed_base, how=_say_how_to_ask(pull, audience, language))
     if note.has_doubts:
         return explain_doubts(pull, note.commit, audience, language)
     visible = [*filter(audience.can_see_item, note.items)]

@@ -116,7 +116,8 @@ async def _surround_with_libraries(
     dependencies = await fetch_git_dependencies(parts, user.repository, projects)
     for library in libraries:
         # What is merged into the base reaches the default branch later, without another test.
-        branches = (library.remote.base_branch, library.remote.default_branch)
+        remote = library.remote
+        branches = (remote.default_branch,) if library.is_off_base else (remote.base_branch, remote.default_branch)
         dependencies = await serve_scratch_merge(parts, dependencies, library, as_branches=branches)
     surroundings = replace(surroundings, dependencies=dependencies)
     reached = {copy.id for copy in surroundings.served_copies} | {

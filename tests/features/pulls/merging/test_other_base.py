@@ -6,6 +6,7 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language, RepoName
+from bot.cli.plans.merge import describe_merge_list
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
@@ -80,31 +81,33 @@ def test_large_list_recalls_the_base_of_each_pull_request(into, listed):
 
 
 @pytest.mark.parametrize(
-    ("pinned", "base", "is_sibling", "tested_on"),
+    ("pulls", "base", "tested_on"),
     [
-        (pin(APP), "develop", False, NEW),
-        (pin(APP), None, False, TIP),
-        (pin(LIB), "develop", False, TIP),
-        (pin(LIB), "develop", True, NEW),
-        (pin(LIB, base="develop", is_for_other_base=True), "develop", True, NEW),
-        (pin(LIB, base="develop", is_for_other_base=True), None, True, TIP),
+        ([pin(APP)], "develop", NEW),
+        ([pin(APP)], None, TIP),
+        ([pin(LIB)], "develop", TIP),
+        ([pin(LIB), pin(APP)], "develop", TIP),
+        ([pin(LIB, base="develop", is_for_other_base=True)], "develop", NEW),
+        ([pin(LIB, base="develop", is_for_other_base=True)], None, TIP),
     ],
 )
-def test_result_counts_only_on_the_commit_that_a_runner_takes_of_the_library(pinned, base, is_sibling, tested_on):
-    desk = make_desk(pinned, base=base)
+def test_result_counts_only_on_the_branch_that_the_librarys_pull_request_goes_into(pulls, base, tested_on):
+    desk = make_desk(pulls[-1], base=base, answers={f"lib/compare/{HEAD}...{tip}": 404 for tip in (TIP, NEW)})
+    heads = [pinned.head for pinned in pulls if pinned.pull == LIB]
 
     def counts(commit):
-        files = FilesAfterMerges(desk.make_candidate(), [], desk.send, "", is_sibling=is_sibling)
-        return asyncio.run(files.matches(MergeTest(MergeTestOutcome.PASSED, (MergedFiles(LIB.repo, (commit,)),))))
+        files = FilesAfterMerges(desk.make_candidate(), pulls, desk.send, "", is_sibling=True)
+        tested = MergedFiles(LIB.repo, (commit, *heads))
+        return asyncio.run(files.matches(MergeTest(MergeTestOutcome.PASSED, (tested,))))
 
     assert [commit for commit in (TIP, NEW) if counts(commit)] == [tested_on]
 
 
-def start_with_library_for_develop():
+def start_with_library_for_develop(into="develop"):
     desk = MergeHarness(policy=build_test_policy(merge=True, base_branches={str(LIBRARY): "develop"}))
     desk.act(acts.OpenPull("anna", LIBRARY, "Begin", "", 899, {"next": "1"}, head="develop"))
     desk.act(acts.CloseIssue("anna", LIBRARY, 899))
-    desk.do(acts.EditIssue, FIRST, base="develop")
+    desk.do(acts.EditIssue, FIRST, base=into)
     desk.settle()
     return desk
 
@@ -185,3 +188,16 @@ def test_release_is_merged_with_a_merge_commit_although_the_policy_squashes():
     store = desk.world.store
     merged = store.commits[store.issues[desk.get_item_id(release)].branch.merged]
     assert merged.message.startswith("Merge pull request")
+
+
+def test_plan_is_refused_if_its_library_goes_into_the_default_branch_and_that_merges_alone():
+    desk = start_with_library_for_develop(into="main")
+
+    merge_list = "\n".join(describe_merge_list(desk.ask(ListMerge(desk.plan))))
+    desk.merge()
+
+    assert "does not go into `develop`" in merge_list
+    assert desk.list_merged() == []
+    assert "does not go into `develop`" in list_notes(desk)[FIRST]
+    desk.merge(FIRST)
+    assert desk.list_merged() == [FIRST]

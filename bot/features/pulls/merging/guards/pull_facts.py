@@ -72,6 +72,8 @@ class PullFacts:
     """The unmerged pull requests of the request without which it cannot merge."""
     dependents: frozenset[IssueId] = frozenset()
     """The pull requests that need it, directly or not, now or when they were listed."""
+    missed_base: str = ""
+    """The base of its repository, if that is not the default branch, into which it goes."""
     is_overruled: bool = False
     """Whether somebody has asked for changes after the request."""
     is_head_unread: bool = False

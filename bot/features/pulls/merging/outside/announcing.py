@@ -71,7 +71,12 @@ def list_pulls_reaching(
         return [other for other in dependents if other in dependents[pull] or pull in dependents[other]]
 
     family = {pinned.pull, *find_reachable(pinned.pull, list_neighbours)}
-    related = [other for other in pulls if other.pull in family and not other.is_for_side_branch]
+    related = [
+        other
+        for other in pulls
+        if other.pull in family and not other.is_for_side_branch
+        if other.pull.repo != pinned.pull.repo or other.base == pinned.base
+    ]
     followed = [pinned, *(other for other in related if user in find_followers(other.pull.repo, uses))]
     repos = {other.pull.repo for other in followed} | {pin.repo for other in followed for pin in other.pins}
     return [other for other in related if other.pull.repo in repos]

@@ -70,7 +70,8 @@ def ends_by_asking_again(pinned: PinnedPull) -> bool:
     note = pinned.note
     if note is None or pinned.stage in _STAGES_ENDED_BY_ASKING:
         return pinned.stage in _STAGES_ENDED_BY_ASKING
-    return not note.users and (note.cause in _CAUSES_ENDED_BY_ASKING or note.gap is not None or note.has_doubts)
+    is_shown_by_list = note.gap is not None or note.has_doubts or bool(note.missed_base)
+    return not note.users and (note.cause in _CAUSES_ENDED_BY_ASKING or is_shown_by_list)
 
 
 def can_recheck(pinned: PinnedPull) -> bool:

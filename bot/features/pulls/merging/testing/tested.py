@@ -201,7 +201,8 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
 class FilesAfterMerges:
     """The files that the repositories will have after the merges of ``pulls``, which include the candidate.
 
-    A runner takes each sibling from its repository's base. In a test of a user, the candidate ``is_sibling`` too.
+    A runner takes each sibling from its repository's base, unless its last pull request goes into the default branch.
+    In a test of a user, the candidate ``is_sibling`` too.
     """
 
     def __init__(
@@ -218,9 +219,8 @@ class FilesAfterMerges:
         self._state = candidate.audience.state
         self._send = send
         repo = candidate.pinned.pull.repo
-        pinned_base = candidate.pinned.base if candidate.pinned.is_for_other_base else None
-        is_off_base = find_configured_base(self._state, repo) not in (pinned_base, candidate.pinned.base)
-        self._own_repo = None if is_sibling and is_off_base else repo
+        has_lost_base = self._pinned.is_for_other_base and find_configured_base(self._state, repo) != self._pinned.base
+        self._own_repo = None if is_sibling and has_lost_base else repo
         self._tips = {repo: base_commit} if base_commit and self._own_repo else {}
 
     async def matches(self, test: MergeTest) -> bool:
@@ -240,10 +240,17 @@ class FilesAfterMerges:
         tree = await _fetch_merged_tree(commits, remote)
         return bool(tree) and tree == (tested.tree or await _fetch_merged_tree(tested.commits, remote))
 
+    def _choose_branch(self, repo: RepoId) -> str | None:
+        """Return the branch from which a runner takes ``repo``, or ``None`` for its default branch."""
+        if repo == self._own_repo:
+            return self._pinned.base
+        pulls = [pinned for pinned in self._pulls if pinned.pull.repo == repo]
+        is_for_default_branch = bool(pulls) and not pulls[-1].base_digest
+        return None if is_for_default_branch else find_configured_base(self._state, repo)
+
     async def _fetch_tip(self, repo: RepoId, remote: RemoteRepository) -> str:
         if repo not in self._tips:
-            branch = self._pinned.base if repo == self._own_repo else find_configured_base(self._state, repo)
-            branch = branch or (await remote.fetch_merge_settings()).default_branch
+            branch = self._choose_branch(repo) or (await remote.fetch_merge_settings()).default_branch
             self._tips[repo] = await remote.fetch_branch_tip(branch)
         if not self._tips[repo]:
             raise Outage(f"GitHub does not show the newest commit of {remote.name}")
