@@ -24,8 +24,9 @@ class UnmergedCommit:
 
 @dataclass(frozen=True, slots=True)
 class Push:
-    """Says that GitHub has let the ``account`` move a branch to the commit ``after``."""
+    """Says that GitHub has let the ``account`` move a branch from the commit ``before`` to ``after``."""
 
+    before: str
     after: str
     account: int | None
 
@@ -44,16 +45,9 @@ def list_commits_of_others(
     """List the ``commits`` that somebody else has written, amended or pushed, and those of copies.
 
     ``pushes`` has the oldest first. Anybody can write any address into a commit, but not push as another account.
+    So a commit that is not listed here is the operator's only if :func:`list_commits_without_push` lacks it too.
     """
-    parents = {commit.sha: commit.parents for commit in commits}
-    first_pushers: dict[str, int | None] = {}
-    for push in pushes:
-        pending = [push.after]
-        while pending:
-            sha = pending.pop()
-            if sha in parents and sha not in first_pushers:
-                first_pushers[sha] = push.account
-                pending += parents[sha]
+    first_pushers = _map_first_pushers(commits, pushes)
     return [
         commit
         for commit in commits
@@ -62,3 +56,30 @@ def list_commits_of_others(
         or first_pushers.get(commit.sha, operator.account) != operator.account
         or COPY_TRAILER in commit.message.splitlines()
     ]
+
+
+def list_commits_without_push(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> list[UnmergedCommit]:
+    """List the ``commits`` that none of ``pushes`` has brought to GitHub."""
+    first_pushers = _map_first_pushers(commits, pushes)
+    return [commit for commit in commits if commit.sha not in first_pushers]
+
+
+def _map_first_pushers(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> dict[str, int | None]:
+    """Map each of ``commits`` that one of ``pushes`` has brought to GitHub to the account of that push."""
+    unseen_parents = {commit.sha: commit.parents for commit in commits}
+
+    def take_unseen_history(tip: str) -> list[str]:
+        history = []
+        pending = [tip]
+        while pending:
+            sha = pending.pop()
+            if sha in unseen_parents:
+                history.append(sha)
+                pending += unseen_parents.pop(sha)
+        return history
+
+    first_pushers: dict[str, int | None] = {}
+    for push in pushes:
+        take_unseen_history(push.before)  # A push that is not listed has brought these.
+        first_pushers |= dict.fromkeys(take_unseen_history(push.after), push.account)
+    return first_pushers

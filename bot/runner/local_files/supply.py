@@ -1,4 +1,4 @@
-"""Gives a run its local files, unless it is that of a copy, or has unmerged commits of another person."""
+"""Gives a run its local files, unless it is that of a copy, or has unmerged commits that may be another person's."""
 
 import asyncio
 from collections.abc import Sequence
@@ -12,11 +12,20 @@ from bot.runner.git.foreign_commits import is_clean_merge_of_base
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles
 from bot.runner.git.program import Git, split_nul_separated
-from bot.runner.github.pushes import fetch_branch_activity, fetch_commit_accounts, fetch_token_account
+from bot.runner.github.pushes import CommitAccounts, fetch_branch_activity, fetch_commit_accounts, fetch_token_account
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.local_files.ownership import Operator, Push, UnmergedCommit, list_commits_of_others
-from bot.runner.parts import RunnerParts
+from bot.runner.local_files.ownership import (
+    Operator,
+    Push,
+    UnmergedCommit,
+    list_commits_of_others,
+    list_commits_without_push,
+)
+from bot.runner.parts import RunnerEvent, RunnerParts
+
+_LISTING_PAUSES_SECONDS = (2, 5, 13)
+"""The pauses before the runner asks again for a push that GitHub does not list yet."""
 
 
 async def supply_local_files(
@@ -54,15 +63,45 @@ async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: Re
     if not commits:
         return False
     repo = RepoName(*repository.split("/"))
-    pushes = await _fetch_pushes(parts, repo, clone.git, commits)
     operator = await _identify_operator(parts, repo, remote, commits)
-    for commit in list_commits_of_others(commits, pushes, operator):
+
+    async def adds_content(commit: UnmergedCommit) -> bool:
         # "Update branch" adds nothing that anybody has written, and ecos's own App presses it too.
-        if not any(
+        return not any(
             [await is_clean_merge_of_base(parts.workspaces, base, commit.sha, commit.parents) for base in bases]
-        ):
+        )
+
+    pauses = list(_LISTING_PAUSES_SECONDS)
+    while True:
+        pushes = await _fetch_pushes(parts, repo, clone.git, commits)
+        for commit in list_commits_of_others(commits, pushes, operator):
+            if await adds_content(commit):
+                return True
+        unlisted = [
+            commit
+            for commit in list_commits_without_push(commits, pushes)
+            if await adds_content(commit) and await _was_pushed(parts, repo, clone.git, commit)
+        ]
+        if not unlisted:
+            return False
+        if not pauses:
+            parts.report(RunnerEvent(event="notice", detail=_explain_unlisted_push(repository, unlisted[-1])))
             return True
-    return False
+        await asyncio.sleep(pauses.pop(0))
+
+
+async def _was_pushed(parts: RunnerParts, repo: RepoName, git: Git, commit: UnmergedCommit) -> bool:
+    """Return whether GitHub has ``commit``, also if its branch is gone. Otherwise this machine has made it."""
+    branches = await git("for-each-ref", "--count=1", f"--contains={commit.sha}", ORIGIN_REF_PREFIX)
+    return bool(branches.strip()) or await fetch_commit_accounts(parts.pulls.github, repo, commit.sha) is not None
+
+
+def _explain_unlisted_push(repository: str, commit: UnmergedCommit) -> str:
+    return (
+        f"GitHub does not list who pushed the commit {commit.sha[:7]} of {repository}, so this run gets no local "
+        "files. The next run asks again. If that does not help and the commit is yours, rebase its branch with "
+        "`git rebase --force-rebase`, and push it."
+    )
 
 
 async def _read_unmerged_commits(git: Git, head: str, bases: Sequence[BaseCommit]) -> list[UnmergedCommit]:
@@ -77,15 +116,17 @@ async def _read_unmerged_commits(git: Git, head: str, bases: Sequence[BaseCommit
 
 
 async def _fetch_pushes(parts: RunnerParts, repo: RepoName, git: Git, commits: Sequence[UnmergedCommit]) -> list[Push]:
-    """Fetch the pushes to those branches of the runner's clone that have any of ``commits``, the oldest first."""
+    """Fetch the latest pushes, and those to the clone's branches that have any of ``commits``, the oldest first."""
     shas = {commit.sha for commit in commits}
     oldest = (f"--contains={commit.sha}" for commit in commits if shas.isdisjoint(commit.parents))
     refs = await git("for-each-ref", "--format=%(refname)", *oldest, ORIGIN_REF_PREFIX)
     moves = []
     for ref in filter(None, refs.split("\n")):
         moves += await fetch_branch_activity(parts.pulls.github, repo, ref.removeprefix(ORIGIN_REF_PREFIX))
+    # A branch may be gone, or the runner may have pushed it since its last fetch.
+    moves += await fetch_branch_activity(parts.pulls.github, repo, None)
     moves.sort(key=lambda move: move.timestamp)
-    return [Push(move.after, move.actor.id if move.actor else None) for move in moves]
+    return [Push(move.before, move.after, move.actor.id if move.actor else None) for move in moves]
 
 
 async def _identify_operator(
@@ -100,7 +141,7 @@ async def _identify_operator(
     addresses = {address.casefold() for address in known}
     for commit in {(commit.author, commit.committer): commit for commit in commits}.values():
         if not {commit.author, commit.committer} <= addresses:
-            accounts = await fetch_commit_accounts(github, repo, commit.sha)
+            accounts = await fetch_commit_accounts(github, repo, commit.sha) or CommitAccounts()
             owners = ((commit.author, accounts.author), (commit.committer, accounts.committer))
             addresses |= {address for address, owner in owners if owner and owner.id == account.id}
     return Operator(account.id, addresses)

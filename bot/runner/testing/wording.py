@@ -45,7 +45,10 @@ def explain_settled_failure(run: CommandRun) -> str:
 
 def explain_withheld_files(paths: Sequence[str]) -> str:
     """Return the line for the log that says why a run lacks its local files."""
-    return f"--- without {', '.join(paths)}: local files are withheld from another person's commits, and from copies"
+    return (
+        f"--- without {', '.join(paths)}: local files are withheld from copies, from another person's commits, "
+        "and from those whose push GitHub does not list"
+    )
 
 
 def describe_new_failures(failures: Sequence[NewFailure]) -> str:

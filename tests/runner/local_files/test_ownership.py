@@ -2,7 +2,14 @@
 
 import pytest
 
-from bot.runner.local_files.ownership import COPY_TRAILER, Operator, Push, UnmergedCommit, list_commits_of_others
+from bot.runner.local_files.ownership import (
+    COPY_TRAILER,
+    Operator,
+    Push,
+    UnmergedCommit,
+    list_commits_of_others,
+    list_commits_without_push,
+)
 
 ME, BOB = "me@example.com", "bob@example.com"
 OPERATOR = Operator(account=1, addresses={ME})
@@ -30,7 +37,7 @@ def test_commit_below_the_operators_is_anothers_if_they_wrote_amended_or_first_p
     first = UnmergedCommit("first", ("merged",), author, committer, message)
     second = UnmergedCommit("second", ("first",), ME, ME)
 
-    others = list_commits_of_others([second, first], [Push(*push) for push in pushes], OPERATOR)
+    others = list_commits_of_others([second, first], [Push("merged", *push) for push in pushes], OPERATOR)
 
     assert others == [first] * is_of_other
 
@@ -39,4 +46,22 @@ def test_push_brings_all_its_new_commits_also_those_below_a_merge():
     hidden = UnmergedCommit("hidden", ("merged",), ME, ME)
     merge = UnmergedCommit("merge", ("hidden", "merged"), ME, ME)
 
-    assert list_commits_of_others([merge, hidden], [Push("merge", 2)], OPERATOR) == [merge, hidden]
+    assert list_commits_of_others([merge, hidden], [Push("merged", "merge", 2)], OPERATOR) == [merge, hidden]
+
+
+@pytest.mark.parametrize(
+    ("moves", "unlisted"),
+    [
+        ([], ["second", "first"]),
+        ([("merged", "first")], ["second"]),
+        ([("first", "second")], ["first"]),
+        ([("merged", "second")], []),
+        ([("merged", "first"), ("first", "second"), ("first", "second")], []),
+    ],
+)
+def test_push_of_the_operator_vouches_only_for_the_commits_that_it_has_brought(moves, unlisted):
+    commits = [UnmergedCommit("second", ("first",), ME, ME), UnmergedCommit("first", ("merged",), ME, ME)]
+
+    found = list_commits_without_push(commits, [Push(*move, OPERATOR.account) for move in moves])
+
+    assert [commit.sha for commit in found] == unlisted

@@ -1,9 +1,11 @@
 """Which runs get the local files, with real git and a simulated GitHub. No secret of theirs leaves the machine."""
 
 import asyncio
+import itertools
 import json
 import shutil
 import sys
+from dataclasses import replace
 
 import pytest
 
@@ -14,7 +16,9 @@ from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.github.pushes import fetch_branch_activity
 from bot.runner.jobs.offered_profiles import offer_profile
+from bot.runner.local_files import supply
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner_api.jobs import TakeJob
@@ -288,3 +292,27 @@ async def test_views_name_a_missing_local_file_and_offer_no_search_for_commands(
     assert "its source does not exist" in describe_base_test(test)
     assert str(tmp_path) not in "".join(comments)
     assert not any("--ask-agent" in event.detail for event in machine.events)
+
+
+@pytest.mark.parametrize(("lacks", "expected"), [(2, "with"), (1_000, "without")], ids=["late", "never"])
+async def test_commit_with_the_operators_address_gets_the_file_only_once_github_lists_its_push(
+    tmp_path, monkeypatch, lacks, expected
+):
+    answers = itertools.count()
+
+    async def lack_pushes(*arguments):
+        return await fetch_branch_activity(*arguments) if next(answers) >= lacks else []
+
+    async with open_morning(tmp_path, EnvKit) as morning:
+        give_env(morning.machine, tmp_path / "shop.env")
+        own = await morning.open_by_hand({"a.py": ""})
+        events = []
+        morning.machine.parts = replace(morning.machine.parts, report=events.append)
+        monkeypatch.setattr(supply, "fetch_branch_activity", lack_pushes)
+        monkeypatch.setattr(supply, "_LISTING_PAUSES_SECONDS", (0, 0))
+
+        _, reasons = await read_verdict(morning, own)
+
+        assert {*morning.kit.take_runs()} == {expected}
+        notices = [event for event in events if "GitHub does not list who pushed" in event.detail]
+        assert bool(notices) == ("whose push GitHub does not list" in str(reasons)) == (expected == "without")

@@ -1,6 +1,7 @@
 """Which commits of a run can keep the local files from it."""
 
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -8,7 +9,9 @@ from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.github.pushes import CommitAccounts
 from bot.runner.local_files import supply
+from bot.runner.local_files.ownership import Operator, Push
 
 
 @pytest.mark.anyio
@@ -29,3 +32,35 @@ async def test_files_are_withheld_for_anothers_commit_in_head_base_or_sibling_an
 
     given = [file.path for file in base.local_files.given]
     assert (given, base.local_files.withheld) == (([], (".env",)) if cause else ([".env"], ()))
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("place", "listings", "is_withheld"),
+    [
+        ("branch", [[], [Push("base", "head", 1)]], False),
+        ("branch", [[], [Push("base", "head", 2)]], True),
+        ("branch", [[], []], True),
+        ("deleted branch", [[], []], True),
+        ("this machine", [[]], False),
+    ],
+)
+async def test_commit_that_github_has_counts_as_anothers_until_it_lists_the_operators_push(
+    monkeypatch, place, listings, is_withheld
+):
+    async def run_git(command, *arguments):
+        if command == "log":
+            return "head base\nme@example.com\nme@example.com\nWork\0"
+        return "refs/remotes/origin/work\n" if place == "branch" else ""
+
+    accounts = None if place == "this machine" else CommitAccounts()
+    monkeypatch.setattr(supply, "fetch_commit_accounts", AsyncMock(return_value=accounts))
+    monkeypatch.setattr(supply, "_fetch_pushes", AsyncMock(side_effect=listings))
+    monkeypatch.setattr(supply, "_identify_operator", AsyncMock(return_value=Operator(1, {"me@example.com"})))
+    monkeypatch.setattr(supply, "_LISTING_PAUSES_SECONDS", (0,))
+    clone = SimpleNamespace(git=run_git, read_refs=AsyncMock(return_value={}))
+    workspaces = SimpleNamespace(get_clone=lambda _: clone)
+    parts = SimpleNamespace(workspaces=workspaces, pulls=SimpleNamespace(github=None), report=lambda _: None)
+    remote = SimpleNamespace(base_branch="main", default_branch="main")
+
+    assert await supply._has_commits_of_others(parts, "acme/api", remote, "head") is is_withheld
