@@ -22,7 +22,7 @@ CODEX = f'model_provider = "house"\n[model_providers.house]\nbase_url = "{ADDRES
 def find(folder: Path, program: str, files: dict[str, str], **profile: Any) -> Gateway | None:
     job = build_agent_job(folder, command=program.split(), **profile)
     for name, text in files.items():
-        (path := folder / "home" / name).parent.mkdir(parents=True, exist_ok=True)
+        (path := folder / "home" / name.format(workspace=job.workspace)).parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text, "utf-8")
     return find_gateway(job)
 
@@ -67,8 +67,8 @@ def test_settings_of_the_operator_name_the_gateway(
         ("kilo", {KILO_FILE: "{"}, {}),
         ("kilo", {KILO_FILE: '{"model": 1, "provider": [{}]}'}, {}),
         ("kilo", {KILO_FILE: KILO}, {"wrapper": ["docker", "run", "image"]}),
-        ("kilo", {"../work/kilo.json": KILO}, {}),
-        ("kilo", {"../work/kilo.json": KILO}, {"environment": {"KILO_CONFIG": "{workspace}/kilo.json"}}),
+        ("kilo", {"{workspace}/kilo.json": KILO}, {}),
+        ("kilo", {"{workspace}/kilo.json": KILO}, {"environment": {"KILO_CONFIG": "{workspace}/kilo.json"}}),
         ("kilo", {KILO_FILE: KILO}, {"environment": {"HTTP_PROXY": "http://me:secret@proxy.test"}}),
         ("mine", {}, {"environment": {"OPENAI_BASE_URL": ADDRESS, "ANTHROPIC_BASE_URL": OTHER}}),
         ("mine", {}, {"environment": {"OPENAI_BASE_URL": "file:///v1"}}),
