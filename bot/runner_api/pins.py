@@ -77,6 +77,8 @@ class FailedCommand(Struct, frozen=True):
     """The path in the checkout of the local file that cannot be supplied, if that is the cause."""
     missing_base: CommandText = ""
     """The branch that the policy names as the base, if the cause is that GitHub lacks it."""
+    sibling: RepositoryName = ""
+    """The sibling that lacks ``missing_base``, if it is not the repository itself."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

@@ -10,6 +10,7 @@ from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.preflight.texts import describe_obstacle, describe_settings
 from bot.record.looks import CopySource, CopyState, LookQuestion
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.plan_checkout.targets import fetch_target
 from bot.runner_api.preflight import PreflightRequest, Problem
 from tests.runner.git.origin import commit_files
@@ -153,3 +154,17 @@ async def test_brief_and_issue_name_the_missing_base_and_its_key(machine):
         assert "has no branch `develop`" in text
         assert "`base_branches`" in text
     assert "disk" not in brief
+
+
+async def test_brief_and_issue_name_a_sibling_whose_base_is_missing(machine):
+    machine.configure(repositories={"shop/web": RepositorySteps(siblings=("shop/api",))})
+    issue = machine.lab.open("web", "Add a table")
+
+    assert await machine.run_once("echo 1 > table.txt") == ["clone-failed"]
+
+    async with machine.lab.command("brief") as running:
+        _, brief = await running
+    for text in (" ".join(brief.split()), machine.lab.comments(issue)[-1]):
+        assert "sibling `shop/api` has no branch `develop`" in text
+        assert "`base_branches`" in text
+    assert any("sibling shop/api has no branch develop: push it" in event.detail for event in machine.events)

@@ -37,7 +37,7 @@ from bot.runner.git.push_errors import (
     ResultOutdated,
 )
 from bot.runner.git.workspace import Workspace
-from bot.runner.libraries.siblings import SiblingsUnavailable
+from bot.runner.libraries.siblings import SiblingBaseMissing, SiblingsUnavailable
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
@@ -154,6 +154,9 @@ class AttemptExecutor:
         """Run the stages, and turn an expected exception into the result that it stands for."""
         try:
             return await self._run_stages()
+        except SiblingBaseMissing as error:
+            fetch = FailedCommand("git fetch", missing_base=error.branch[:MAX_COMMAND_CHARS], sibling=error.repository)
+            return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(error), failed_command=fetch)
         except tuple(_ENDINGS_BY_EXCEPTION) as error:
             ending = next(_ENDINGS_BY_EXCEPTION[kind] for kind in _ENDINGS_BY_EXCEPTION if isinstance(error, kind))
             return AttemptResult(ending, str(error))

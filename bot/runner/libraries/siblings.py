@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.git.clone import BranchMissing
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.scratch_merge import try_merge
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
@@ -23,6 +24,17 @@ _WITHHELD_REASON = (
 
 class SiblingsUnavailable(Outage):
     """Raised when the sibling repositories cannot be fetched. That is no fault of the agent's work."""
+
+
+class SiblingBaseMissing(SiblingsUnavailable):
+    """GitHub lacks the ``branch`` that the policy names as the base of the sibling ``repository``."""
+
+    def __init__(self, repository: str, branch: str) -> None:
+        super().__init__(
+            f"the sibling {repository} has no branch {branch}: push it, or correct `base_branches` in ecosystem.yml"
+        )
+        self.repository = repository
+        self.branch = branch
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +93,8 @@ class SiblingFetcher:
                 copy = await self.fetch_copy(sibling, "" if only_merged else sibling.branch)
                 if copy:
                     copies.append(copy)
+        except SiblingBaseMissing:
+            raise
         except (Outage, OSError) as error:
             raise SiblingsUnavailable(f"cannot get the siblings of {self._repository}: {error}") from None
         if copies and self._parts.profile.hides_siblings:
@@ -125,12 +139,17 @@ class SiblingFetcher:
             self._report_left_out(sibling.repository, "another repository has that name now")
             return None
         clone = self._parts.workspaces.get_clone(remote)
-        commit = await clone.fetch_tip(remote, branch)
+        is_scratch_merge = bool(branch) and self._merges_bases
+        try:
+            commit = await clone.fetch_tip(remote, branch)
+            tip = await clone.fetch_tip(remote, "") if is_scratch_merge else commit
+        except BranchMissing as error:
+            if error.configured_base:
+                raise SiblingBaseMissing(sibling.repository, error.configured_base) from None
+            raise
         if not commit:
             return None
-        is_scratch_merge = bool(branch) and self._merges_bases
         if is_scratch_merge:
-            tip = await clone.fetch_tip(remote, "")
             base = BaseCommit(sibling.repository, remote, remote.base_branch, tip)
             commit = await try_merge(self._parts.workspaces, base, [commit]) or commit
         return Sibling(

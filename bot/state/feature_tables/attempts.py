@@ -133,6 +133,8 @@ class SetUpFault:
     """The path in the checkout of the local file that cannot be supplied, if that is the cause."""
     missing_base: TextId | None = None
     """The name of the branch that the policy names as the base, if the cause is that GitHub lacks it."""
+    sibling: TextId | None = None
+    """The name of the sibling that lacks ``missing_base``, if it is not the repository itself."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,8 @@ class FaultNames(TypedDict):
 
     local_file: str
     missing_base: str
+    sibling: str
+    """The sibling that lacks ``missing_base``. All who read the repository may read its siblings."""
 
 
 def read_fault_names(fault: SetUpFault | None, audience: Audience) -> FaultNames:
@@ -18,4 +20,5 @@ def read_fault_names(fault: SetUpFault | None, audience: Audience) -> FaultNames
     return FaultNames(
         local_file=(fault and fault.local_file and audience.words(fault.local_file)) or "",
         missing_base=(fault and fault.missing_base and audience.words(fault.missing_base)) or "",
+        sibling=(fault and fault.sibling and audience.words(fault.sibling)) or "",
     )

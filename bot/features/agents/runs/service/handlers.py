@@ -443,7 +443,11 @@ class RunService:
             return replace(call, set_up_fault=SetUpFault(command.id, local_file=path.id)), [command, path]
         if failed.missing_base:
             branch = self._calls.build_text(failed.missing_base, call.item)
-            return replace(call, set_up_fault=SetUpFault(command.id, missing_base=branch.id)), [command, branch]
+            if not failed.sibling:
+                return replace(call, set_up_fault=SetUpFault(command.id, missing_base=branch.id)), [command, branch]
+            sibling = self._calls.build_text(failed.sibling, call.item)
+            fault = SetUpFault(command.id, missing_base=branch.id, sibling=sibling.id)
+            return replace(call, set_up_fault=fault), [command, branch, sibling]
         if failed.missing_program and not failed.unreadable:
             program = self._calls.build_text(failed.missing_program, call.item)
             return replace(call, set_up_fault=SetUpFault(command.id, missing_program=program.id)), [command, program]
