@@ -7,6 +7,7 @@ import pytest
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.endpoints import commits
 from tests.runner.pins.harness import APP_ISSUE, LIBRARY_ISSUE, PLAN
 from tests.runner.reverts.harness import LIBRARY_REVERT, REVERT_PLAN, open_merged_plan
 
@@ -59,3 +60,17 @@ async def test_revert_whose_test_fails_needs_no_agent_once_that_test_is_deleted(
         await merged.say(LIBRARY_REVERT, "The test is gone.")
 
         assert await merged.run_reverts() == ["pull-request"]
+
+
+async def test_command_of_the_list_finds_the_release_that_github_leaves_out_of_a_long_comparison(tmp_path, monkeypatch):
+    async with open_merged_plan(tmp_path) as merged:
+        await merged.plan.push("api", {"NOTES.md": "First\n"})
+        await merged.plan.release("v1.1.0")
+        await merged.plan.push("api", {"NOTES.md": "Second\n"})
+        whole_list = await merged.say(PLAN, "/ecos revert")
+        assert ("`v1.1.0`" in whole_list, "git tag" in whole_list) == (True, False)
+        monkeypatch.setattr(commits, "MOST_COMMITS", 1)
+
+        (arguments,) = re.findall(r"`git (tag [^`]+)`", await merged.say(PLAN, "/ecos revert"))
+
+        assert merged.plan.run_git("api", *arguments.split()) == "v1.1.0"

@@ -64,6 +64,8 @@ class RepositoryRevert:
     """The tags that have some of the work. They stay."""
     other_branch: str = ""
     """The base or the default branch, if it has the work too, and the revert goes into the other."""
+    may_have_more_tags: bool = False
+    """Whether GitHub has listed too few commits or tags to tell that ``tags`` are all."""
 
     def list_pulls(self) -> list[IssueId]:
         return [IssueId(self.repo, number) for number in self.task.list_pull_numbers()]

@@ -147,12 +147,14 @@ class _RevertLister:
         issues = reverted_work.list_issues_of_pulls(pulls, self._item, self._work)
         other = await self._fetch_other_branch(repo, remote, base)
         in_base = await fetch_commits_with_work(remote, changes[-1], base)
-        in_other = await fetch_commits_with_work(remote, changes[-1], other) if other else set()
+        in_other = await fetch_commits_with_work(remote, changes[-1], other) if other else None
+        tags = await fetch_tags_of_commits(remote, (in_base, in_other) if in_other else (in_base,))
         return RepositoryRevert(
             repo,
             replace(task, issues=tuple(issues)),
-            tags=await fetch_tags_of_commits(remote, in_base | in_other),
-            other_branch=other if in_other else "",
+            tags=tuple(sorted(tags.names)),
+            other_branch=other if in_other and in_other.names else "",
+            may_have_more_tags=not tags.is_complete,
         )
 
     async def _fetch_other_branch(self, repo: RepoId, remote: RemoteRepository, branch: str) -> str:

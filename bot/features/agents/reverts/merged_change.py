@@ -5,6 +5,7 @@ The branch of the pull request may be deleted, so only the ids of commits are us
 
 from collections.abc import Collection, Sequence
 
+from bot.basics.frozen import dataclass
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import reader
 from bot.github.files import comparison
@@ -21,6 +22,15 @@ _PAGE_SIZE = 100
 class _Tag(GitHubShape):
     name: str
     commit: CommitId
+
+
+@dataclass(frozen=True, slots=True)
+class FoundNames:
+    """The commits or the tags that are known to have some work."""
+
+    names: frozenset[str]
+    is_complete: bool
+    """Whether there are no others. GitHub lists only so many."""
 
 
 async def fetch_merged_change(remote: RemoteRepository, pull: MergeablePull) -> MergedChange | None:
@@ -78,23 +88,27 @@ def count_replayed_commits(own_messages: Sequence[str], base_messages: Sequence[
     return len(base_messages)
 
 
-async def fetch_commits_with_work(remote: RemoteRepository, change: MergedChange, branch: str) -> set[str]:
+async def fetch_commits_with_work(remote: RemoteRepository, change: MergedChange, branch: str) -> FoundNames:
     """Fetch the commits of ``branch`` that have the merge of ``change``. There are none if it lacks that merge."""
     since = await _fetch_comparison(remote, change.after, branch)
     if since is None or since.merge_base_commit is None or since.merge_base_commit.sha != change.after:
-        return set()
-    if since.total_commits > len(since.commits):  # The list has a gap, so that its parents lead nowhere.
-        return {change.after, *(commit.sha for commit in since.commits)}
+        return FoundNames(frozenset(), is_complete=True)
 
     def list_children(sha: str) -> list[str]:
         return [commit.sha for commit in since.commits if any(parent.sha == sha for parent in commit.parents)]
 
-    return {change.after, *find_reachable(change.after, list_children)}
+    # Beyond a gap in GitHub's list, a commit may as well be from a branch that began before the merge.
+    commits = frozenset({change.after, *find_reachable(change.after, list_children)})
+    return FoundNames(commits, is_complete=since.total_commits <= len(since.commits))
 
 
-async def fetch_tags_of_commits(remote: RemoteRepository, commits: Collection[str]) -> tuple[str, ...]:
-    tags = reader.parse_if_present(await remote.send(_build_list_call(remote, "tags")), list[_Tag], "tags")
-    return tuple(sorted(tag.name for tag in tags or () if tag.commit.sha in commits))
+async def fetch_tags_of_commits(remote: RemoteRepository, found: Collection[FoundNames]) -> FoundNames:
+    """Fetch the tags of the ``found`` commits."""
+    tags = reader.parse_if_present(await remote.send(_build_list_call(remote, "tags")), list[_Tag], "tags") or []
+    names = frozenset(tag.name for tag in tags if any(tag.commit.sha in commits.names for commits in found))
+    has_all_commits = all(commits.is_complete for commits in found)
+    is_each_tag_decided = has_all_commits or len(names) == len(tags)
+    return FoundNames(names, is_complete=is_each_tag_decided and len(tags) < _PAGE_SIZE)
 
 
 async def _fetch_first_parent_history(remote: RemoteRepository, newest: str) -> list[ComparedCommit]:

@@ -71,6 +71,13 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
         yield say.opens_pulls(count=len(listed.parts))
     if names := _name_items(listed.list_issues(), audience):
         yield say.drops_issues(names=names)
+    yield from _describe_what_stays(listed, audience, language)
+    if not listed.refusal:
+        yield say.outside_git()
+
+
+def _describe_what_stays(listed: RevertList, audience: Audience, language: Language) -> Iterator[Markdown]:
+    say = TEXTS[language]
     if names := _name_items(listed.built_on_it, audience):
         yield say.built_on_it(names=names)
     if names := _name_items(listed.open_work, audience):
@@ -87,8 +94,8 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
         if part.tags:
             tags = part.tags[:MAX_NAMED_TAGS]
             yield say.tags_stay(repository=repository, tags=tags, other_count=len(part.tags) - len(tags))
-    if not listed.refusal:
-        yield say.outside_git()
+        if part.may_have_more_tags:
+            yield say.tags_unknown(repository=repository, commit=part.task.changes[-1].after)
 
 
 def _list_visible_parts(listed: RevertList, audience: Audience) -> list[RepositoryRevert]:
@@ -103,10 +110,14 @@ def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown
 def _render_answer(message: RevertAnswered, audience: Audience) -> str:
     listed = message.listed
     language = audience.language
+    if message.has_begun:
+        # The person may have confirmed without a look at the list, and must still learn what stays.
+        begun = TEXTS[language].begun(pulls=_name_items(listed.list_pulls(), audience))
+        return "\n\n".join((begun, *_describe_what_stays(listed, audience, language)))
     steps = describe_steps(listed, audience, language)
     numbered = "\n".join(f"{position}. {step}" for position, step in enumerate(steps, start=1))
     paragraphs = [numbered, *describe_effects(listed, audience, language)]
-    if not (listed.refusal or message.has_begun) and audience.can_see_item(listed.item):
+    if not listed.refusal and audience.can_see_item(listed.item):
         paragraphs.insert(0, TEXTS[language].confirm(name=str(get_issue_ref(audience.state, listed.item))))
     return "\n\n".join(filter(None, paragraphs))
 

@@ -4,9 +4,14 @@ import msgspec
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.reverts.merged_change import fetch_merged_change
+from bot.features.agents.reverts.merged_change import (
+    fetch_commits_with_work,
+    fetch_merged_change,
+    fetch_tags_of_commits,
+)
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github.port import GitHubAnswer
+from bot.record.reverts import MergedChange
 
 pytestmark = pytest.mark.anyio
 
@@ -69,3 +74,26 @@ async def test_rebase_does_not_take_the_commit_that_another_pull_request_has_bro
     own_commits = [describe_commit("d", "a", "Lower"), describe_commit("e", "d", "Upper")]
 
     assert await find_start(describe_pull(7, head="e", merge="c"), history, {"b": pulls_of_lower}, own_commits) == start
+
+
+@pytest.mark.parametrize(
+    ("commit_count", "old_tag_count", "is_complete"), [(3, 0, True), (251, 0, False), (3, 98, False)]
+)
+async def test_tag_of_a_branch_without_the_work_is_never_named_and_a_cut_list_is_incomplete(
+    commit_count, old_tag_count, is_complete
+):
+    later = [describe_commit("b", "a"), describe_commit("c", "0"), describe_commit("d", "bc")]
+    letters_by_tag = {"with": "b", "without": "c"} | {f"old{number}": "0" for number in range(old_tag_count)}
+
+    async def send(call):
+        if call.path.endswith("/tags"):
+            tags = [{"name": tag, "commit": {"sha": name_commit(letter)}} for tag, letter in letters_by_tag.items()]
+            return GitHubAnswer(200, body=tags)
+        start = {"sha": name_commit("a")}
+        return GitHubAnswer(200, body={"total_commits": commit_count, "commits": later, "merge_base_commit": start})
+
+    remote = RemoteRepository(send, 1, RepoName("acme", "api"))
+    commits = await fetch_commits_with_work(remote, MergedChange(7, name_commit("0"), name_commit("a")), "main")
+    tags = await fetch_tags_of_commits(remote, [commits])
+
+    assert (tags.names, tags.is_complete) == ({"with"}, is_complete)
