@@ -37,6 +37,8 @@ class AttemptResult(NamedTuple):
     """The change of workflows that needs an approval."""
     printed: str = ""
     """What the failed programs wrote, for a script's question. It lacks the runner's own lines."""
+    failed_tests: tuple[str, ...] = ()
+    """The tests that newly fail. The end of ``printed`` may show only old failures."""
     exit_code: int | None = None
     """The code with which a script has failed."""
     cause: str = ""

@@ -495,7 +495,10 @@ class AppendTranscript(Arguments, frozen=True):
     is_last: bool = False
 
 
-class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+MAX_NAMED_TESTS = 5
+
+
+class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True, omit_defaults=True):
     """Why the attempt of a script has published nothing. The texts have no secrets, and no folders of the machine."""
 
     detail: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
@@ -505,6 +508,10 @@ class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=Tru
     output: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
     """The end of what the script or the failed tests wrote."""
     sources: Sources = ()
+    failed_tests: Annotated[
+        tuple[Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)], ...], Meta(max_length=MAX_NAMED_TESTS + 1)
+    ] = ()
+    """The first tests that fail only with a revert. One more than is named shows that there are others."""
 
 
 class End(Arguments, frozen=True, omit_defaults=True):

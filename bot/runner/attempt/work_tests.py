@@ -323,6 +323,7 @@ def _blame_tests(failures: Sequence[NewFailure]) -> AttemptResult:
         describe_new_failures(failures),
         whole_output=join_outputs(failures),
         printed="\n".join(failure.run.output for failure in failures),
+        failed_tests=tuple(test for failure in failures for test in failure.tests),
         cause="test",
         subject=failures[0].run.label,
     )

@@ -186,3 +186,36 @@ async def test_work_that_a_person_has_reverted_needs_no_pull_request_and_counts_
         await merged.plan.skip_minutes(1)
 
         assert len(merged.list_dropped_issues()) == 3
+
+
+class FixKit(TestedKit):
+    """The library's change mends a test that was there before. Another one goes on failing, and is printed last."""
+
+    old_failure = "\n    def test_old(self):\n        self.fail('long broken' + '\\nand wordy' * 20)\n"
+
+    def start(self):
+        super().start()
+        del self.library_change["test_numbers.py"]
+
+    def write_library(self, folder):
+        super().write_library(folder)
+        (folder / "test_numbers.py").write_text(DOUBLE_TEST + HALF_TEST + self.old_failure)
+
+
+async def test_revert_of_a_fix_names_the_mended_test_and_lets_the_agent_of_a_repair_drop_it(tmp_path):
+    async with open_merged_plan(tmp_path, FixKit) as merged:
+        await merged.request_revert()
+        assert await merged.run_reverts() == ["pull-request", "tests-failed"]
+        thread = read_thread(merged, LIBRARY_REVERT)
+        assert "These tests fail only with the revert: `test_numbers.Doubles.test_half`." in thread
+        assert "the agent changes or removes it" in thread
+
+        merged.lab.scripts.set(LIBRARY_REVERT, Step(write={"test_numbers.py": DOUBLE_TEST + FixKit.old_failure}))
+        await merged.say(LIBRARY_REVERT, "/ecos repair")
+        assert await merged.plan.run_once() == ["pull-request"]
+
+        # An agent may change what a test expects only if the issue asks for that.
+        assert "change or remove that test" in merged.plan.read_prompts(LIBRARY_REVERT)[0]
+        assert "test_half" in str((await merged.plan.request_merge(REVERT_PLAN)).warnings)
+        await merged.finish_merge()
+        assert [merged.list_changes("api"), merged.list_changes("web")] == [["test_numbers.py"], []]

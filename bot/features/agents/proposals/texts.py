@@ -194,6 +194,7 @@ def _render_split_report(message: SplitReported, audience: Audience) -> str:
         any=any(part.item for part in message.parts),
         links=bool(message.links),
         untracked=message.untracked,
+        is_revert=any(part.revert for part in message.parts),
     )
 
 

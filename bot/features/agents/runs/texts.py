@@ -6,7 +6,7 @@ from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.clients import AgentAttemptEnding
-from bot.runner_api.runs import ScriptFailure
+from bot.runner_api.runs import MAX_NAMED_TESTS, ScriptFailure
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.escape import quote_as_code
 from bot.text.templates import MessageTemplates
@@ -43,17 +43,29 @@ def render_script_question(
         return render_question(need, name, language)
     is_repair = need is InterventionReason.TURNS
     paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
-    if failure.detail and is_revert:  # The brief quotes only the start.
-        paragraphs = [f"{say.revert_cause()} {failure.detail.removesuffix('.')}."]
+    have_tests_failed = ending is AgentAttemptEnding.TESTS_FAILED
+    if is_revert:
+        paragraphs = [_render_revert_cause(failure, language, have_tests_failed=have_tests_failed)]
     elif failure.detail and failure.exit_code is None:
         paragraphs.append(f"{say.script_cause()} {failure.detail}")
     if failure.output:
         paragraphs.append(f"{say.script_output()}\n{failure.output}")
     if is_revert:
-        paragraphs.append(str(say.revert_question(name=name)))
+        paragraphs.append(str(say.revert_question(name=name, have_tests_failed=have_tests_failed)))
     else:
         paragraphs.append(str(say.script_question(is_repair=is_repair, name=name, label=label or "")))
     return "\n\n".join(paragraph.strip() for paragraph in paragraphs)
+
+
+def _render_revert_cause(failure: ScriptFailure, language: Language, *, have_tests_failed: bool) -> str:
+    """Render why a revert has failed. The cause comes first, since the brief quotes only the start."""
+    say = TEXTS[language]
+    if not failure.detail:
+        return str(say.revert_outcome(have_tests_failed=have_tests_failed))
+    cause = f"{say.revert_cause()} {failure.detail.removesuffix('.')}."
+    if names := failure.failed_tests:
+        return f"{cause} {say.revert_failures(names=names[:MAX_NAMED_TESTS], more=len(names) > MAX_NAMED_TESTS)}"
+    return cause
 
 
 def quote_question(question: str, need: InterventionReason | None) -> str:

@@ -158,6 +158,7 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
 
     comments = harness.world.store.comments_on(harness.get_item_id(issue))
     assert any("comment `/ecos repair` here" in comment.body for comment in comments)
+    assert "A script" not in harness.read_thread(issue)
     brief = read_brief(harness)
     assert "later changes in a.py" in brief
     for view in (brief, harness.read_thread(plan), str(harness.ask(ListMerge(plan)).warnings)):

@@ -1,10 +1,17 @@
 """All views say that merged work is reverted, once the last of it is out."""
 
+import pytest
+
+from bot.basics.vocabulary import Language
+from bot.features.agents.runs.texts import render_script_question
 from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.record.clients import AgentAttemptEnding
+from bot.runner_api.runs import ScriptFailure
+from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.reverts.harness import RevertHarness
-from tests.features.pulls.merging.desk import THIRD
+from tests.features.pulls.merging.desk import SECOND, THIRD
 
 
 def read_page(harness, page, item):
@@ -41,3 +48,36 @@ def test_plan_is_merged_until_its_last_revert_and_then_reverted_in_every_view():
         status = harness.tell("/ecos status", item)
         assert ("reverted" in status, "not planned" in status) == (True, False), status
     assert "not planned" not in read_page(harness, "masters", plan)
+
+
+def test_confirmation_repeats_only_what_stays_and_the_plan_offers_no_undo_of_a_split():
+    harness = RevertHarness()
+    preview = harness.tell("/ecos revert", SECOND)
+
+    reply = harness.tell("/ecos revert --yes", SECOND)
+
+    assert f"ecos opens a plan that takes back [{SECOND}]" in reply
+    assert "These depend on the work, and are not reverted" in reply
+    for words in ("1. In FLUENCE", "without a model", "count as dropped", "changes only files"):
+        assert (words in preview, words in reply) == (True, False), words
+    (issue,) = harness.list_revert_issues()
+    thread = harness.read_thread(
+        harness.format_issue_name(BATCH_ISSUES.of(harness.state)[harness.get_item_id(issue)].plan)
+    )
+    assert ("is filed as" in thread, "undo split" in thread) == (True, False)
+
+
+@pytest.mark.parametrize("ending", [AgentAttemptEnding.REFUSED, AgentAttemptEnding.TESTS_FAILED])
+@pytest.mark.parametrize("language", Language)
+def test_question_of_a_revert_speaks_of_no_script_even_if_its_cause_is_withheld(ending, language):
+    question = render_script_question(
+        InterventionReason.ATTEMPTS,
+        "acme/api#5",
+        None,
+        language,
+        ending=ending,
+        failure=ScriptFailure(),
+        is_revert=True,
+    )
+
+    assert ("script" in question, "/ecos repair" in question) == (False, True)

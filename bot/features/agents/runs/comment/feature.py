@@ -28,6 +28,7 @@ from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
 from bot.state.feature_tables.comment_receipts import is_overtaken_by_remark
 from bot.state.feature_tables.repairs import is_persons_pull
+from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
@@ -78,6 +79,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
             pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
             is_script=run.is_scripted,
+            is_revert=find_revert_task(item, audience.state) is not None,
             is_pull=run.pull == item or is_persons_pull(item, audience.state),
             waiting_repository=str(audience.state.repositories[item.repo].snapshot.name) if has_base_fault else "",
             program=(fault and fault.missing_program and audience.words(fault.missing_program)) or "",

@@ -61,7 +61,8 @@ def _select_what_readers_may_see(caller: Caller, item: IssueId, failure: ScriptF
     state = caller.state
     is_public = state.repositories[item.repo].snapshot.visibility is Visibility.PUBLIC
     may_quote_hidden_code = not all(may_show_code(state, RepoId(source), item.repo) for source in failure.sources)
-    hidden_name = find_hidden_repository_name(caller, f"{failure.detail}\n{failure.output}", item.repo)
+    words = "\n".join((failure.detail, failure.output, *failure.failed_tests))
+    hidden_name = find_hidden_repository_name(caller, words, item.repo)
     if not (is_public or may_quote_hidden_code or hidden_name):
         return failure
     may_name_cause = find_script(item, state) == REVERT_PROFILE and not hidden_name
