@@ -161,7 +161,7 @@ def build_agent_script(tasks, *, has_pin):
             lines.append(f"call calls/{name} {folder}defs/{task.builds_on.name}")
         lines.append(";;")
     lines.append("esac")
-    lines.append("""for wish in $(grep -o 'wishes/[0-9]*'); do write "$wish" "$wish"; done""")
+    lines.append("""for wish in $(grep -o 'Add wishes/[0-9]*' | cut -c5-); do write "$wish" "$wish"; done""")
     lines.append('mend ""')
     lines.append("restyle")
     # A conflict without markers stays until its file is staged.
