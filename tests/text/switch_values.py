@@ -306,6 +306,7 @@ TRUE_FOR_ALL: dict[str, str] = {
     "features/plans/drafts:ended:purpose": "any proposal can be called empty",
     "features/plans/drafts:purpose_name:purpose": "`section_name` has the other names",
     "features/plans/drafts:section_origin:purpose": "ecos has drafted it, whatever the purpose",
+    "features/pulls/merging:other_method:used": "It names the method, and any but a merge commit loses the history.",
     "features/upkeep/config_files:explanation:cause": "it quotes the English words",
     "findings:names_label:kind": "a finding concerns its names",
     "findings:next_step:kind": "a doubt gets the step to ask for a repair, and other findings need none",
