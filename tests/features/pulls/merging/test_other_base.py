@@ -201,3 +201,19 @@ def test_plan_is_refused_if_its_library_goes_into_the_default_branch_and_that_me
     assert "does not go into `develop`" in list_notes(desk)[FIRST]
     desk.merge(FIRST)
     assert desk.list_merged() == [FIRST]
+
+
+def test_release_merges_with_its_dependent_since_the_base_has_its_change():
+    desk = MergeHarness(policy=build_test_policy(merge=True, base_branches={str(LIBRARY): "develop"}))
+    desk.act(acts.OpenPull("anna", LIBRARY, "Release", "", 899, {"next": "1"}, head="develop"))
+    needs = f"Depends-On: {LIBRARY}#899"
+    desk.act(acts.OpenPull("anna", RepoName("gerivdb", "WAZAA"), "Use it", needs, 950, {"b.py": "1"}))
+    plan = desk.create_issue("anna", "WAZAA", "Ship it", f"- [ ] {LIBRARY}#899\n- [ ] #950")
+    desk.settle()
+
+    merge_list = "\n".join(describe_merge_list(desk.ask(ListMerge(plan))))
+    desk.merge(plan)
+
+    assert "does not go into" not in merge_list
+    store = desk.world.store
+    assert all(store.issues[desk.get_item_id(pull)].branch.merged for pull in (f"{LIBRARY}#899", "WAZAA#950"))

@@ -18,6 +18,7 @@ from bot.features.pulls.merging.request.dependencies import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import list_dependencies
+from bot.record.snapshots import hash_branch_name
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.branches import BRANCHES, find_base
@@ -75,13 +76,16 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
 
 
 def _find_missed_base(pinned: PinnedPull, state: State) -> str:
-    """Return the base of the repository of ``pinned``, if that goes into the default branch instead."""
+    """Return the base of the repository of ``pinned``, if that goes into the default branch, and is no release."""
     base = find_configured_base(state, pinned.pull.repo)
+    branches = BRANCHES.of(state).get(pinned.pull)
+    if not base or (branches and branches.head == hash_branch_name(base)):
+        return ""
     summary = MANIFEST_SUMMARIES.of(state).get(pinned.pull.repo)
     # A prediction from the state has no name of a branch.
     is_for_default_branch = not pinned.base_digest if pinned.base else find_base(pinned.pull, state) == ""
     branch = pinned.base or (summary and summary.default_branch)
-    return base if base and branch and branch != base and is_for_default_branch else ""
+    return base if branch and branch != base and is_for_default_branch else ""
 
 
 def find_push_time(pinned: PinnedPull, state: State) -> Instant:
