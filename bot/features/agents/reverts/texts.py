@@ -72,8 +72,6 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
     if names := _name_items(listed.list_issues(), audience):
         yield say.drops_issues(names=names)
     yield from _describe_what_stays(listed, audience, language)
-    if not listed.refusal:
-        yield say.outside_git()
 
 
 def _describe_what_stays(listed: RevertList, audience: Audience, language: Language) -> Iterator[Markdown]:
@@ -96,6 +94,8 @@ def _describe_what_stays(listed: RevertList, audience: Audience, language: Langu
             yield say.tags_stay(repository=repository, tags=tags, other_count=len(part.tags) - len(tags))
         if part.may_have_more_tags:
             yield say.tags_unknown(repository=repository, commit=part.task.changes[-1].after)
+    if not listed.refusal:
+        yield say.outside_git()
 
 
 def _list_visible_parts(listed: RevertList, audience: Audience) -> list[RepositoryRevert]:

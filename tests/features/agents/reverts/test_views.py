@@ -58,7 +58,8 @@ def test_confirmation_repeats_only_what_stays_and_the_plan_offers_no_undo_of_a_s
 
     assert f"ecos opens a plan that takes back [{SECOND}]" in reply
     assert "These depend on the work, and are not reverted" in reply
-    for words in ("1. In FLUENCE", "without a model", "count as dropped", "changes only files"):
+    assert "Published packages, deployments and changed data stay" in reply
+    for words in ("1. In FLUENCE", "without a model", "count as dropped"):
         assert (words in preview, words in reply) == (True, False), words
     (issue,) = harness.list_revert_issues()
     thread = harness.read_thread(
