@@ -6,12 +6,12 @@ its syntax: one that no parser takes is still read line by line.
 
 import codecs
 import re
-import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
 
 import yaml
 
+from bot.basics.toml import TomlError, load_toml
 from bot.text.credential_files import list_assigned_values
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.secrets import extract_secrets_from_variables
@@ -79,8 +79,8 @@ def _read_lines(text: str) -> Iterator[tuple[str, str]]:
 
 def _read_document(text: str) -> list[tuple[str, str]]:
     """List the texts of a document in TOML, YAML or JSON, each with the keys that lead to it."""
-    with suppress(tomllib.TOMLDecodeError, RecursionError):
-        return [*_walk_values("", tomllib.loads(text), set())]
+    with suppress(TomlError, RecursionError):
+        return [*_walk_values("", load_toml(text), set())]
     with suppress(yaml.YAMLError, RecursionError):
         # JSON is YAML, apart from its tabs. This loader makes only texts, lists and mappings.
         documents = [*yaml.load_all(text.replace("\t", " "), yaml.BaseLoader)]

@@ -1,4 +1,4 @@
-"""Writes TOML. Only a runner does that, so the bot, which only reads manifests, does not load tomlkit."""
+"""Writes TOML. Only a runner does that, so the bot, which only reads manifests, rarely loads tomlkit."""
 
 from collections.abc import Mapping
 from typing import TYPE_CHECKING

@@ -1,9 +1,10 @@
 """Reads values from a parsed JSON, YAML or TOML file, in which each value may have any type."""
 
-import tomllib
 from collections.abc import Collection, Mapping
 
 import yaml
+
+from bot.basics.toml import load_toml
 
 _LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 _MAX_DEPTH = 20
@@ -15,7 +16,7 @@ Table = Mapping[str, object]
 def parse_toml(text: str) -> Table:
     """Return the tables of a TOML file. A malformed file has none."""
     try:
-        return tomllib.loads(text.removeprefix("\ufeff"))
+        return load_toml(text.removeprefix("\ufeff"))
     except (ValueError, RecursionError):
         return {}
 

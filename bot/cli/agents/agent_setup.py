@@ -6,7 +6,6 @@ It changes nothing else in these files.
 import json
 import re
 import shutil
-import tomllib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
@@ -17,6 +16,7 @@ from typing import Any
 import click
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.toml import TomlError, load_toml
 from bot.cli.agents.client_settings import SCHEMA_URL_BY_CLIENT, build_server_entry
 from bot.cli.client import local_bot
 from bot.cli.output.formatting import print_safe_text, show_result
@@ -258,12 +258,12 @@ def _has_ecos_server(servers: Any, server: Mapping[str, Any]) -> bool:
 def _add_toml_server_table(server: Mapping[str, str], text: str) -> str:
     """Return the TOML ``text`` with a table for the MCP server ecos, unless it has that table. Raises ValueError."""
     try:
-        if _has_ecos_server(tomllib.loads(text).get("mcp_servers"), server):
+        if _has_ecos_server(load_toml(text).get("mcp_servers"), server):
             return text
         lines = (f"{key} = {json.dumps(value)}" for key, value in server.items())
         text = _append_paragraph(text, "\n".join(("[mcp_servers.ecos]", *lines)))
-        tomllib.loads(text)
-    except tomllib.TOMLDecodeError as error:
+        load_toml(text)
+    except TomlError as error:
         raise ValueError(f"a table cannot be added to its TOML: {error}") from None
     return text
 

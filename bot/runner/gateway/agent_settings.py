@@ -4,7 +4,6 @@ Each reader follows the precedence of its agent. It returns nothing where the se
 """
 
 import re
-import tomllib
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -14,6 +13,7 @@ from pathlib import Path
 
 import yaml
 
+from bot.basics.toml import load_toml
 from bot.runner.agents.output import get_nested_value
 from bot.system.small_files import read_small_file
 from bot.text.jsonc import parse_jsonc_object
@@ -120,7 +120,7 @@ def _find_only_provider(documents: Sequence[object]) -> str:
 
 def _read_codex(settings: AgentSettings) -> str:
     overrides = [*map(_parse_codex_override, reversed(settings.list_option_values("-c", "--config")))]
-    file = settings.parse_file(settings.get_folder("CODEX_HOME", ".codex") / "config.toml", tomllib.loads)
+    file = settings.parse_file(settings.get_folder("CODEX_HOME", ".codex") / "config.toml", load_toml)
     profile = settings.find_option("-p", "--profile") or _find_text([*overrides, file], "profile")
     documents = [*overrides, get_nested_value(file, "profiles", profile), file]
     provider = _find_text(documents, "model_provider") or "openai"
@@ -134,7 +134,7 @@ def _parse_codex_override(assignment: str) -> object:
     key, _, value = assignment.partition("=")
     for line in (assignment, f"{key}='{value}'"):
         with suppress(ValueError):
-            return tomllib.loads(line)
+            return load_toml(line)
     return None
 
 

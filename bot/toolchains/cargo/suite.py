@@ -1,9 +1,9 @@
 """How Rust projects keep their tests."""
 
 import re
-import tomllib
 from collections.abc import Collection
 
+from bot.basics.toml import load_toml
 from bot.toolchains.cargo.inline_tests import restore_rust_tests
 from bot.toolchains.cargo.reach import list_cargo_reach
 from bot.toolchains.cargo.suite_output import READERS
@@ -21,8 +21,8 @@ def _restore_manifest(earlier: str, new: str, _scripts: Collection[str]) -> str 
     def is_test_setting(keys: Keys) -> bool:
         return keys[0] in ("test", "lib", "package", "workspace") and keys[-1] in _SETTING_KEYS
 
-    document = tomllib.loads(new)
-    grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
+    document = load_toml(new)
+    grafted = graft_settings(load_toml(earlier), document, is_test_setting)
     return None if grafted == document else format_toml(grafted)
 
 

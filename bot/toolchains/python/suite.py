@@ -2,9 +2,9 @@
 
 import posixpath
 import re
-import tomllib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from bot.basics.toml import load_toml
 from bot.toolchains.python.doctests import restore_docstrings, restore_document
 from bot.toolchains.python.environments import UNKNOWN, Environment
 from bot.toolchains.python.nox import NOX_FILE, read_nox_sessions
@@ -39,8 +39,8 @@ def _restore_toml(earlier: str, new: str, _scripts: Collection[str]) -> str | No
     def is_test_setting(keys: Keys) -> bool:
         return bool(_TOML_SETTING.match("/".join(keys) + "/")) and keys[-1] not in _DEPENDENCY_KEYS
 
-    document = tomllib.loads(new)
-    grafted = graft_settings(tomllib.loads(earlier), document, is_test_setting)
+    document = load_toml(new)
+    grafted = graft_settings(load_toml(earlier), document, is_test_setting)
     return None if grafted == document else format_toml(grafted)
 
 
