@@ -26,6 +26,8 @@ LINES = 40
 FOLDER_SIZE = 50
 DELETION_STEP = 20
 """One of so many changed files is deleted. Each is a page that one other page links to."""
+DOUBTFUL_LINKS = "[[file2]] [[missing]] [Voir](missing.md)\n"
+"""They make ecos learn each of its conventions. Only the last one is a fault, since the base has no wiki link."""
 
 
 def run(size: Size) -> dict[str, Any]:
@@ -34,12 +36,15 @@ def run(size: Size) -> dict[str, Any]:
         f"{changed:,} {'with deletions' if deletes else 'edited'}": (changed, deletes)
         for changed, deletes in ((few, False), (few, True), (many, False), (many, True), (10 * many, True))
     }
-    names = list(cases)
+    changes = {name: _invent_change(*case) for name, case in cases.items()}
+    changes = {
+        f"{few} with doubtful links": _invent_change(few, False) | {0: _invent_file(0) + DOUBTFUL_LINKS}
+    } | changes
+    names = list(changes)
     rows = Rows()
     with TemporaryDirectory(prefix="bench-", dir=size.folder) as folder:
         _run_git(folder, "init", "--quiet", "--bare")
         _commit(folder, "base", {number: _invent_file(number) for number in range(files)})
-        changes = {name: _invent_change(*case) for name, case in cases.items()}
         for index, change in enumerate(changes.values()):
             _commit(folder, f"case{index}", change)
         for _ in range(size.repetitions):
@@ -59,7 +64,7 @@ def run(size: Size) -> dict[str, Any]:
 def _measure_ecos(folder: str, branch: str, change: Mapping[int, str | None]) -> Measures:
     command = [sys.executable, "-m", __name__, folder, branch]
     measures: Measures = json.loads(subprocess.check_output(command))
-    expected = 1 + sum(text is None for text in change.values())
+    expected = 1 + sum(text is None or DOUBTFUL_LINKS in text for text in change.values())
     if (measures.pop("faults"), measures.pop("unchecked")) != (expected, 0):
         raise SystemExit(f"the check of {branch} did not find exactly its {expected} faults")
     return measures

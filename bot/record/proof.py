@@ -122,6 +122,10 @@ class FileFault(StrEnum):
     DOES_NOT_PARSE = "does-not-parse"
     NOT_UTF8 = "not-utf-8"
     GARBLED = "garbled"
+    CONFLICT_MARKER = "conflict-marker"
+    DOUBLED_KEY = "doubled-key"
+    GAINED_BYTE_ORDER_MARK = "gained-byte-order-mark"
+    LOST_BYTE_ORDER_MARK = "lost-byte-order-mark"
     DEAD_LINK = "dead-link"
 
 
@@ -134,7 +138,7 @@ class BrokenFile:
     line: int = 0
     """It counts from 1, and is 0 if it is not known."""
     detail: str = ""
-    """What the parser says, the garbled word, or the target of the link."""
+    """What the parser says, the garbled word, the doubled key, or the target of the link."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +153,7 @@ class FileCheck:
     broken: tuple[BrokenFile, ...] = ()
     broken_count: int = 0
     unchecked: tuple[str, ...] = ()
-    """The files that are beyond the limits of size, nesting or time."""
+    """The files that are beyond the limits of size, nesting or time, or for which ecos has no fitting parser."""
     unchecked_count: int = 0
     changes_only_documents: bool = False
     """Whether no changed file is code, or says how code is installed, built or run."""

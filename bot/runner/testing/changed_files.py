@@ -5,8 +5,11 @@ The rules are in ``bot/toolchains/file_checks/``.
 
 import asyncio
 import codecs
+import math
 import posixpath
-from collections.abc import AsyncIterator, Collection, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Collection, Iterable, Sequence
+from contextlib import suppress
+from functools import partial
 from itertools import islice
 from typing import NamedTuple
 
@@ -14,13 +17,21 @@ from bot.basics.frozen import replace
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
 from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git, split_nul_separated
+from bot.runner.testing.changed_tree import FILE_MODE_PREFIX, ChangedTree, ChangedTreeReader
+from bot.runner.testing.parser_refusals import RefusalJudge
 from bot.system.limited_process import LimitedProcess, LimitedProcessPool, LimitExceeded
 from bot.toolchains.file_checks.contents import check_content
-from bot.toolchains.file_checks.dead_links import FileTree, LinkCheck
+from bot.toolchains.file_checks.dead_links import LinkCheck
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix, is_document
+from bot.toolchains.file_checks.link_conventions import LinkConventions, choose_sample
 from bot.toolchains.file_checks.link_targets import strip_delimiters
-from bot.toolchains.file_checks.real_links import locate_real_links
-from bot.toolchains.file_checks.text_file import MARKDOWN_SUFFIXES, BeyondLimits, decode_file, is_markdown
+from bot.toolchains.file_checks.real_links import list_links_of_pages, locate_real_links
+from bot.toolchains.file_checks.text_file import (
+    MARKDOWN_SUFFIXES,
+    BeyondLimits,
+    decode_file,
+    is_markdown,
+)
 
 MAX_FILE_BYTES = 5_000_000
 MAX_SECONDS_PER_FILE = 10
@@ -29,8 +40,6 @@ MAX_SECONDS = 300
 _BATCH_BYTES = 8_000_000
 _MAX_RENAME_CANDIDATES = 1000
 """Git compares each new file with each deleted one. Above this number, it pairs only equal contents and names."""
-_FILE_MODE_PREFIX = "100"
-"""Symbolic links and submodules have other modes."""
 _EXECUTABLE_MODE = "100755"
 
 
@@ -55,24 +64,18 @@ async def check_changed_files(
     files = [
         _pair_versions(changes[former_paths.get(path, path)], change)
         for path, change in changes.items()
-        if change.new_mode.startswith(_FILE_MODE_PREFIX) and not has_binary_suffix(path)
+        if change.new_mode.startswith(FILE_MODE_PREFIX) and not has_binary_suffix(path)
     ]
     deleted_paths = {path for path, change in changes.items() if change.new_mode == ABSENT_MODE}
     async with (processes or LimitedProcessPool()).borrow(MAX_SECONDS_PER_FILE) as process:
-        inspection = _Inspection(git, process)
+        inspection = _Inspection(git, process, ChangedTreeReader(git, commit, changes))
         await inspection.check_contents(files)
         if inspection.garbled:  # The words may come from a file that was deleted.
             sources = (changes[path] for path in deleted_paths - {*former_paths.values()})
             await inspection.check_contents([_pair_versions(change, change) for change in sources])
-        documents = [file for file in files if is_markdown(file.path)]
-        if documents or deleted_paths:
-            listing = await git("ls-tree", "-r", "-z", commit)
-            links, headers = await asyncio.to_thread(_parse_tree, listing, changes)
-            if deleted_paths:
-                words = await asyncio.to_thread(lambda: links.gone_words)
-                paths = headers if "" in words else await _search_markdown(git, commit, words)
-                documents += await asyncio.to_thread(_list_unchanged_pages, paths, headers, changes)
-            await inspection.check_links(links, documents)
+        pages = [file for file in files if is_markdown(file.path)]
+        if pages or deleted_paths:
+            await inspection.check_links(pages, has_deletions=bool(deleted_paths))
     faults = inspection.list_faults()
     return FileCheck(
         checked_count=len(inspection.checked - inspection.unchecked),
@@ -101,9 +104,11 @@ def _select_listed(faults: Sequence[BrokenFile]) -> list[BrokenFile]:
 class _Inspection:
     """Reads files in batches, and collects what the rules say about them."""
 
-    def __init__(self, git: Git, process: LimitedProcess) -> None:
+    def __init__(self, git: Git, process: LimitedProcess, trees: ChangedTreeReader) -> None:
         self._git = git
         self._process = process
+        self._trees = trees
+        self._refusals = RefusalJudge(process, trees)
         self._clock = asyncio.get_running_loop().time
         self._deadline = self._clock() + MAX_SECONDS
         self._faults: list[BrokenFile] = []
@@ -122,6 +127,7 @@ class _Inspection:
                 try:
                     self._check_deadline()
                     result = await self._process.call(check_content, file.old_path, old, file.path, new)
+                    result = await self._refusals.settle(file.path, old, new, result)
                 except LimitExceeded:
                     self._leave_unchecked(file)
                     continue
@@ -129,14 +135,26 @@ class _Inspection:
                 self._removed_words.update(result.garbling.removed)
                 if result.garbling.added:
                     self.garbled[file.path] = result.garbling.added
-                if result.is_beyond_limits:
+                if result.is_unchecked:
                     self._leave_unchecked(file)
                 elif result.is_text and file.new_id:
                     self.checked.add(file.path)
 
-    async def check_links(self, links: LinkCheck, files: Sequence[_Versions]) -> None:
-        async for batch in self._read_batches(files):
-            for file, text, targets in await asyncio.to_thread(self._find_suspects, links, batch):
+    async def check_links(self, changed_pages: Sequence[_Versions], *, has_deletions: bool) -> None:
+        """Check the links of ``changed_pages``, and those of all other pages to what was deleted."""
+        tree = await self._trees.read()
+        links = LinkCheck(tree.before, tree.after)
+        pages = [*changed_pages, *(await self._find_linking_pages(tree, links) if has_deletions else ())]
+        if not pages:
+            return
+        try:
+            self._check_deadline()
+            conventions = await self._learn_conventions(tree, pages)
+        except LimitExceeded:
+            self.unchecked.update(page.path for page in pages)
+            return
+        async for batch in self._read_batches(pages):
+            for file, text, targets in await asyncio.to_thread(self._find_suspects, links, conventions, batch):
                 try:
                     self._check_deadline()
                     places = await self._process.call(locate_real_links, text, targets)
@@ -150,6 +168,23 @@ class _Inspection:
                 ]
                 self._faults += _select_listed(links_of_file)
 
+    async def _find_linking_pages(self, tree: ChangedTree, links: LinkCheck) -> list[_Versions]:
+        """List the unchanged pages that may link to what has gone. Once the time is over, any may."""
+        words = await asyncio.to_thread(lambda: links.gone_words)
+        paths: Iterable[str] = tree.after.is_opaque_by_path
+        if "" not in words:
+            with suppress(TimeoutError):
+                async with asyncio.timeout_at(self._deadline):
+                    paths = await _search_markdown(self._git, tree.commit, words)
+        ids = await asyncio.to_thread(tree.get_ids_of_unchanged_files, filter(is_markdown, paths))
+        return [_Versions(path, object_id, path, object_id) for path, object_id in ids.items()]
+
+    async def _learn_conventions(self, tree: ChangedTree, pages: Sequence[_Versions]) -> LinkConventions:
+        """Read a sample of the base's pages, for the check of ``pages``. Raises LimitExceeded."""
+        sample = await asyncio.to_thread(choose_sample, tree.before, [page.old_path for page in pages])
+        links_by_page = await self._process.call(list_links_of_pages, await tree.read_old_files(sample))
+        return LinkConventions(tree.before, tree.after, links_by_page)
+
     def list_faults(self) -> list[BrokenFile]:
         """List all faults, with the first garbled word of each file that has not merely come from another one."""
         faults = list(self._faults)
@@ -159,15 +194,18 @@ class _Inspection:
         # Many dead links must not push a file that does not parse out of the list.
         return sorted(faults, key=lambda fault: (fault.fault is FileFault.DEAD_LINK, fault.path, fault.line))
 
-    def _find_suspects(self, links: LinkCheck, batch: Iterable[_Contents]) -> list[tuple[_Versions, str, set[str]]]:
+    def _find_suspects(
+        self, links: LinkCheck, conventions: LinkConventions, batch: Iterable[_Contents]
+    ) -> list[tuple[_Versions, str, set[str]]]:
         """Return the files that seem to have new dead links, each with its text and their targets."""
         suspects = []
         for file, old_content, content in batch:
             new = decode_file(file.path, content)
             old = new if file[:2] == file[2:] else decode_file(file.old_path, old_content)
+            check_time = partial(self._check_deadline, self._clock() + MAX_SECONDS_PER_FILE)
             try:
-                self._check_deadline()
-                if new and (targets := links.find_dead_targets(old, new)):
+                check_time()
+                if new and (targets := links.find_dead_targets(old, new, conventions, check_time)):
                     suspects.append((file, new.text, targets))
             except (BeyondLimits, LimitExceeded):
                 self._leave_unchecked(file)
@@ -191,6 +229,9 @@ class _Inspection:
             batches[-1].append(file)
             room_bytes -= old_bytes + new_bytes
         for batch in batches:
+            if self._clock() > self._deadline:
+                self.unchecked.update(file.path for file in batch if file.new_id)
+                continue
             self._last_contents = await read_blob_contents(self._git, _list_ids(batch))
             yield self._pair_with_contents(batch)
 
@@ -198,8 +239,8 @@ class _Inspection:
         contents = self._last_contents
         return [(file, contents.get(file.old_id, b""), contents.get(file.new_id, b"")) for file in files]
 
-    def _check_deadline(self) -> None:
-        if self._clock() > self._deadline:
+    def _check_deadline(self, deadline_of_file: float = math.inf) -> None:
+        if self._clock() > min(self._deadline, deadline_of_file):
             raise LimitExceeded
 
     def _leave_unchecked(self, file: _Versions) -> None:
@@ -228,22 +269,14 @@ async def _search_markdown(git: Git, commit: str, words: Collection[str]) -> lis
     """List the Markdown files of ``commit`` that may have one of ``words``. Git finds them quicker than Python."""
     # No word can be found in UTF-16 or UTF-32, so such a file is found by its byte order mark.
     marks = (mark.decode(errors="surrogateescape") for mark in (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    options = ("--files-with-matches", "-z", "--text", "--fixed-strings", "--no-color", "-f", "-")
+    options = ("--files-with-matches", "-z", "--text", "--fixed-strings", "--ignore-case", "--no-color", "-f", "-")
     files = (f":(icase)*{suffix}" for suffix in MARKDOWN_SUFFIXES)
     output = await git("grep", *options, commit, "--", *files, stdin="\n".join((*words, *marks)), ok=(0, 1))
     return [name.removeprefix(f"{commit}:") for name in split_nul_separated(output)]
 
 
-def _list_unchanged_pages(
-    paths: Iterable[str], headers: Mapping[str, str], changed: Collection[str]
-) -> list[_Versions]:
-    pages = (path for path in paths if is_markdown(path) and path not in changed)
-    ids = {path: headers[path].rpartition(" ")[2] for path in pages if headers[path].startswith(_FILE_MODE_PREFIX)}
-    return [_Versions(path, object_id, path, object_id) for path, object_id in ids.items()]
-
-
 def _pair_versions(old: FileChange, new: FileChange) -> _Versions:
-    old_id = old.old_id if old.old_mode.startswith(_FILE_MODE_PREFIX) else ""
+    old_id = old.old_id if old.old_mode.startswith(FILE_MODE_PREFIX) else ""
     return _Versions(old.path, old_id, new.path, new.new_id if new.has_content else "")
 
 
@@ -251,23 +284,9 @@ def _list_ids(files: Iterable[_Versions]) -> Collection[str]:
     return dict.fromkeys(object_id for file in files for object_id in (file.old_id, file.new_id) if object_id)
 
 
-def _parse_tree(listing: str, changes: Mapping[str, FileChange]) -> tuple[LinkCheck, dict[str, str]]:
-    """Return the check of links for the commit that ``ls-tree`` has listed, and the mode, type and id of each path."""
-    rows = (row.partition("\t") for row in listing.split("\0")[:-1])
-    headers = {path: header for header, _, path in rows}
-    after = {path: not header.startswith(_FILE_MODE_PREFIX) for path, header in headers.items()}
-    before = dict(after)
-    for path, change in changes.items():
-        if change.is_new:
-            del before[path]
-        else:
-            before[path] = not change.old_mode.startswith(_FILE_MODE_PREFIX)
-    return LinkCheck(FileTree(before), FileTree(after)), headers
-
-
 def _changes_document(change: FileChange) -> bool:
     modes = {change.old_mode, change.new_mode} - {ABSENT_MODE}
-    is_plain = all(mode.startswith(_FILE_MODE_PREFIX) for mode in modes)
+    is_plain = all(mode.startswith(FILE_MODE_PREFIX) for mode in modes)
     # A disk of Windows may mark each file as executable. Markdown is no program all the same.
     is_program = _EXECUTABLE_MODE in modes and not is_markdown(change.path)
     return is_plain and not is_program and is_document(change.path)

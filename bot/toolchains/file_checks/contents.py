@@ -2,44 +2,83 @@
 
 from typing import NamedTuple
 
+from bot.basics.front_matter import find_front_matter
 from bot.record.proof import BrokenFile, FileFault
+from bot.toolchains.file_checks.damage import find_byte_order_fault, find_new_conflict_marker
+from bot.toolchains.file_checks.dialects import is_other_dialect
+from bot.toolchains.file_checks.doubled_keys import find_newly_doubled_keys
 from bot.toolchains.file_checks.garbling import Garbling, compare_garbling
-from bot.toolchains.file_checks.syntax import find_new_syntax_fault
-from bot.toolchains.file_checks.text_file import LEGACY_ENCODING, UTF8, BeyondLimits, TextFile, decode_file
+from bot.toolchains.file_checks.syntax import SyntaxFault, find_syntax_fault
+from bot.toolchains.file_checks.text_file import (
+    LEGACY_ENCODING,
+    UTF8,
+    BeyondLimits,
+    TextFile,
+    decode_file,
+    get_language,
+    get_suffix,
+    is_markdown,
+)
+
+
+class Refusal(NamedTuple):
+    """Why ecos's parser refuses a file. Whether that is a fault also depends on the rest of the repository."""
+
+    fault: SyntaxFault
+    parsed_before: bool | None
+    """Whether the earlier version parsed, or None if there was nothing to parse."""
 
 
 class ContentCheck(NamedTuple):
-    """What one changed file shows, apart from its links."""
+    """What one changed file shows by itself, apart from its links."""
 
     is_text: bool
     faults: list[BrokenFile]
     garbling: Garbling
-    is_beyond_limits: bool = False
+    refusal: Refusal | None = None
+    is_unchecked: bool = False
+    """Whether the file is of a kind that ecos checks, but could not be read or parsed as that."""
 
 
 def check_content(old_path: str, old_content: bytes, path: str, content: bytes) -> ContentCheck:
     """Return what is newly wrong with ``content``. A file that is new or deleted is empty on its other side."""
     old = decode_file(old_path, old_content)
     new = decode_file(path, content)
-    faults = []
     was_utf8 = old is not None and old.encoding == UTF8 and bool(old.text)
-    if was_utf8 and (fault := _find_encoding_fault(path, content, new)):
-        faults.append(fault)
-    if new is None:
-        return ContentCheck(bool(faults), faults, Garbling({}, set()))
-    if old is None:  # It may have been broken in any way.
-        return ContentCheck(True, faults, Garbling({}, set()))
+    encoding_fault = _find_encoding_fault(path, content, new) if was_utf8 else None
+    if old is None or new is None:  # What was no text may have been broken in any way.
+        faults = [encoding_fault] if encoding_fault else []
+        is_skipped = not faults and bool(get_language(path) or is_markdown(path))
+        return ContentCheck(bool(faults or new), faults, Garbling({}, set()), is_unchecked=is_skipped)
     garbling = compare_garbling(old.text, "" if new.encoding == LEGACY_ENCODING else new.text)
+    marker = find_new_conflict_marker(old, new)
+    faults = [*filter(None, (encoding_fault, find_byte_order_fault(old_content, content, new), marker))]
+    check = ContentCheck(True, faults, garbling)
+    if marker or not (new.text.strip() or old.text.strip()):  # The two sides of a conflict explain any other fault.
+        return check
     try:
-        if syntax_fault := find_new_syntax_fault(old, new):
-            faults.append(BrokenFile(path, FileFault.DOES_NOT_PARSE, syntax_fault.line, syntax_fault.message))
+        return _add_syntax(check, old, new)
     except BeyondLimits:
-        return ContentCheck(True, faults, garbling, is_beyond_limits=True)
-    return ContentCheck(True, faults, garbling)
+        return check._replace(is_unchecked=True)
+
+
+def _add_syntax(check: ContentCheck, old: TextFile, new: TextFile) -> ContentCheck:
+    """Return ``check`` with what the parser says of ``new``. Raises BeyondLimits."""
+    had_front_matter = find_front_matter(old.text) is not None
+    if fault := find_syntax_fault(new, expects_front_matter=had_front_matter):
+        parsed_before = find_syntax_fault(old, expects_front_matter=True) is None if old.text.strip() else None
+        if parsed_before is None and is_other_dialect(new, fault):
+            return check._replace(is_unchecked=True)
+        return check._replace(refusal=Refusal(fault, parsed_before))
+    keys = find_newly_doubled_keys(old, new)
+    faults = [BrokenFile(new.path, FileFault.DOUBLED_KEY, key.line, key.name) for key in keys]
+    return check._replace(faults=[*check.faults, *faults])
 
 
 def _find_encoding_fault(path: str, content: bytes, file: TextFile | None) -> BrokenFile | None:
     if file is not None and file.encoding not in (UTF8, LEGACY_ENCODING):
+        if get_suffix(path) == "reg":  # Windows itself writes the files of its registry in UTF-16.
+            return None
         return BrokenFile(path, FileFault.NOT_UTF8, 1, file.encoding)
     try:
         content.decode()

@@ -2,6 +2,7 @@
 
 import codecs
 from contextlib import suppress
+from enum import StrEnum
 from typing import NamedTuple
 
 MARKDOWN_SUFFIXES = (".md", ".markdown", ".mdx")
@@ -17,8 +18,29 @@ _ENCODINGS_BY_MARK = {
 _LFS_POINTER_PREFIX = b"version https://git-lfs.github.com/spec/"
 
 
+class FileLanguage(StrEnum):
+    """A language for which ecos has a parser."""
+
+    PYTHON = "py"
+    JSON = "json"
+    JSON_LINES = "jsonl"
+    YAML = "yaml"
+    TOML = "toml"
+    XML = "xml"
+
+
+_LANGUAGES_BY_SUFFIX = {
+    **dict.fromkeys(("py", "pyi", "pyw"), FileLanguage.PYTHON),
+    **dict.fromkeys(("json", "jsonc", "code-workspace", "ipynb", "geojson"), FileLanguage.JSON),
+    **dict.fromkeys(("jsonl", "ndjson"), FileLanguage.JSON_LINES),
+    **dict.fromkeys(("yaml", "yml", "cff"), FileLanguage.YAML),
+    "toml": FileLanguage.TOML,
+    **dict.fromkeys(("xml", "xsd", "xsl", "xslt", "svg", "xaml", "resx", "csproj", "ps1xml"), FileLanguage.XML),
+}
+
+
 class BeyondLimits(Exception):
-    """A file is too large, too deeply nested or too new for its parser."""
+    """A file is too large or too deeply nested to be checked, or its time is over."""
 
 
 class TextFile(NamedTuple):
@@ -50,6 +72,10 @@ def get_suffix(path: str) -> str:
     """Return the end of a file's name in lower case and without its dot, or "" if the name has no dot."""
     _, dot, suffix = path.rpartition("/")[2].rpartition(".")
     return suffix.lower() if dot else ""
+
+
+def get_language(path: str) -> FileLanguage | None:
+    return _LANGUAGES_BY_SUFFIX.get(get_suffix(path))
 
 
 def is_markdown(path: str) -> bool:

@@ -1,7 +1,9 @@
 """The check of changed files, on real git and with its real process."""
 
 import asyncio
+import os
 import subprocess
+import sys
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -10,6 +12,7 @@ import pytest
 from bot.lab.git_hosting.repositories import plain_environment
 from bot.record.proof import MAX_PROOF_ROWS, FileCheck
 from bot.runner.git.program import Git
+from bot.runner.testing import changed_files
 from bot.runner.testing.changed_files import MAX_FILE_BYTES, check_changed_files
 
 pytestmark = pytest.mark.slow
@@ -79,7 +82,8 @@ def test_garbled_word_that_comes_from_another_file_is_no_fault(tmp_path: Path) -
 
 def test_binary_files_links_submodules_and_lfs_pointers_are_left_alone(tmp_path: Path) -> None:
     after: Files = {
-        "a.json": "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n",
+        "a.json": "{}",
+        "table.dat": "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n",
         "link.json": ("120000", "a.json"),
         "module.xml": ("160000", "1" * 40),
         "image.dat": b"\0\xff\xfe",
@@ -146,3 +150,73 @@ def test_lines_with_one_dead_link_do_not_hide_another_from_the_merge(tmp_path: P
 
     assert [fault.detail for fault in result.broken] == ["no.md"] * (MAX_PROOF_ROWS - 1) + ["gone.md"]
     assert result.broken_count == MAX_PROOF_ROWS + 6
+
+
+@pytest.mark.parametrize(
+    ("neighbours", "is_broken"),
+    [
+        ({"data/a.json": "{a: 1}", "data/b.json": "{}"}, False),
+        ({"data/old/a.json": "{a: 1}", "b.json": "{}"}, False),
+        ({"data/a.json": "{a: 1}", "data/b.json": "{}", "data/c.json": "[]"}, True),
+        ({"data/a.yml": "[", "other/a.json": "{a: 1}"}, True),
+    ],
+)
+def test_new_file_is_not_checked_if_half_of_its_neighbours_do_not_parse(tmp_path, neighbours, is_broken) -> None:
+    result = check(tmp_path, neighbours, {**neighbours, "data/new.json": "{b: 2}"})
+
+    assert (result.broken_count, result.unchecked) == ((1, ()) if is_broken else (0, ("data/new.json",)))
+
+
+def test_file_that_parsed_before_is_broken_whatever_its_neighbours_are(tmp_path: Path) -> None:
+    before = {"a.json": "{a: 1}", "b.json": "{b: 1}", "c.json": "{}"}
+
+    assert list_faults(check(tmp_path, before, {**before, "c.json": "{c: 1}"})) == ["c.json:1 does-not-parse"]
+
+
+def test_links_are_judged_by_the_pages_of_the_base(tmp_path: Path) -> None:
+    before = {"docs/guide/a.md": "[b](guide/b.md)", "docs/guide/b.md": "", "Home.md": "[[rye]]", "bread/Rye.md": ""}
+    after = {**before, "docs/guide/b.md": "[a](guide/a.md)\n[c](guide/c.md)", "bread/Wheat.md": ""}
+    del after["bread/Rye.md"]
+
+    assert list_faults(check(tmp_path, before, after)) == ["Home.md:1 dead-link", "docs/guide/b.md:2 dead-link"]
+
+
+def test_pages_that_are_not_searched_in_time_are_named(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(changed_files, "MAX_SECONDS", -1)
+
+    result = check(tmp_path, {"a.md": "[b](b.md)", "b.md": ""}, {"a.md": "[b](b.md)"})
+
+    assert (result.broken, result.unchecked) == ((), ("a.md",))
+
+
+def state_python(version: str) -> Files:
+    return {"app/pyproject.toml": f'[project]\nrequires-python = ">={version}"\n'}
+
+
+@pytest.mark.parametrize(("version", "is_broken"), [("3.9", True), ("3.99", False)])
+def test_python_that_is_too_new_for_each_interpreter_is_not_checked(tmp_path, version, is_broken) -> None:
+    before = {**state_python(version), "app/src/a.py": "a = 1\n"}
+
+    result = check(tmp_path, before, {**before, "app/src/a.py": "a = soon 1\n"})
+
+    assert (result.broken_count, result.unchecked) == ((1, ()) if is_broken else (0, ("app/src/a.py",)))
+
+
+def test_newer_python_is_judged_by_its_own_interpreter_before_and_after(tmp_path, monkeypatch) -> None:
+    interpreter = tmp_path / "bin/python3.99"
+    interpreter.parent.mkdir()
+    # This Python knows the word "soon".
+    interpreter.write_text(
+        f'#!/bin/sh\ncase "$*" in *version_info*) echo 99;; *) sed "s/soon //" | {sys.executable} "$@";; esac\n'
+    )
+    interpreter.chmod(0o755)
+    monkeypatch.setenv("PATH", str(interpreter.parent), prepend=os.pathsep)
+    before = {**state_python("3.99"), "app/a.py": "a = soon 1\n", "app/b.py": "b = (\n"}
+    after = {**before, "app/a.py": "a = soon 1\nb = (\n", "app/b.py": "c = (\n", "app/new.py": "a = soon 2\n"}
+
+    result = check(tmp_path, before, after)
+
+    assert [(file.path, file.line, file.detail) for file in result.broken] == [
+        ("app/a.py", 2, "'(' was never closed (Python 3.99)")
+    ]
+    assert (result.checked_count, result.unchecked) == (3, ())

@@ -1,7 +1,5 @@
 """The syntax, the encoding and the accents of one changed file."""
 
-import sys
-
 import pytest
 
 from bot.toolchains.file_checks.contents import check_content
@@ -13,6 +11,11 @@ SOUND_FILES = {
     "a.jsonl": '{"a": 1}\n\n{"a": "é"}\n',
     "a.yml": "a: &x !Ref été\nb: *x\n---\n- !!python/object/apply:os.getcwd []\n",
     "a.toml": 'name = "été"\ntext = """\na\n"""\n',
+    "newer.toml": "grid = {\n  rows = 4, # of 9\n}\nstart = 07:30\n",
+    "keys.yml": "a: {b: 1}\nc:\n- b: b\n- b: 1\n1: x\n'1': y\n<<: {}\n<<: {}\n---\na: 1\n",
+    "keys.json": '{"a": {"a": "a", "b": "\\"b\\": {"}, "b": [{"c": 1}, {"c": 2}], "//": "", "//": ""}',
+    "conflicts.md": "Title\n=======\n\n```diff\n<<<<<<< HEAD\n>>>>>>> main\n```\n~~~\n<<<<<<< HEAD\n~~~\n",
+    "conflicts.adoc": "----\n<<<<<<< HEAD\n----\n",
     "a.xml": '<?xml version="1.0" encoding="UTF-16"?>\n<!DOCTYPE a SYSTEM "no.dtd">\n<a>été&nbsp;</a>\n',
     "a.md": f"---\ntitle: été\n---\n{FRENCH}",
     "toml.md": '+++\ntitle = "été"\n+++\n',
@@ -31,7 +34,9 @@ def list_faults(path: str, old: str | bytes, new: str | bytes) -> list[str]:
     result = check_content(path, old_content, path, content)
     faults = [f"{fault.line} {fault.fault}" for fault in result.faults]
     garbled = [f"{line} {word}" for word, line in result.garbling.added.items()]
-    return faults + garbled + ["unchecked"] * result.is_beyond_limits
+    if result.refusal and result.refusal.parsed_before is not False:
+        faults.append(f"{result.refusal.fault.line} does-not-parse")
+    return faults + garbled + ["unchecked"] * result.is_unchecked
 
 
 @pytest.mark.parametrize("path", SOUND_FILES)
@@ -42,7 +47,6 @@ def test_sound_file_has_no_fault_however_windows_saves_it(path: str) -> None:
         assert list_faults(path, "", content) == []
         assert list_faults(path, text.encode(encoding), content) == []
     assert list_faults(path, text.encode("utf-16"), text) == []
-    assert list_faults(path, text, text.encode("utf-8-sig")) == []
 
 
 @pytest.mark.parametrize(
@@ -58,6 +62,15 @@ def test_sound_file_has_no_fault_however_windows_saves_it(path: str) -> None:
         ("a.yaml", "", "a: &x 1\n---\nb: *x\n", 3),
         ("a.yaml", "", "é: 1\nb: \x01\n", 2),
         ("a.toml", "", "a = 1\na = 2\n", 2),
+        ("a.toml", "", "a = {\n  b = 1,\n}\nc =\n", 4),
+        ("a.yml", "a: 1\n", "{{- if .Values.a }}\na: 1\n{{- end }}\n", 1),
+        ("a.yml", "", "a: '{{ b }}'\nc: d: e\n", 2),
+        ("a.yml", "", "on: {a: ${{ b }}}\n", 1),
+        ("a.yml", "", "paths:\n  - *.md\n", 2),
+        ("a.json", "", '{"a": {{"b": 1}}}', 1),
+        ("a.py", "", "a = f'{{b}}' +\n", 1),
+        ("content/commands/a.md", "", "---\ntitle: b: c\n---\n", 2),
+        (".claude/agents/a.md", "---\nname: a\n---\n", "---\nname: a: b\n---\n", 2),
         ("a.xml", "", "<a>\n<b></a>", 2),
         ("a.md", "", "---\na: 1\ntitle: b: c\n---\n", 3),
         ("a.md", "", "+++\na = \n+++\n", 2),
@@ -71,11 +84,84 @@ def test_file_that_newly_does_not_parse_is_a_fault(path: str, old: str, new: str
     assert list_faults(path, new, f"{new}\n") == []
 
 
-def test_python_that_is_newer_than_the_runner_is_no_fault() -> None:
-    expected = ["unchecked"] if sys.version_info < (3, 12) else []
+@pytest.mark.parametrize(
+    ("path", "text"),
+    [
+        ("chart/a.yaml", "{{- if .Values.a }}\nkind: A\n{{- else }}\nkind: B\n{{- end }}\n"),
+        ("chart/a.yaml", 'labels:\n  {{- include "labels" . | nindent 2 }}\nname: {{ .Name }}-web\n'),
+        ("a.yml", "{% for host in hosts %}\n- {{ host }}\n{% endfor %}\n"),
+        ("a.json", '{"port": ${PORT}}'),
+        ("search.json", '---\nlayout: null\n---\n[{% for post in site.posts %}"{{ post.url }}"{% endfor %}]'),
+        ("{{cookiecutter.name}}/a.py", "import {{ cookiecutter.name }}\n"),
+        ("archetypes/a.md", "+++\ndate = {{ .Date }}\n+++\n"),
+        ("a.yml", "a: &base.été 1\nb: *base.été\n"),
+        (".claude/commands/a.md", "---\nargument-hint: [a] [b]\n---\n"),
+        ("pdf/SKILL.md", "---\nname: pdf\ndescription: Use when: a form is open\n---\n"),
+        ("a.json", b"{\0}\0"),
+        ("a.json", "version https://git-lfs.github.com/spec/v1\noid sha256:00\nsize 1\n"),
+    ],
+)
+def test_new_file_for_another_parser_is_named_as_not_checked(path: str, text: str | bytes) -> None:
+    assert list_faults(path, "", text) == ["unchecked"]
 
-    assert list_faults("a.py", "", "def first[T](items: list[T]) -> T: ...\n") == expected
-    assert list_faults("a.py", "type Beds = int\n", "type Beds = int\ntype Rows = int\n") == []
+
+@pytest.mark.parametrize(
+    ("path", "new", "line"),
+    [
+        ("a.yml", "seen: [a]\nheard: [b]\n'seen': [c]\n", 3),
+        ("a.yml", "- x:\n    a: {b: 1}\n    c: [a]\n    a: 2\n", 4),
+        ("a.json", '{"a": {"é": 1,\n"b": {},\n"\\u00e9": 2}}', 3),
+        ("a.jsonl", '{"a": 1}\n{"a": 1, "a": 2}\n', 2),
+        ("tsconfig.json", '{ // "a": {\n"a": 1,\n"a": 2,}', 3),
+        ("a.md", "---\ntags: [a]\ntags: [b]\n---\n", 3),
+    ],
+)
+def test_newly_doubled_key_is_a_fault(path: str, new: str, line: int) -> None:
+    assert list_faults(path, "", new) == [f"{line} doubled-key"]
+    assert list_faults(path, new, f"{new}\n") == []
+
+
+def test_key_that_was_doubled_elsewhere_excuses_no_other() -> None:
+    old = "z: {a: 1, a: 2}\n"
+
+    assert list_faults("a.yml", old, f"y: {{a: 1, a: 2}}\n{old}") == ["1 doubled-key"]
+    assert list_faults("a.yml", old, old.replace("z", "y")) == []
+
+
+@pytest.mark.parametrize(
+    ("path", "new", "line"),
+    [
+        ("a.md", "```\na\n```\n<<<<<<< HEAD\n```\nb\n=======\nc\n>>>>>>> main\n```\n", 4),
+        ("a.md", "```\nnot closed\n>>>>>>> 1a2b3c4 (Add a)\n", 3),
+        ("a.rst", "A\n~~~\n<<<<<<< HEAD\nB\n~~~\n", 3),
+        ("a.json", '{\r\n<<<<<<< HEAD\r\n"a": 1\r\n=======\r\n>>>>>>> main\r\n}', 2),
+    ],
+)
+def test_new_conflict_marker_is_the_one_fault_of_its_file(path: str, new: str, line: int) -> None:
+    assert list_faults(path, "", new) == [f"{line} conflict-marker"]
+    assert list_faults(path, new, f"\n{new}") == []
+
+
+@pytest.mark.parametrize(
+    ("path", "old", "new", "fault"),
+    [
+        ("a.json", "{}", "\ufeff{}", "gained"),
+        ("a.toml", "a = 1", "\ufeffa = 1", "gained"),
+        ("hook", "#!/bin/sh\n", "\ufeff#!/bin/sh\n", "gained"),
+        ("new.sh", "", "\ufeff#!/bin/sh\n", "gained"),
+        ("a.ps1", "\ufeff'été'", "'été'", "lost"),
+        ("a.PSM1", "'a'".encode("utf-16"), "'été'", "lost"),
+        ("a.json", "\ufeff{}", "{}", ""),
+        ("a.json", "\ufeff{}", "\ufeff[]", ""),
+        ("a.md", "a", "\ufeffa", ""),
+        ("a.rs", "#![no_std]", "\ufeff#![no_std]", ""),
+        ("a.ps1", "\ufeff'été'", "'summer'", ""),
+        ("a.ps1", "'été'", "\ufeff'été'", ""),
+        ("a.ps1", "\ufeff'été'", "#!/usr/bin/env pwsh\n'été'", ""),
+    ],
+)
+def test_byte_order_mark_is_a_fault_only_where_readers_mind(path: str, old: str | bytes, new: str, fault: str) -> None:
+    assert list_faults(path, old, new) == ([f"1 {fault}-byte-order-mark"] if fault else [])
 
 
 @pytest.mark.parametrize(
@@ -89,6 +175,10 @@ def test_python_that_is_newer_than_the_runner_is_no_fault() -> None:
 )
 def test_text_that_is_no_longer_utf8_is_a_fault(new: bytes, line: int) -> None:
     assert list_faults("a.txt", "a\nété\n", new) == [f"{line} not-utf-8"]
+
+
+def test_file_of_the_registry_may_become_utf16() -> None:
+    assert list_faults("a.reg", "[HKEY_USERS]\n", "[HKEY_USERS]\n".encode("utf-16")) == []
 
 
 @pytest.mark.parametrize("code_page", ["cp1252", "latin-1", "cp850", "cp437"])

@@ -4,7 +4,10 @@ from collections.abc import Collection
 
 import pytest
 
-from bot.toolchains.file_checks.dead_links import MAX_LINKS, FileTree, LinkCheck
+from bot.toolchains.file_checks.dead_links import LinkCheck
+from bot.toolchains.file_checks.file_tree import FileTree
+from bot.toolchains.file_checks.link_conventions import LinkConventions
+from bot.toolchains.file_checks.link_targets import MAX_LINKS
 from bot.toolchains.file_checks.real_links import locate_real_links
 from bot.toolchains.file_checks.text_file import BeyondLimits, TextFile
 
@@ -15,8 +18,9 @@ PATHS = {PAGE, "LICENSE", "docs/b.md", "docs/é (1).md", "docs/guide/README.md",
 def find_dead_lines(
     text: str, old: TextFile | None = None, *, gone: Collection[str] = (), added: Collection[str] = ()
 ) -> list[int]:
-    before, after = ({path: path == "sub" for path in paths} for paths in (PATHS, {*PATHS, *added} - {*gone}))
-    targets = LinkCheck(FileTree(before), FileTree(after)).find_dead_targets(old, TextFile(PAGE, text))
+    before, after = (FileTree({path: path == "sub" for path in paths}) for paths in (PATHS, {*PATHS, *added} - {*gone}))
+    conventions = LinkConventions(before, after, {})
+    targets = LinkCheck(before, after).find_dead_targets(old, TextFile(PAGE, text), conventions, lambda: None)
     return [line for _, line in locate_real_links(text, targets)]
 
 
@@ -51,6 +55,7 @@ def test_new_link_to_nothing_is_dead(text: str, line: int) -> None:
         "[a](https://example.org/no.md) [a](//example.org/no.md) [a](mailto:ann@example.org)",
         "[a](../../../issues) [a](../sub/any.md)",
         "[a]({{ site.url }}/no.md) [a]({{url}}/no.md) <a href='{% url x %}'>a</a> [a](${BASE}/no.md)",
+        "[a](url) ![a](thumbnail_url) [[no]] and `[[ -f no ]]`",
         "[a](b) [a](b/) [a](b.html) [a](../b/) [a](guide/index.html) [a](/b) [a](/d.png) [a](/blog/post)",
         "```\n[a](no.md)\n```\n\n    [a](no.md)\n\n`<img src='no.png'>` \\[a](no.md)",
         "<!-- [a](no.md) <img src='no.png'> -->\n\n[unused]: no.md",

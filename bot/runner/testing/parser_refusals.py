@@ -1,0 +1,72 @@
+"""Decides whether a file that ecos's parser refuses is broken, by what the rest of its repository shows."""
+
+import asyncio
+import posixpath
+import sys
+
+from bot.record.proof import BrokenFile, FileFault
+from bot.runner.testing.changed_tree import ChangedTreeReader
+from bot.runner.testing.newer_python import NewerPython, NewerPythonFinder
+from bot.system.limited_process import LimitedProcess
+from bot.toolchains.file_checks.contents import ContentCheck, Refusal
+from bot.toolchains.file_checks.dialects import do_neighbours_fail
+from bot.toolchains.file_checks.file_tree import iter_parents
+from bot.toolchains.file_checks.python_versions import STATING_FILES, find_stated_minor_version
+from bot.toolchains.file_checks.text_file import FileLanguage, decode_file, get_language
+
+_MAX_NEIGHBOURS = 20
+
+
+class RefusalJudge:
+    """Judges the refusals in one change."""
+
+    def __init__(self, process: LimitedProcess, trees: ChangedTreeReader) -> None:
+        self._process = process
+        self._trees = trees
+        self._finder = NewerPythonFinder()
+
+    async def settle(self, path: str, old_content: bytes, content: bytes, check: ContentCheck) -> ContentCheck:
+        """Return ``check`` with its refusal as a fault, unless that is old or the parser is the wrong one.
+
+        Raises LimitExceeded.
+        """
+        refusal = check.refusal
+        if refusal is None:
+            return check
+        version = await self._read_stated_version(path, content) if get_language(path) is FileLanguage.PYTHON else 0
+        if version > sys.version_info.minor:
+            if (python := await self._finder.find(version)) is None:
+                return check._replace(is_unchecked=True)
+            refusal = await self._parse_again(python, _decode(path, old_content), _decode(path, content))
+        elif refusal.parsed_before is None and await self._do_neighbours_fail(path):
+            return check._replace(is_unchecked=True)
+        if refusal is None or refusal.parsed_before is False:
+            return check
+        fault = BrokenFile(path, FileFault.DOES_NOT_PARSE, refusal.fault.line, refusal.fault.message)
+        return check._replace(faults=[*check.faults, fault])
+
+    async def _read_stated_version(self, path: str, content: bytes) -> int:
+        """Return the N of the Python 3.N for which the file ``path`` is written, or 0 if nothing says so."""
+        tree = await self._trees.read()
+        folders = [[posixpath.join(folder, name) for name in STATING_FILES] for folder in (*iter_parents(path), "")]
+        found = await tree.read_new_files(file for files in folders for file in files)
+        texts = [[_decode(file, found[file]) for file in files if file in found] for files in folders]
+        return await self._process.call(find_stated_minor_version, _decode(path, content), texts)
+
+    async def _parse_again(self, python: NewerPython, old_source: str, source: str) -> Refusal | None:
+        seconds = self._process.seconds_per_call
+        if (fault := await python.find_fault(source, seconds)) is None:
+            return None
+        if not old_source.strip():
+            return Refusal(fault, parsed_before=None)
+        return Refusal(fault, parsed_before=await python.find_fault(old_source, seconds) is None)
+
+    async def _do_neighbours_fail(self, path: str) -> bool:
+        tree = await self._trees.read()
+        neighbours = await asyncio.to_thread(tree.before.list_neighbours, path, _MAX_NEIGHBOURS)
+        return await self._process.call(do_neighbours_fail, await tree.read_old_files(neighbours))
+
+
+def _decode(path: str, content: bytes) -> str:
+    file = decode_file(path, content)
+    return file.text if file else ""

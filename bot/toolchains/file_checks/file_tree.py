@@ -1,0 +1,94 @@
+"""Answers questions about the paths of one commit."""
+
+import posixpath
+import re
+import unicodedata
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+from functools import cached_property
+
+from bot.toolchains.file_checks.text_file import get_suffix
+
+INDEX_NAMES = ("README", "_index")
+_PAGE_ENDINGS = (".md", ".mdx", ".markdown", ".rst", ".html", ".ipynb")
+_SITE_SETTINGS = re.compile(
+    r"(?:^|/)(?:mkdocs\.ya?ml|_config\.yml|(?:book|hugo)\.toml|docusaurus\.config\.\w+|\.v(?:ite|ue)press/config\.\w+)$"
+)
+
+
+class FileTree:
+    """The paths of one commit."""
+
+    def __init__(self, is_opaque_by_path: Mapping[str, bool]) -> None:
+        self.is_opaque_by_path = is_opaque_by_path
+        """For each file, whether it is a symbolic link or a submodule, below which any path may exist."""
+
+    @cached_property
+    def folders(self) -> set[str]:
+        parents = {path.rpartition("/")[0] for path in self.is_opaque_by_path}
+        return {".", *parents, *(folder for parent in parents for folder in iter_parents(parent))}
+
+    @cached_property
+    def has_site(self) -> bool:
+        """Whether the repository has the settings of a site generator."""
+        return any(map(_SITE_SETTINGS.search, self.is_opaque_by_path))
+
+    @cached_property
+    def _paths_by_name(self) -> Mapping[str, list[str]]:
+        paths = defaultdict(list)
+        for path in self.is_opaque_by_path:
+            paths[fold_name(path.rpartition("/")[2])].append(path)
+        return paths
+
+    def has_path(self, path: str) -> bool:
+        if path in self.is_opaque_by_path or path in self.folders:
+            return True
+        end = path.find("/")
+        while end > 0 and path[:end] in self.folders:
+            end = path.find("/", end + 1)
+        return end > 0 and self.is_opaque_by_path.get(path[:end], False)
+
+    def has_page(self, path: str) -> bool:
+        """Return whether ``path`` exists, or a site generator makes it from a file that does."""
+        page = re.sub(r"\.html?\Z", "", path)
+        folder, name = posixpath.split(page)
+        pages = [page, *(posixpath.join(folder, index) for index in INDEX_NAMES if name == "index")]
+        sources = (page + ending for page in pages for ending in _PAGE_ENDINGS)
+        return self.has_path(path) or any(source in self.is_opaque_by_path for source in sources)
+
+    def iter_files_named(self, name: str, folder: str) -> Iterator[str]:
+        """Yield the files below ``folder`` whose paths end in ``name``, in any case. A page needs no suffix."""
+        start = posixpath.join(folder, "")
+        for ending in (fold_name(f"/{name}"), fold_name(f"/{name}.md")):
+            paths = self._paths_by_name.get(ending.rpartition("/")[2], ())
+            yield from (path for path in paths if path.startswith(start) and fold_name(f"/{path}").endswith(ending))
+
+    def list_neighbours(self, path: str, max_count: int) -> list[str]:
+        """List files with the suffix of ``path``: in its folder, or else below the nearest folder that has any."""
+        suffix = get_suffix(path)
+        alike = [
+            other
+            for other, is_opaque in self.is_opaque_by_path.items()
+            if other.lower().endswith(f".{suffix}") and not is_opaque
+        ]
+        folder = path.rpartition("/")[0]
+        found = [other for other in alike if other.rpartition("/")[0] == folder]
+        for parent in iter_parents(path):
+            found = found or [other for other in alike if other.startswith(f"{parent}/")]
+        return found[:: len(found) // max_count + 1]
+
+
+def fold_name(name: str) -> str:
+    """Return ``name`` as tools for notes compare it. macOS writes an accent as a character of its own."""
+    return unicodedata.normalize("NFC", name).lower()
+
+
+def join_link(path: str, link: str) -> str:
+    """Return the path from the root that ``link`` in the file ``path`` names."""
+    return posixpath.normpath(posixpath.join(path.rpartition("/")[0], link).lstrip("/"))
+
+
+def iter_parents(path: str) -> Iterator[str]:
+    """Yield the folders above ``path``, the nearest first, and without the root."""
+    while path := path.rpartition("/")[0]:
+        yield path

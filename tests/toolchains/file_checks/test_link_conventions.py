@@ -1,0 +1,149 @@
+"""New links resolve as the links of the base do."""
+
+import pytest
+
+from bot.toolchains.file_checks.dead_links import LinkCheck
+from bot.toolchains.file_checks.file_tree import FileTree
+from bot.toolchains.file_checks.link_conventions import LinkConventions, choose_sample
+from bot.toolchains.file_checks.real_links import list_links_of_pages, locate_real_links
+from bot.toolchains.file_checks.text_file import BeyondLimits, TextFile
+
+VAULT = {"vault/.obsidian/app.json": "", "vault/bread/Rye bread.md": "", "vault/files/crust.png": "", "Other.md": ""}
+SITE = {"docs/guide/a.md": "", "docs/guide/b.md": "", "docs/api/c.md": "", "docs/top.md": ""}
+
+
+def list_dead_targets(before, change, check_time=lambda: None):
+    """List the dead links after ``change``, in which None deletes a file."""
+    after = {path: text for path, text in (before | change).items() if text is not None}
+    trees = [FileTree(dict.fromkeys(files, False)) for files in (before, after)]
+    sample = {path: before[path].encode() for path in choose_sample(trees[0], change)}
+    conventions = LinkConventions(*trees, list_links_of_pages(sample))
+    dead = []
+    for path, text in after.items():
+        old = TextFile(path, before.get(path, ""))
+        targets = LinkCheck(*trees).find_dead_targets(old, TextFile(path, text), conventions, check_time)
+        dead += [target for target, _ in locate_real_links(text, targets)]
+    return dead
+
+
+@pytest.mark.parametrize("evidence", [{"docs/guide/a.md": "[b](guide/b.md)"}, {"docs/_sidebar.md": ""}])
+def test_link_may_start_at_the_root_of_a_site_that_reads_links_so(evidence):
+    change = {"docs/api/new.md": "[a](guide/a.md) [top](top) [no](guide/no.md)", "new.md": "[a](guide/a.md)"}
+
+    assert list_dead_targets(SITE | evidence, change) == ["guide/no.md", "guide/a.md"]
+
+
+@pytest.mark.parametrize(
+    "evidence",
+    [
+        {},
+        {"docs/guide/a.md": "`[b](guide/b.md)`\n```\n[c](api/c.md)\n```"},
+        {
+            "docs/guide/a.md": "[mistake](guide/b.md) [b](b.md) [c](../api/c.md) [top](../top.md)",
+            "docs/api/c.md": "[a](../guide/a.md) [b](../guide/b.md)",
+        },
+    ],
+)
+def test_example_or_single_mistake_of_the_base_is_no_convention(evidence):
+    assert list_dead_targets(SITE | evidence, {"docs/api/new.md": "[a](guide/a.md)"}) == ["guide/a.md"]
+
+
+@pytest.mark.parametrize("link", ["[c](c.md)", "[[c]]"])
+def test_link_may_have_a_bare_name_if_those_of_the_base_have(link):
+    change = {"new.md": "[b](b.md) [no](no.md)"}
+
+    assert list_dead_targets(SITE | {"docs/guide/a.md": link}, change) == ["no.md"]
+    assert list_dead_targets(SITE, change) == ["b.md", "no.md"]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "[[Rye bread]] [[rye BREAD#Crust|the crust]] [[bread/Rye bread.md]] [[Rye bread^block]] [[#Top]]",
+        "![[crust.png|200]] ![a](crust.png) [a](Rye%20bread.md) [[../bread/Rye bread]] [[/files/crust.png]]",
+        "<code>[[No]]</code> [[baking]]\n\n[baking]: <../bread/Rye bread.md>",
+        "| a |\n|---|\n| [[Rye bread\\|rye]] |",
+        "`[[No]]` \\[[No]] [[1]](https://example.org) [[{{title}}]] [[toc]] <!-- [[No]] -->\n```\n[[No]]\n```",
+    ],
+)
+def test_link_in_a_vault_finds_its_note_by_name(text):
+    assert list_dead_targets(VAULT, {"vault/daily/new.md": text}) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "target"),
+    [
+        ("[[Rye#Crust|rye]]", "[[Rye]]"),
+        ("![[crumb.png]]", "[[crumb.png]]"),
+        ("[[cake/Rye bread]]", "[[cake/Rye bread]]"),
+        ("[[Other]]", "[[Other]]"),
+        ('---\nrelated: "[[Rye]]"\n---\n', "[[Rye]]"),
+    ],
+)
+def test_wiki_link_to_nothing_is_dead_in_a_vault_and_text_elsewhere(text, target):
+    assert list_dead_targets(VAULT, {"vault/new.md": text}) == [target]
+    assert list_dead_targets(VAULT, {"new.md": text.replace("Other", "No")}) == []
+
+
+def test_wiki_links_are_checked_where_the_base_has_one_that_works():
+    assert list_dead_targets(SITE | {"docs/top.md": "[[a]]"}, {"new.md": "[[b]] [[no]]"}) == ["[[no]]"]
+    assert list_dead_targets(SITE | {"docs/top.md": "[[none]]"}, {"new.md": "[[no]]"}) == []
+
+
+def test_note_may_be_unwritten_where_many_are_but_the_work_may_not_remove_one():
+    before = VAULT | {"vault/Home.md": "[[Oats]] [[Spelt]] [[Barley]] [[rye bread]]"}
+    renaming = {"vault/bread/Rye bread.md": None, "vault/bread/Rye.md": "[[Rye bread]]"}
+
+    assert list_dead_targets(before, {"vault/new.md": "[[Millet]] ![[millet.png]]"}) == ["[[millet.png]]"]
+    assert list_dead_targets(before, renaming) == ["[[rye bread]]", "[[Rye bread]]"]
+
+
+def test_note_that_moves_keeps_its_links_by_name():
+    before = VAULT | {"vault/bread/Home.md": "[[Rye bread]] [a](<Rye bread.md>) [[bread/Rye bread]]"}
+    move = {"vault/bread/Rye bread.md": None, "vault/baking/Rye bread.md": ""}
+
+    assert list_dead_targets(before, move) == ["[[bread/Rye bread]]"]
+
+
+def test_namesake_in_another_top_folder_does_not_stand_in_for_a_renamed_note():
+    before = {"en/Home.md": "[[Sync]]", "en/tools/Sync.md": "", "fr/outils/Sync.md": ""}
+
+    assert list_dead_targets(before, {"en/tools/Sync.md": None, "en/tools/Backup.md": ""}) == ["[[Sync]]"]
+    assert list_dead_targets(before, {"en/tools/Sync.md": None, "shared/Sync.md": ""}) == []
+
+
+def test_accent_that_macos_has_written_apart_is_the_same_letter():
+    before = VAULT | {"vault/Cafe\u0301.md": "", "vault/Home.md": "[[caf\xe9]]"}
+
+    assert list_dead_targets(before, {"vault/new.md": "[[CAF\xc9]]"}) == []
+    assert list_dead_targets(before, {"vault/Cafe\u0301.md": None}) == ["[[caf\xe9]]"]
+
+
+def test_word_or_note_that_the_base_links_to_without_having_it_is_no_news():
+    assert list_dead_targets(SITE | {"docs/top.md": "[a](g) [a](no.md)"}, {"new.md": "[a](g) [a](h) [a](no.md)"}) == [
+        "h",
+        "no.md",
+    ]
+    assert list_dead_targets(VAULT | {"vault/Home.md": "[[Oats]]"}, {"vault/new.md": "[[oats]] [[Ots]]"}) == ["[[Ots]]"]
+
+
+def test_links_of_a_template_are_for_the_place_of_its_copy():
+    assert list_dead_targets(SITE, {"templates/plan.md": "[a](spec.md)", "plan-template.md": "[a](spec.md)"}) == []
+    assert list_dead_targets(SITE | {"hugo.toml": ""}, {"templates/plan.md": "[a](spec.md)"}) == ["spec.md"]
+
+
+def test_sample_of_a_large_repository_is_small_and_has_the_pages_near_the_change():
+    base = FileTree({f"part{number // 100:03}/page{number:05}.md": False for number in range(20_000)})
+
+    sample = choose_sample(base, ["part123/page12345a.md"])
+
+    assert len(sample) <= 201
+    assert {"part000/page00000.md", "part123/page12345.md", "part123/page12346.md"} <= set(sample)
+
+
+def test_search_ends_when_its_time_is_over():
+    def check_time():
+        raise BeyondLimits
+
+    with pytest.raises(BeyondLimits):
+        list_dead_targets(SITE, {"new.md": "[a](no.md)"}, check_time)
