@@ -3,6 +3,9 @@
 import re
 import tomllib
 
+_MAX_NEWER_CHARS = 200_000
+"""A longer text would take tomlkit many seconds. People write no such file by hand, and tools write TOML 1.0."""
+
 
 class TomlError(ValueError):
     """A text is no TOML."""
@@ -22,7 +25,8 @@ def load_toml(text: str) -> dict[str, object]:
         reason, _, place = str(error).partition(" (at ")
         line = re.match(r"line (\d+)", place)
         refusal = TomlError(reason, int(line[1]) if line else text.rstrip().count("\n") + 1)
-    if refusal.reason.startswith(("Cannot", "Duplicate")):  # No version allows a second value for a key.
+    is_about_second_value = refusal.reason.startswith(("Cannot", "Duplicate"))  # No version allows one for a key.
+    if is_about_second_value or len(text) > _MAX_NEWER_CHARS:
         raise refusal
     return _load_newer_toml(text, refusal)
 

@@ -5,11 +5,9 @@ The rules are in ``bot/toolchains/file_checks/``.
 
 import asyncio
 import codecs
-import math
 import posixpath
 from collections.abc import AsyncIterator, Collection, Iterable, Sequence
 from contextlib import suppress
-from functools import partial
 from itertools import islice
 from typing import NamedTuple
 
@@ -29,6 +27,7 @@ from bot.toolchains.file_checks.real_links import list_links_of_pages, locate_re
 from bot.toolchains.file_checks.text_file import (
     MARKDOWN_SUFFIXES,
     BeyondLimits,
+    TextFile,
     decode_file,
     is_markdown,
 )
@@ -111,6 +110,8 @@ class _Inspection:
         self._refusals = RefusalJudge(process, trees)
         self._clock = asyncio.get_running_loop().time
         self._deadline = self._clock() + MAX_SECONDS
+        self._deadline_of_search = self._deadline
+        """When the search for dead links in the current file must end. It runs in a thread, which nothing can stop."""
         self._faults: list[BrokenFile] = []
         self._removed_words: set[str] = set()
         self._last_contents: dict[str, bytes] = {}
@@ -154,10 +155,10 @@ class _Inspection:
             self.unchecked.update(page.path for page in pages)
             return
         async for batch in self._read_batches(pages):
-            for file, text, targets in await asyncio.to_thread(self._find_suspects, links, conventions, batch):
+            for file, page, targets in await asyncio.to_thread(self._find_suspects, links, conventions, batch):
                 try:
                     self._check_deadline()
-                    places = await self._process.call(locate_real_links, text, targets)
+                    places = await self._process.call(locate_real_links, page, targets)
                 except LimitExceeded:
                     self._leave_unchecked(file)
                     continue
@@ -183,7 +184,7 @@ class _Inspection:
         """Read a sample of the base's pages, for the check of ``pages``. Raises LimitExceeded."""
         sample = await asyncio.to_thread(choose_sample, tree.before, [page.old_path for page in pages])
         links_by_page = await self._process.call(list_links_of_pages, await tree.read_old_files(sample))
-        return LinkConventions(tree.before, tree.after, links_by_page)
+        return LinkConventions(tree.before, tree.after, links_by_page, self._check_search_time)
 
     def list_faults(self) -> list[BrokenFile]:
         """List all faults, with the first garbled word of each file that has not merely come from another one."""
@@ -196,17 +197,17 @@ class _Inspection:
 
     def _find_suspects(
         self, links: LinkCheck, conventions: LinkConventions, batch: Iterable[_Contents]
-    ) -> list[tuple[_Versions, str, set[str]]]:
-        """Return the files that seem to have new dead links, each with its text and their targets."""
+    ) -> list[tuple[_Versions, TextFile, set[str]]]:
+        """Return the files that seem to have new dead links, each with its new version and their targets."""
         suspects = []
         for file, old_content, content in batch:
             new = decode_file(file.path, content)
             old = new if file[:2] == file[2:] else decode_file(file.old_path, old_content)
-            check_time = partial(self._check_deadline, self._clock() + MAX_SECONDS_PER_FILE)
+            self._deadline_of_search = min(self._clock() + MAX_SECONDS_PER_FILE, self._deadline)
             try:
-                check_time()
-                if new and (targets := links.find_dead_targets(old, new, conventions, check_time)):
-                    suspects.append((file, new.text, targets))
+                self._check_search_time()
+                if new and (targets := links.find_dead_targets(old, new, conventions)):
+                    suspects.append((file, new, targets))
             except (BeyondLimits, LimitExceeded):
                 self._leave_unchecked(file)
         return suspects
@@ -239,8 +240,12 @@ class _Inspection:
         contents = self._last_contents
         return [(file, contents.get(file.old_id, b""), contents.get(file.new_id, b"")) for file in files]
 
-    def _check_deadline(self, deadline_of_file: float = math.inf) -> None:
-        if self._clock() > min(self._deadline, deadline_of_file):
+    def _check_deadline(self) -> None:
+        if self._clock() > self._deadline:
+            raise LimitExceeded
+
+    def _check_search_time(self) -> None:
+        if self._clock() > self._deadline_of_search:
             raise LimitExceeded
 
     def _leave_unchecked(self, file: _Versions) -> None:

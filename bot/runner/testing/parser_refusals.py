@@ -8,11 +8,11 @@ from bot.record.proof import BrokenFile, FileFault
 from bot.runner.testing.changed_tree import ChangedTreeReader
 from bot.runner.testing.newer_python import NewerPython, NewerPythonFinder
 from bot.system.limited_process import LimitedProcess
-from bot.toolchains.file_checks.contents import ContentCheck, Refusal
+from bot.toolchains.file_checks.contents import ContentCheck, History, Refusal
 from bot.toolchains.file_checks.dialects import do_neighbours_fail
 from bot.toolchains.file_checks.file_tree import iter_parents
 from bot.toolchains.file_checks.python_versions import STATING_FILES, find_stated_minor_version
-from bot.toolchains.file_checks.text_file import FileLanguage, decode_file, get_language
+from bot.toolchains.file_checks.text_file import FileLanguage, decode_file, get_language, get_suffix
 
 _MAX_NEIGHBOURS = 20
 
@@ -24,6 +24,10 @@ class RefusalJudge:
         self._process = process
         self._trees = trees
         self._finder = NewerPythonFinder()
+        self._statements: dict[str, list[str]] = {}
+        """For each folder, the texts of the files that may state its Python."""
+        self._neighbour_verdicts: dict[tuple[str, str], bool] = {}
+        """For a folder and a suffix, whether the neighbours fail."""
 
     async def settle(self, path: str, old_content: bytes, content: bytes, check: ContentCheck) -> ContentCheck:
         """Return ``check`` with its refusal as a fault, unless that is old or the parser is the wrong one.
@@ -38,33 +42,41 @@ class RefusalJudge:
             if (python := await self._finder.find(version)) is None:
                 return check._replace(is_unchecked=True)
             refusal = await self._parse_again(python, _decode(path, old_content), _decode(path, content))
-        elif refusal.parsed_before is None and await self._do_neighbours_fail(path):
+        elif refusal.history is History.NEW and await self._do_neighbours_fail(path):
             return check._replace(is_unchecked=True)
-        if refusal is None or refusal.parsed_before is False:
+        if refusal is None or refusal.history is History.REFUSED:
             return check
         fault = BrokenFile(path, FileFault.DOES_NOT_PARSE, refusal.fault.line, refusal.fault.message)
         return check._replace(faults=[*check.faults, fault])
 
     async def _read_stated_version(self, path: str, content: bytes) -> int:
         """Return the N of the Python 3.N for which the file ``path`` is written, or 0 if nothing says so."""
-        tree = await self._trees.read()
-        folders = [[posixpath.join(folder, name) for name in STATING_FILES] for folder in (*iter_parents(path), "")]
-        found = await tree.read_new_files(file for files in folders for file in files)
-        texts = [[_decode(file, found[file]) for file in files if file in found] for files in folders]
+        texts = [await self._read_statements(folder) for folder in (*iter_parents(path), "")]
         return await self._process.call(find_stated_minor_version, _decode(path, content), texts)
+
+    async def _read_statements(self, folder: str) -> list[str]:
+        if folder not in self._statements:
+            tree = await self._trees.read()
+            found = await tree.read_new_files(posixpath.join(folder, name) for name in STATING_FILES)
+            self._statements[folder] = [_decode(path, content) for path, content in found.items()]
+        return self._statements[folder]
 
     async def _parse_again(self, python: NewerPython, old_source: str, source: str) -> Refusal | None:
         seconds = self._process.seconds_per_call
         if (fault := await python.find_fault(source, seconds)) is None:
             return None
         if not old_source.strip():
-            return Refusal(fault, parsed_before=None)
-        return Refusal(fault, parsed_before=await python.find_fault(old_source, seconds) is None)
+            return Refusal(fault, History.NEW)
+        return Refusal(fault, History.REFUSED if await python.find_fault(old_source, seconds) else History.PARSED)
 
     async def _do_neighbours_fail(self, path: str) -> bool:
-        tree = await self._trees.read()
-        neighbours = await asyncio.to_thread(tree.before.list_neighbours, path, _MAX_NEIGHBOURS)
-        return await self._process.call(do_neighbours_fail, await tree.read_old_files(neighbours))
+        place = posixpath.dirname(path), get_suffix(path)
+        if place not in self._neighbour_verdicts:
+            tree = await self._trees.read()
+            neighbours = await asyncio.to_thread(tree.before.list_neighbours, *place, _MAX_NEIGHBOURS)
+            contents = await tree.read_old_files(neighbours)
+            self._neighbour_verdicts[place] = await self._process.call(do_neighbours_fail, contents)
+        return self._neighbour_verdicts[place]
 
 
 def _decode(path: str, content: bytes) -> str:

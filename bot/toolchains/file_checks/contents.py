@@ -1,5 +1,6 @@
 """Holds the content of a changed file against its earlier content."""
 
+from enum import Enum, auto
 from typing import NamedTuple
 
 from bot.basics.front_matter import find_front_matter
@@ -20,13 +21,22 @@ from bot.toolchains.file_checks.text_file import (
     is_markdown,
 )
 
+_MAX_KEY_CHARS = 200
+
+
+class History(Enum):
+    """What the parser has made of a file's earlier version."""
+
+    NEW = auto()
+    PARSED = auto()
+    REFUSED = auto()
+
 
 class Refusal(NamedTuple):
     """Why ecos's parser refuses a file. Whether that is a fault also depends on the rest of the repository."""
 
     fault: SyntaxFault
-    parsed_before: bool | None
-    """Whether the earlier version parsed, or None if there was nothing to parse."""
+    history: History
 
 
 class ContentCheck(NamedTuple):
@@ -65,14 +75,29 @@ def check_content(old_path: str, old_content: bytes, path: str, content: bytes) 
 def _add_syntax(check: ContentCheck, old: TextFile, new: TextFile) -> ContentCheck:
     """Return ``check`` with what the parser says of ``new``. Raises BeyondLimits."""
     had_front_matter = find_front_matter(old.text) is not None
-    if fault := find_syntax_fault(new, expects_front_matter=had_front_matter):
-        parsed_before = find_syntax_fault(old, expects_front_matter=True) is None if old.text.strip() else None
-        if parsed_before is None and is_other_dialect(new, fault):
-            return check._replace(is_unchecked=True)
-        return check._replace(refusal=Refusal(fault, parsed_before))
-    keys = find_newly_doubled_keys(old, new)
-    faults = [BrokenFile(new.path, FileFault.DOUBLED_KEY, key.line, key.name) for key in keys]
-    return check._replace(faults=[*check.faults, *faults])
+    fault = find_syntax_fault(new, expects_front_matter=had_front_matter)
+    if fault is None:
+        keys = find_newly_doubled_keys(old, new)
+        faults = [BrokenFile(new.path, FileFault.DOUBLED_KEY, key.line, _shorten(key.name)) for key in keys]
+        return check._replace(faults=[*check.faults, *faults])
+    history = _trace_history(old, new)
+    # A page is mostly its text, which is checked whatever front matter it has long had.
+    is_judged = history is History.PARSED or (history is History.REFUSED and is_markdown(new.path))
+    if not is_judged and is_other_dialect(new, fault):
+        return check._replace(is_unchecked=True)
+    return check._replace(refusal=Refusal(fault, history))
+
+
+def _trace_history(old: TextFile, new: TextFile) -> History:
+    if old.text.strip() and find_syntax_fault(old, expects_front_matter=True):
+        return History.REFUSED
+    had_syntax = find_front_matter(old.text) if is_markdown(old.path) else old.text.strip()
+    # At another path, a file may be meant for another parser.
+    return History.PARSED if had_syntax and old.path == new.path else History.NEW
+
+
+def _shorten(key: str) -> str:
+    return "".join(filter(str.isprintable, key[:_MAX_KEY_CHARS]))
 
 
 def _find_encoding_fault(path: str, content: bytes, file: TextFile | None) -> BrokenFile | None:

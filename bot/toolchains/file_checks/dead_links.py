@@ -2,7 +2,7 @@
 
 import posixpath
 import re
-from collections.abc import Callable, Collection
+from collections.abc import Collection
 from functools import cached_property
 
 from bot.toolchains.file_checks.file_tree import INDEX_NAMES, FileTree, fold_name, join_link
@@ -43,12 +43,10 @@ class LinkCheck:
         # The Turkish capital İ has become an i and a dot.
         return {max(re.split(r"i\u0307|[^a-z0-9]", stem), key=len) for stem in self._gone_stems}
 
-    def find_dead_targets(
-        self, old: TextFile | None, new: TextFile, conventions: LinkConventions, check_time: Callable[[], None]
-    ) -> set[str]:
+    def find_dead_targets(self, old: TextFile | None, new: TextFile, conventions: LinkConventions) -> set[str]:
         """Return the targets in ``new`` that lead nowhere, and were not dead in ``old``. Raises BeyondLimits.
 
-        They may stand in code or comments. ``check_time`` is called for each link, and ends the search by raising.
+        They may stand in code or comments.
         """
         if old == new and not any(word in new.text.lower() for word in self.gone_words):
             return set()
@@ -67,7 +65,6 @@ class LinkCheck:
         old_destinations = {_locate(old_path, link): link for link in old_links}
         dead = set()
         for target, link in missing.items():
-            check_time()
             old_link = link if link in old_links else old_destinations.get(_locate(new.path, link))
             if old_link is None:
                 is_dead = self._is_new_link_dead(new.path, link, conventions)
@@ -87,10 +84,10 @@ class LinkCheck:
         self, old_path: str, old_link: Link, path: str, link: Link, conventions: LinkConventions
     ) -> bool:
         after = self._after
-        if not link.is_wiki and self._before.has_path(join_link(old_path, old_link.path)):
-            # It worked on GitHub, which adds no suffix.
+        old_destination = join_link(old_path, old_link.path)
+        if not link.is_wiki and self._before.has_path(old_destination):  # It worked on GitHub, which adds no suffix.
             works_on_site = after.has_page(join_link(path, link.path)) and after.has_site
-            return not (works_on_site or conventions.leads_by_habit(after, path, link.path))
+            return not (works_on_site or conventions.follows_move(path, link.path, old_destination))
         worked_before = conventions.leads_somewhere(self._before, old_path, old_link)
         return worked_before and not conventions.leads_somewhere(after, path, link)
 
@@ -116,4 +113,4 @@ def _locate(path: str, link: Link) -> Link:
 
 
 def _get_stem(path: str) -> str:
-    return fold_name(path.rstrip("/.").rpartition("/")[2].partition(".")[0])
+    return fold_name(path.rstrip("/.").rpartition("/")[2].partition(".")[0]).replace(" ", "-")

@@ -102,7 +102,7 @@ def _iter_in_yaml(text: str) -> Iterator[DoubledKey]:
             collections.append(_Collection(current.last_key or current.parent, is_mapping))
         elif is_key and isinstance(event, yaml.ScalarEvent) and event.value != _MERGE_KEY:
             current.last_key = event.value
-            key = event.value, bool(event.style) or not _NO_TEXT.fullmatch(event.value)
+            key = f"{event.tag or ''}{event.value}", bool(event.style) or not _NO_TEXT.fullmatch(event.value)
             if key in current.keys:
                 yield DoubledKey(event.value, event.start_mark.line + 1 if event.start_mark else 0, current.parent)
             current.keys.add(key)

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from functools import cached_property
 
-from bot.toolchains.file_checks.text_file import get_suffix
+from bot.toolchains.file_checks.text_file import MARKDOWN_SUFFIXES
 
 INDEX_NAMES = ("README", "_index")
 _PAGE_ENDINGS = (".md", ".mdx", ".markdown", ".rst", ".html", ".ipynb")
@@ -57,24 +57,26 @@ class FileTree:
         return self.has_path(path) or any(source in self.is_opaque_by_path for source in sources)
 
     def iter_files_named(self, name: str, folder: str) -> Iterator[str]:
-        """Yield the files below ``folder`` whose paths end in ``name``, in any case. A page needs no suffix."""
-        start = posixpath.join(folder, "")
-        for ending in (fold_name(f"/{name}"), fold_name(f"/{name}.md")):
-            paths = self._paths_by_name.get(ending.rpartition("/")[2], ())
-            yield from (path for path in paths if path.startswith(start) and fold_name(f"/{path}").endswith(ending))
+        """Yield the files below ``folder`` whose paths end in ``name``, in any case. A page needs no suffix.
 
-    def list_neighbours(self, path: str, max_count: int) -> list[str]:
-        """List files with the suffix of ``path``: in its folder, or else below the nearest folder that has any."""
-        suffix = get_suffix(path)
-        alike = [
-            other
-            for other, is_opaque in self.is_opaque_by_path.items()
-            if other.lower().endswith(f".{suffix}") and not is_opaque
-        ]
-        folder = path.rpartition("/")[0]
-        found = [other for other in alike if other.rpartition("/")[0] == folder]
-        for parent in iter_parents(path):
-            found = found or [other for other in alike if other.startswith(f"{parent}/")]
+        Tools for notes do not look into hidden folders, such as their trash.
+        """
+        start = posixpath.join(folder, "")
+        for suffix in ("", *MARKDOWN_SUFFIXES):
+            ending = fold_name(f"/{name}{suffix}")
+            for path in self._paths_by_name.get(ending.rpartition("/")[2], ()):
+                folded = fold_name(f"/{path}") if path.startswith(start) else ""
+                if folded.endswith(ending) and "/." not in folded.removesuffix(ending)[len(start) :]:
+                    yield path
+
+    def list_neighbours(self, folder: str, suffix: str, max_count: int) -> list[str]:
+        """List files with ``suffix``: those in ``folder``, or else below the nearest folder that has several."""
+        files = self.is_opaque_by_path.items()
+        alike = [path for path, is_opaque in files if path.lower().endswith(f".{suffix}") and not is_opaque]
+        found = [path for path in alike if path.rpartition("/")[0] == folder]
+        for parent in iter_parents(f"{folder}/"):
+            if not found and len(below := [path for path in alike if path.startswith(f"{parent}/")]) > 1:
+                found = below
         return found[:: len(found) // max_count + 1]
 
 

@@ -2,7 +2,7 @@
 
 import bisect
 import posixpath
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix
@@ -12,18 +12,21 @@ from bot.toolchains.file_checks.text_file import get_suffix, is_markdown
 
 _SAMPLE_PAGES = 100
 """About so many pages are read near the changed ones, and as many again from the whole repository."""
-_NOTEBOOK_MARKS = (".obsidian", ".foam", ".logseq", ".zk")
-"""With such a folder, a tool for notes marks the folder above it as its own. It finds a note by its name."""
-_SITE_ROOT_MARK = "_sidebar.md"
-"""docsify reads each link from the folder of this file."""
+_VAULT_MARKS = (".obsidian", ".foam", ".zk")
+"""With such a folder, a tool for notes marks the folder above it as its vault, in which it finds a note by name."""
+_SITE_ROOT_MARKS = ("_sidebar.md", ".nojekyll")
+"""docsify reads each link from the folder of these files."""
 _SITE_ROOTS = ("", "static", "public", ".vuepress/public")
 """The folders whose files a site serves from its root, seen from a folder above the page."""
 _MIN_SHARE_OF_HABIT = 0.2
 _COUNT_OF_HABIT = 10
 """A way of linking is a habit if it has this share among the links that tell the ways apart, or so many links."""
-_MIN_SHARE_OF_UNWRITTEN = 0.05
-_MIN_UNWRITTEN = 3
-"""Fewer notes that are linked and not written are mistakes."""
+_MIN_SHARE_OF_MISSING = 0.05
+_MIN_REPETITIONS = 3
+"""Fewer links may all be mistakes."""
+
+_Sample = list[tuple[str, Link]]
+"""Links of the base, each after the path of its page."""
 
 
 def choose_sample(base: FileTree, checked: Collection[str]) -> list[str]:
@@ -38,115 +41,151 @@ def choose_sample(base: FileTree, checked: Collection[str]) -> list[str]:
 class LinkConventions:
     """How the links of a repository resolve. Each rule is learned when a link first needs it."""
 
-    def __init__(self, before: FileTree, after: FileTree, links_by_page: Mapping[str, Collection[Link]]) -> None:
-        """``links_by_page`` is a sample of the links in ``before``."""
+    def __init__(
+        self,
+        before: FileTree,
+        after: FileTree,
+        links_by_page: Mapping[str, Collection[Link]],
+        check_time: Callable[[], None],
+    ) -> None:
+        """``links_by_page`` is a sample of ``before``. ``check_time`` is called often, and ends a search by raising."""
         self._before = before
-        self._trees = (before, after)
+        self._after = after
         self._sample = [(page, link) for page, links in links_by_page.items() for link in links]
-        self._is_site_root = cache(self._learn_site_root)
-        self._find_notebook = cache(self._search_notebook)
-        self._has_many_unwritten = cache(self._learn_unwritten)
+        self._check_time = check_time
+        self._count_links_from_root = cache(self._learn_site_root)
+        self._find_vault = cache(self._search_vault)
+        self._are_many_missing = cache(self._learn_missing)
 
     def leads_somewhere(self, tree: FileTree, page: str, link: Link) -> bool:
         """Return whether ``link`` in ``page`` leads to a file of ``tree``."""
-        if link.is_wiki:
-            return self._leads_by_name(tree, page, link.path)
-        return _leads_on_any_site(tree, page, link.path) or self.leads_by_habit(tree, page, link.path)
-
-    def leads_by_habit(self, tree: FileTree, page: str, link: str) -> bool:
-        """Return whether ``link`` in ``page`` leads to a file from a site's root or by name, as other links here do."""
-        roots = (*iter_parents(page), "")[1:]
-        if any(self._is_site_root(root) and _leads_from_root(tree, root, link) for root in roots):
+        self._check_time()
+        if not link.is_wiki and (
+            _leads_on_any_site(tree, page, link.path) or self._leads_from_site_root(tree, page, link.path, 1)
+        ):
             return True
-        return self._links_by_name(page) and self._leads_by_name(tree, page, link)
+        return self._is_by_name(page, link) and any(self._iter_namesakes(tree, page, link.path))
+
+    def follows_move(self, page: str, target: str, old_destination: str) -> bool:
+        """Return whether ``target``, which no longer leads to its file as on GitHub, still does in another way.
+
+        That takes a firm habit, and no file that was there before stands in for the one at ``old_destination``.
+        """
+        self._check_time()
+        if self._leads_from_site_root(self._after, page, target, _MIN_REPETITIONS):
+            return True
+        if self._get_vault(page) is None and self._count_of_links_by_name < _MIN_REPETITIONS:
+            return False
+        namesakes = self._iter_namesakes(self._after, page, target)
+        return any(path == old_destination or not self._before.has_path(path) for path in namesakes)
 
     def may_lead_nowhere(self, page: str, link: Link) -> bool:
         """Return whether the base shows that a new ``link`` in ``page`` need not name a file."""
-        notebook = self._get_notebook(page)
-        if link.is_wiki and notebook is None and not self._wiki_link_count:
+        vault = self._get_vault(page)
+        if link.is_wiki and vault is None and not self._count_of_wiki_links:
             return True
-        if link.is_wiki or self._links_by_name(page):
-            return self._is_known_as_missing(link) or self._has_many_unwritten(notebook, has_binary_suffix(link.path))
         # A site may give a word a meaning, as that of a page from elsewhere.
-        return link.path.isalpha() and link.path.islower() and self._is_known_as_missing(link)
+        is_word = link.path.isalpha() and link.path.islower()
+        if (is_word or self._is_by_name(page, link)) and _name_page(link) in self._missing_names:
+            return True
+        kind = self._classify(page, link)
+        return bool(kind) and self._are_many_missing(vault, kind)
 
-    def _is_known_as_missing(self, link: Link) -> bool:
-        return _name_page(link) in self._missing_names
+    def _classify(self, page: str, link: Link) -> str:
+        """Name the kind of ``link``, if a repository may have many such that lead to no file."""
+        if self._is_by_name(page, link):  # A note may be unwritten, and an attachment outside of git.
+            return "attachment" if has_binary_suffix(link.path) else "note"
+        is_address = link.path.startswith("/") or is_page_style(link.path)
+        return "address" if is_address and self._after.has_site else ""  # A site may compute its addresses.
 
-    def _links_by_name(self, page: str) -> bool:
-        return self._get_notebook(page) is not None or self._has_links_by_name
+    def _is_by_name(self, page: str, link: Link) -> bool:
+        return link.is_wiki or self._get_vault(page) is not None or self._count_of_links_by_name > 0
 
-    def _get_notebook(self, page: str) -> str | None:
-        return self._find_notebook(page.rpartition("/")[0])
+    def _get_vault(self, page: str) -> str | None:
+        return self._find_vault(page.rpartition("/")[0])
 
-    def _search_notebook(self, start: str) -> str | None:
+    def _search_vault(self, start: str) -> str | None:
         """Return the nearest folder, from ``start`` upwards, that a tool for notes has marked as its own."""
-        for folder in (start, *iter_parents(start), ""):
-            marks = (posixpath.join(folder, mark) for mark in _NOTEBOOK_MARKS)
-            if any(mark in tree.folders for mark in marks for tree in self._trees):
-                return folder
-        return None
+        folders = (start, *iter_parents(start), "")
+        return next((folder for folder in folders if self._has_mark(folder, _VAULT_MARKS)), None)
 
-    def _leads_by_name(self, tree: FileTree, page: str, link: str) -> bool:
-        name = join_link(page, link) if link.startswith(("./", "../")) else link.strip("/")
-        if (notebook := self._get_notebook(page)) is not None:
-            return any(tree.iter_files_named(name, notebook))
+    def _has_mark(self, folder: str, marks: Iterable[str]) -> bool:
+        paths = [posixpath.join(folder, mark) for mark in marks]
+        trees = (self._before, self._after)
+        return any(path in tree.folders or path in tree.is_opaque_by_path for path in paths for tree in trees)
+
+    def _leads_from_site_root(self, tree: FileTree, page: str, target: str, min_count: int) -> bool:
+        roots = (root for root in (*iter_parents(page), "")[1:] if _leads_from(root, tree, target))
+        return any(
+            self._has_mark(root, _SITE_ROOT_MARKS) or self._count_links_from_root(root) >= min_count for root in roots
+        )
+
+    def _iter_namesakes(self, tree: FileTree, page: str, target: str) -> Iterator[str]:
+        """Yield the files of ``tree`` that ``target`` in ``page`` can mean if it is read as a name."""
+        self._check_time()
+        name = join_link(page, target) if target.startswith(("./", "../")) else target.strip("/")
+        if (vault := self._get_vault(page)) is not None:
+            return tree.iter_files_named(name, vault)
+        if (
+            " " in name
+            and not any(self._before.iter_files_named(name, ""))
+            and not any(tree.iter_files_named(name, ""))
+        ):
+            name = name.replace(" ", "-")  # That is how GitHub's wikis name their files.
         # Without a mark, each top folder may be a vault of its own, as for each language. So a namesake that another
         # one had before does not stand in for a note that has gone from the page's own.
         top_folder = page.partition("/")[0]
         paths = tree.iter_files_named(name, "")
         if any(self._before.iter_files_named(name, top_folder)):
-            return any(path.startswith(f"{top_folder}/") or not self._before.has_path(path) for path in paths)
-        return any(paths)
+            return (path for path in paths if path.startswith(f"{top_folder}/") or not self._before.has_path(path))
+        return paths
 
     @cached_property
-    def _wiki_link_count(self) -> int:
-        """How many wiki links outside of notebooks lead to a file."""
-        return sum(link.is_wiki and self._leads_by_name(self._before, page, link.path) for page, link in self._plain)
+    def _links_outside_of_vaults(self) -> _Sample:
+        return [(page, link) for page, link in self._sample if self._get_vault(page) is None]
 
     @cached_property
-    def _plain(self) -> list[tuple[str, Link]]:
-        """The links of the pages that are in no notebook."""
-        return [(page, link) for page, link in self._sample if self._get_notebook(page) is None]
-
-    @cached_property
-    def _astray(self) -> list[tuple[str, str]]:
-        """The page and the target of each Markdown link that needs a habit to lead anywhere."""
-        links = ((page, link.path) for page, link in self._plain if not link.is_wiki)
-        return [(page, link) for page, link in links if not _leads_on_any_site(self._before, page, link)]
+    def _stray_links(self) -> _Sample:
+        """The Markdown links that need a habit to lead anywhere."""
+        links = ((page, link) for page, link in self._links_outside_of_vaults if not link.is_wiki)
+        return [(page, link) for page, link in links if not _leads_on_any_site(self._before, page, link.path)]
 
     def _iter_relative_links(self) -> Iterator[tuple[str, str]]:
         """Yield the page and the target of each link that leads from its page's folder to a file."""
-        for page, (link, is_wiki) in self._plain:
-            if not is_wiki and not link.startswith("/") and self._before.has_page(join_link(page, link)):
-                yield page, link
+        for page, (target, is_wiki) in self._links_outside_of_vaults:
+            if not is_wiki and not target.startswith("/") and self._before.has_page(join_link(page, target)):
+                yield page, target
+
+    def _count_working_names(self, links: Iterable[tuple[str, Link]]) -> int:
+        return sum(any(self._iter_namesakes(self._before, page, link.path)) for page, link in links)
 
     @cached_property
-    def _has_links_by_name(self) -> bool:
-        names = ((page, link) for page, link in self._astray if "/" not in link)
-        count = self._wiki_link_count + sum(self._leads_by_name(self._before, page, link) for page, link in names)
-        return _is_habit(count, (link for _, link in self._iter_relative_links() if "/" in link.removeprefix("./")))
+    def _count_of_wiki_links(self) -> int:
+        """How many wiki links outside of marked vaults lead to a file."""
+        return self._count_working_names((page, link) for page, link in self._links_outside_of_vaults if link.is_wiki)
 
-    def _learn_site_root(self, root: str) -> bool:
-        if any(posixpath.join(root, _SITE_ROOT_MARK) in tree.is_opaque_by_path for tree in self._trees):
-            return True
+    @cached_property
+    def _count_of_links_by_name(self) -> int:
+        """How many links lead to a file only by its bare name, or 0 if that is no habit."""
+        if self._count_of_wiki_links >= _COUNT_OF_HABIT:
+            return self._count_of_wiki_links
+        count = self._count_working_names((page, link) for page, link in self._stray_links if "/" not in link.path)
+        others = (target for _, target in self._iter_relative_links() if "/" in target.removeprefix("./"))
+        return count if _is_habit(count, others) else 0
+
+    def _learn_site_root(self, root: str) -> int:
+        """Return how many links lead to a file only from the folder ``root``, or 0 if that is no habit."""
         start = posixpath.join(root, "")
-        count = sum(
-            page.startswith(start) and _leads_from_root(self._before, root, link) for page, link in self._astray
-        )
-        links = (link for page, link in self._iter_relative_links() if page.startswith(start))
-        return _is_habit(count, (link for link in links if not _leads_from_root(self._before, root, link)))
+        base = self._before
+        count = sum(page.startswith(start) and _leads_from(root, base, link.path) for page, link in self._stray_links)
+        targets = (target for page, target in self._iter_relative_links() if page.startswith(start))
+        return count if _is_habit(count, (target for target in targets if not _leads_from(root, base, target))) else 0
 
-    def _learn_unwritten(self, notebook: str | None, is_attachment: bool) -> bool:
-        """Return whether many links in ``notebook`` lead to notes that are not written, or to files outside of git."""
-        links = [
-            (page, link)
-            for page, link in self._sample
-            if self._get_notebook(page) == notebook and has_binary_suffix(link.path) == is_attachment
-            if link.is_wiki or self._links_by_name(page)
-        ]
+    def _learn_missing(self, vault: str | None, kind: str) -> bool:
+        """Return whether many of the base's links of that ``kind`` in ``vault`` lead to no file."""
+        links = [row for row in self._sample if self._get_vault(row[0]) == vault and self._classify(*row) == kind]
         dead = [link.path for page, link in links if not self.leads_somewhere(self._before, page, link)]
-        return len(set(dead)) >= _MIN_UNWRITTEN and len(dead) >= _MIN_SHARE_OF_UNWRITTEN * len(links)
+        return len(set(dead)) >= _MIN_REPETITIONS and len(dead) >= _MIN_SHARE_OF_MISSING * len(links)
 
     @cached_property
     def _missing_names(self) -> set[str]:
@@ -154,31 +193,32 @@ class LinkConventions:
         return {_name_page(link) for page, link in self._sample if not self.leads_somewhere(self._before, page, link)}
 
 
-def is_page_style(link: str) -> bool:
-    """Return whether ``link`` looks like the address of a generated page."""
-    return get_suffix(link) in ("", "html", "htm")
+def is_page_style(target: str) -> bool:
+    """Return whether ``target`` looks like the address of a generated page."""
+    return get_suffix(target) in ("", "html", "htm")
 
 
 def _name_page(link: Link) -> str:
     return fold_name(link.path).removesuffix(".md")
 
 
-def _is_habit(count: int, other_links: Iterator[str]) -> bool:
-    """Return whether ``count`` links that resolve in one way are a habit beside ``other_links``, which do not."""
-    return count >= _COUNT_OF_HABIT or (count > 0 and count >= _MIN_SHARE_OF_HABIT * (count + len([*other_links])))
+def _is_habit(count: int, other_targets: Iterator[str]) -> bool:
+    """Return whether ``count`` links that resolve in one way are a habit beside ``other_targets``, which do not."""
+    return count >= _COUNT_OF_HABIT or (count > 0 and count >= _MIN_SHARE_OF_HABIT * (count + len([*other_targets])))
 
 
-def _leads_from_root(tree: FileTree, root: str, link: str) -> bool:
-    return tree.has_page(join_link(f"{root}/", link))
+def _leads_from(root: str, tree: FileTree, target: str) -> bool:
+    return tree.has_page(join_link(f"{root}/", target))
 
 
-def _leads_on_any_site(tree: FileTree, page: str, link: str) -> bool:
-    """Return whether ``link`` in ``page`` leads somewhere on GitHub, or as site generators commonly read it."""
-    destinations = [join_link(page, link)]
-    if link.startswith("/"):
+def _leads_on_any_site(tree: FileTree, page: str, target: str) -> bool:
+    """Return whether ``target`` in ``page`` leads somewhere on GitHub, or as site generators commonly read it."""
+    destination = join_link(page, target)
+    if tree.has_page(destination):
+        return True
+    if target.startswith("/"):
         roots = (posixpath.join(folder, root) for folder in (*iter_parents(page), "") for root in _SITE_ROOTS)
-        destinations += [posixpath.join(root, destinations[0]) for root in roots]
-    elif is_page_style(link) or (not is_markdown(link) and not tree.has_page(destinations[0]) and tree.has_site):
-        # A site may serve ``a.md`` as the folder ``a/``.
-        destinations.append(join_link(f"{posixpath.splitext(page)[0]}/", link))
-    return any(map(tree.has_page, destinations))
+        return any(tree.has_page(posixpath.join(root, destination)) for root in roots)
+    # A site may serve ``a.md`` as the folder ``a/``.
+    may_start_in_page = is_page_style(target) or (not is_markdown(target) and tree.has_site)
+    return may_start_in_page and tree.has_page(join_link(f"{posixpath.splitext(page)[0]}/", target))

@@ -23,7 +23,7 @@ TARGET = re.compile(
 
 The target may be empty. So no search fails again and again, which would keep other threads waiting.
 """
-WIKI_LINK = re.compile(r"\[(?<![\\\[]\[)\[([^\[\]\n|#^]{1,300})(?:[|#^][^\[\]\n]{0,999})?\]\](?![(\]])")
+WIKI_LINK = re.compile(r"\[(?<![\\\[]\[)\[([^\[\]\n|#^]{1,300})(?:[|#^][^\[\]\n]{0,999})?\]\](?!\(|\[[^\[])")
 """Matches a link in double brackets. The group is its target, without alias and heading."""
 _DEFINED_NAME = re.compile(r"(?m)^\[([^\[\]\n|#]{1,300})(?:[|#][^\[\]\n]{0,999})?\]:")
 _MAX_ADDRESS_CHARS = 2_000
@@ -50,7 +50,11 @@ def list_links(text: str) -> dict[str, Link]:
     links = {target: Link(_parse_link_path(target), is_wiki=False) for target in targets}
     # Foam gives a wiki link a definition, by which it works as an ordinary link.
     defined = {f"[[{name}]]" for name in _DEFINED_NAME.findall(text)} if wiki_targets else set()
-    links |= {target: Link(target[2:-2], is_wiki=True) for target in {*wiki_targets} - defined if "://" not in target}
+    links |= {
+        target: Link(target[2:-2], is_wiki=True)
+        for target in wiki_targets
+        if target not in defined and "://" not in target
+    }
     return {target: link for target, link in links.items() if link.path}
 
 

@@ -5,15 +5,19 @@ from collections.abc import Iterable
 
 from bot.toolchains.python.version_ranges import find_lower_bound
 
-STATING_FILES = (".python-version", ".tool-versions", "mise.toml", "pyproject.toml", "setup.cfg", "setup.py", "Pipfile")
+STATING_FILES = (
+    *(".python-version", ".tool-versions", "mise.toml", ".mise.toml", "runtime.txt", "environment.yml", "pixi.toml"),
+    *("pyproject.toml", "setup.cfg", "setup.py", "Pipfile", "ruff.toml", ".ruff.toml"),
+)
 """The names of the files in which a project states its Python."""
 _SETTING = re.compile(
-    r"""(?m)^[ \t\#]* (?: requires-python | python_requires | python_version | python )
-    [ \t]*=[ \t]* ["']? ([^"'\n]+)""",
-    re.VERBOSE,
+    r"""(?: requires-python | python_requires | python_version | ^[ \t-]*python ) [ \t]* (?:=|(?=>))[ \t]* ["']?
+    ([^"'\n]+)""",
+    re.VERBOSE | re.MULTILINE,
 )
+_TARGET_OF_RUFF = re.compile(r"""target-version *= *["']py3(\d{1,2})\b""")
 _BARE_VERSION = re.compile(r"(?m)^(?:#!.*\bpython|python[ \t]+|[a-z]+[-@]?)?3\.(\d{1,2})(?!\d)")
-_MINOR_VERSION = re.compile(r"[\^~]?3\.(\d{1,2})(?!\d)")
+_MINOR_VERSION = re.compile(r"[\^~=]?3\.(\d{1,2})(?!\d)")
 _SYNTAX_OF_3_12 = re.compile(r"(?m)^\s*(?:type \w+(?:\[.*\])? *=|(?:async def|def|class) \w+\[)")
 _HEADER_CHARS = 2_000
 
@@ -33,4 +37,4 @@ def find_stated_minor_version(source: str, folders: Iterable[Iterable[str]]) -> 
 def _read_minor_version(text: str) -> int:
     bounds = (find_lower_bound(version_range) or version_range for version_range in _SETTING.findall(text))
     stated = [match[1] for match in map(_MINOR_VERSION.match, bounds) if match]
-    return max(map(int, (*stated, *_BARE_VERSION.findall(text))), default=0)
+    return max(map(int, (*stated, *_BARE_VERSION.findall(text), *_TARGET_OF_RUFF.findall(text))), default=0)

@@ -155,13 +155,14 @@ def test_lines_with_one_dead_link_do_not_hide_another_from_the_merge(tmp_path: P
 @pytest.mark.parametrize(
     ("neighbours", "is_broken"),
     [
-        ({"data/a.json": "{a: 1}", "data/b.json": "{}"}, False),
-        ({"data/old/a.json": "{a: 1}", "b.json": "{}"}, False),
-        ({"data/a.json": "{a: 1}", "data/b.json": "{}", "data/c.json": "[]"}, True),
+        ({"data/a.json": "{a: 1}", "b.json": "{}"}, False),
+        ({"data/old/a.json": "{a: 1}", "data/older/b.json": "{b: 1}", "data/old/c.json": "{}"}, False),
+        ({"data/a.json": "{a: 1}", "data/b.json": "{}"}, True),
+        ({"data/fixtures/bad.json": "{a: 1}"}, True),
         ({"data/a.yml": "[", "other/a.json": "{a: 1}"}, True),
     ],
 )
-def test_new_file_is_not_checked_if_half_of_its_neighbours_do_not_parse(tmp_path, neighbours, is_broken) -> None:
+def test_new_file_is_not_checked_if_most_of_its_neighbours_do_not_parse(tmp_path, neighbours, is_broken) -> None:
     result = check(tmp_path, neighbours, {**neighbours, "data/new.json": "{b: 2}"})
 
     assert (result.broken_count, result.unchecked) == ((1, ()) if is_broken else (0, ("data/new.json",)))

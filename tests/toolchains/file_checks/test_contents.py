@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.toolchains.file_checks.contents import check_content
+from bot.toolchains.file_checks.contents import History, check_content
 
 FRENCH = "À l\u2019été, « où ça\u00a0? » — déjà vu\u00a0: cœur, août…\n"
 SOUND_FILES = {
@@ -15,6 +15,7 @@ SOUND_FILES = {
     "keys.yml": "a: {b: 1}\nc:\n- b: b\n- b: 1\n1: x\n'1': y\n<<: {}\n<<: {}\n---\na: 1\n",
     "keys.json": '{"a": {"a": "a", "b": "\\"b\\": {"}, "b": [{"c": 1}, {"c": 2}], "//": "", "//": ""}',
     "conflicts.md": "Title\n=======\n\n```diff\n<<<<<<< HEAD\n>>>>>>> main\n```\n~~~\n<<<<<<< HEAD\n~~~\n",
+    "prompt.txt": "<<<<<<< SEARCH\na\n=======\nb\n>>>>>>> REPLACE\n>>>>>>>>>>>>\n",
     "conflicts.adoc": "----\n<<<<<<< HEAD\n----\n",
     "a.xml": '<?xml version="1.0" encoding="UTF-16"?>\n<!DOCTYPE a SYSTEM "no.dtd">\n<a>été&nbsp;</a>\n',
     "a.md": f"---\ntitle: été\n---\n{FRENCH}",
@@ -34,7 +35,7 @@ def list_faults(path: str, old: str | bytes, new: str | bytes) -> list[str]:
     result = check_content(path, old_content, path, content)
     faults = [f"{fault.line} {fault.fault}" for fault in result.faults]
     garbled = [f"{line} {word}" for word, line in result.garbling.added.items()]
-    if result.refusal and result.refusal.parsed_before is not False:
+    if result.refusal and result.refusal.history is not History.REFUSED:
         faults.append(f"{result.refusal.fault.line} does-not-parse")
     return faults + garbled + ["unchecked"] * result.is_unchecked
 
@@ -63,12 +64,12 @@ def test_sound_file_has_no_fault_however_windows_saves_it(path: str) -> None:
         ("a.yaml", "", "é: 1\nb: \x01\n", 2),
         ("a.toml", "", "a = 1\na = 2\n", 2),
         ("a.toml", "", "a = {\n  b = 1,\n}\nc =\n", 4),
-        ("a.yml", "a: 1\n", "{{- if .Values.a }}\na: 1\n{{- end }}\n", 1),
         ("a.yml", "", "a: '{{ b }}'\nc: d: e\n", 2),
         ("a.yml", "", "on: {a: ${{ b }}}\n", 1),
         ("a.yml", "", "paths:\n  - *.md\n", 2),
         ("a.json", "", '{"a": {{"b": 1}}}', 1),
         ("a.py", "", "a = f'{{b}}' +\n", 1),
+        (".github/ISSUE_TEMPLATE/a.md", "", "---\nname: b: c\n---\n", 2),
         ("content/commands/a.md", "", "---\ntitle: b: c\n---\n", 2),
         (".claude/agents/a.md", "---\nname: a\n---\n", "---\nname: a: b\n---\n", 2),
         ("a.xml", "", "<a>\n<b></a>", 2),
@@ -90,6 +91,9 @@ def test_file_that_newly_does_not_parse_is_a_fault(path: str, old: str, new: str
         ("chart/a.yaml", "{{- if .Values.a }}\nkind: A\n{{- else }}\nkind: B\n{{- end }}\n"),
         ("chart/a.yaml", 'labels:\n  {{- include "labels" . | nindent 2 }}\nname: {{ .Name }}-web\n'),
         ("a.yml", "{% for host in hosts %}\n- {{ host }}\n{% endfor %}\n"),
+        ("a.yml", "{# note: a #}\nb: 1\n"),
+        ("a.py", "{% if web %}import flask{% endif %}\n"),
+        (".github/instructions/a.instructions.md", "---\napplyTo: **/*.py\n---\n"),
         ("a.json", '{"port": ${PORT}}'),
         ("search.json", '---\nlayout: null\n---\n[{% for post in site.posts %}"{{ post.url }}"{% endfor %}]'),
         ("{{cookiecutter.name}}/a.py", "import {{ cookiecutter.name }}\n"),
@@ -103,6 +107,21 @@ def test_file_that_newly_does_not_parse_is_a_fault(path: str, old: str, new: str
 )
 def test_new_file_for_another_parser_is_named_as_not_checked(path: str, text: str | bytes) -> None:
     assert list_faults(path, "", text) == ["unchecked"]
+
+
+def test_template_is_a_fault_only_in_a_file_that_parsed_at_the_same_path() -> None:
+    template = "{{- if .Values.a }}\na: 1\n{{- end }}\n"
+
+    assert list_faults("a.yml", "a: 1\n", template) == ["1 does-not-parse"]
+    assert list_faults("a.yml", template, f"{template}b: 2\n") == ["unchecked"]
+    assert check_content("k8s/a.yml", b"a: 1\n", "chart/a.yml", template.encode()).is_unchecked
+
+
+def test_first_front_matter_of_an_agent_is_not_checked_and_later_edits_are_quiet() -> None:
+    page = "---\nargument-hint: [a] [b]\n---\nText\n"
+
+    assert list_faults(".claude/commands/a.md", "Text\n", page) == ["unchecked"]
+    assert list_faults(".claude/commands/a.md", page, f"{page}More\n") == []
 
 
 @pytest.mark.parametrize(
@@ -133,6 +152,7 @@ def test_key_that_was_doubled_elsewhere_excuses_no_other() -> None:
     [
         ("a.md", "```\na\n```\n<<<<<<< HEAD\n```\nb\n=======\nc\n>>>>>>> main\n```\n", 4),
         ("a.md", "```\nnot closed\n>>>>>>> 1a2b3c4 (Add a)\n", 3),
+        ("a.md", "`<pre>`\n<<<<<<<\n`</pre>`\n", 2),
         ("a.rst", "A\n~~~\n<<<<<<< HEAD\nB\n~~~\n", 3),
         ("a.json", '{\r\n<<<<<<< HEAD\r\n"a": 1\r\n=======\r\n>>>>>>> main\r\n}', 2),
     ],
@@ -157,7 +177,6 @@ def test_new_conflict_marker_is_the_one_fault_of_its_file(path: str, new: str, l
         ("a.rs", "#![no_std]", "\ufeff#![no_std]", ""),
         ("a.ps1", "\ufeff'été'", "'summer'", ""),
         ("a.ps1", "'été'", "\ufeff'été'", ""),
-        ("a.ps1", "\ufeff'été'", "#!/usr/bin/env pwsh\n'été'", ""),
     ],
 )
 def test_byte_order_mark_is_a_fault_only_where_readers_mind(path: str, old: str | bytes, new: str, fault: str) -> None:

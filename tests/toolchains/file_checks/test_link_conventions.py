@@ -17,12 +17,12 @@ def list_dead_targets(before, change, check_time=lambda: None):
     after = {path: text for path, text in (before | change).items() if text is not None}
     trees = [FileTree(dict.fromkeys(files, False)) for files in (before, after)]
     sample = {path: before[path].encode() for path in choose_sample(trees[0], change)}
-    conventions = LinkConventions(*trees, list_links_of_pages(sample))
+    conventions = LinkConventions(*trees, list_links_of_pages(sample), check_time)
     dead = []
     for path, text in after.items():
         old = TextFile(path, before.get(path, ""))
-        targets = LinkCheck(*trees).find_dead_targets(old, TextFile(path, text), conventions, check_time)
-        dead += [target for target, _ in locate_real_links(text, targets)]
+        targets = LinkCheck(*trees).find_dead_targets(old, TextFile(path, text), conventions)
+        dead += [target for target, _ in locate_real_links(TextFile(path, text), targets)]
     return dead
 
 
@@ -48,11 +48,11 @@ def test_example_or_single_mistake_of_the_base_is_no_convention(evidence):
     assert list_dead_targets(SITE | evidence, {"docs/api/new.md": "[a](guide/a.md)"}) == ["guide/a.md"]
 
 
-@pytest.mark.parametrize("link", ["[c](c.md)", "[[c]]"])
-def test_link_may_have_a_bare_name_if_those_of_the_base_have(link):
+@pytest.mark.parametrize("evidence", [{"docs/guide/a.md": "[c](c.md)"}, {f"{day}.md": "[[c]]" for day in range(10)}])
+def test_link_may_have_a_bare_name_if_those_of_the_base_have(evidence):
     change = {"new.md": "[b](b.md) [no](no.md)"}
 
-    assert list_dead_targets(SITE | {"docs/guide/a.md": link}, change) == ["no.md"]
+    assert list_dead_targets(SITE | evidence, change) == ["no.md"]
     assert list_dead_targets(SITE, change) == ["b.md", "no.md"]
 
 
@@ -62,6 +62,7 @@ def test_link_may_have_a_bare_name_if_those_of_the_base_have(link):
         "[[Rye bread]] [[rye BREAD#Crust|the crust]] [[bread/Rye bread.md]] [[Rye bread^block]] [[#Top]]",
         "![[crust.png|200]] ![a](crust.png) [a](Rye%20bread.md) [[../bread/Rye bread]] [[/files/crust.png]]",
         "<code>[[No]]</code> [[baking]]\n\n[baking]: <../bread/Rye bread.md>",
+        "$x[[i]]$ %% [[Later]] %% [[2]][note]\n\n$$\na[[1]]\n$$\n\n    [[source]]",
         "| a |\n|---|\n| [[Rye bread\\|rye]] |",
         "`[[No]]` \\[[No]] [[1]](https://example.org) [[{{title}}]] [[toc]] <!-- [[No]] -->\n```\n[[No]]\n```",
     ],
@@ -77,6 +78,10 @@ def test_link_in_a_vault_finds_its_note_by_name(text):
         ("![[crumb.png]]", "[[crumb.png]]"),
         ("[[cake/Rye bread]]", "[[cake/Rye bread]]"),
         ("[[Other]]", "[[Other]]"),
+        ("[crop:: [[Rye]]] costs $5 or $6", "[[Rye]]"),
+        ("# Crops\n\n\t- [[Rye]]", "[[Rye]]"),
+        ("- Crops\n\n    [[Rye]]", "[[Rye]]"),
+        ("[^1]: [[Rye]]", "[[Rye]]"),
         ('---\nrelated: "[[Rye]]"\n---\n', "[[Rye]]"),
     ],
 )
@@ -110,6 +115,33 @@ def test_namesake_in_another_top_folder_does_not_stand_in_for_a_renamed_note():
 
     assert list_dead_targets(before, {"en/tools/Sync.md": None, "en/tools/Backup.md": ""}) == ["[[Sync]]"]
     assert list_dead_targets(before, {"en/tools/Sync.md": None, "shared/Sync.md": ""}) == []
+
+
+def test_one_stray_link_excuses_no_link_that_a_move_breaks_on_github():
+    before = {"README.md": "[stray](setup.md) [a](CHANGES.md)", "docs/setup.md": "", "CHANGES.md": ""}
+
+    assert list_dead_targets(before, {"CHANGES.md": None, "docs/CHANGES.md": ""}) == ["CHANGES.md"]
+
+
+def test_unrelated_namesake_or_the_trash_does_not_stand_in_for_a_deleted_file():
+    before = VAULT | {"vault/a/Home.md": "[a](run.py) [[Rye bread]]", "vault/a/run.py": "", "vault/b/run.py": ""}
+    change = {"vault/a/run.py": None, "vault/bread/Rye bread.md": None, "vault/.trash/Rye bread.md": ""}
+
+    assert list_dead_targets(before, change) == ["run.py", "[[Rye bread]]"]
+
+
+def test_wiki_link_outside_of_a_vault_finds_a_file_with_dashes_unless_it_had_spaces():
+    before = {"Home.md": "[[First Steps]] [[Last Steps]]", "First-Steps.md": "", "Last Steps.md": ""}
+
+    assert list_dead_targets(before, {"New-Page.md": "[[New Page]]"}) == []
+    assert list_dead_targets(before, {"First-Steps.md": None}) == ["[[First Steps]]"]
+    assert list_dead_targets(before, {"Last Steps.md": None, "Last-Steps.md": ""}) == ["[[Last Steps]]"]
+
+
+def test_new_address_is_not_judged_on_a_site_that_computes_many():
+    before = {"_config.yml": "", "blog/index.md": "[a](/blog/2026/a/) [b](/blog/2026/b/) [c](/feed.xml)"}
+
+    assert list_dead_targets(before, {"new.md": "[d](/blog/2027/d/) [e](e.md)"}) == ["e.md"]
 
 
 def test_accent_that_macos_has_written_apart_is_the_same_letter():

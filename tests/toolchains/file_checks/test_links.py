@@ -19,9 +19,9 @@ def find_dead_lines(
     text: str, old: TextFile | None = None, *, gone: Collection[str] = (), added: Collection[str] = ()
 ) -> list[int]:
     before, after = (FileTree({path: path == "sub" for path in paths}) for paths in (PATHS, {*PATHS, *added} - {*gone}))
-    conventions = LinkConventions(before, after, {})
-    targets = LinkCheck(before, after).find_dead_targets(old, TextFile(PAGE, text), conventions, lambda: None)
-    return [line for _, line in locate_real_links(text, targets)]
+    conventions = LinkConventions(before, after, {}, lambda: None)
+    targets = LinkCheck(before, after).find_dead_targets(old, TextFile(PAGE, text), conventions)
+    return [line for _, line in locate_real_links(TextFile(PAGE, text), targets)]
 
 
 @pytest.mark.parametrize(
