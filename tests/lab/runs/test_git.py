@@ -292,8 +292,10 @@ async def test_the_api_shows_submodules_modes_and_large_files_as_git_has_them(
         await checkout.api("/pulls", title="Move lib", head="work", base="main")
 
         tree = (await read("/git/trees/work?recursive=1"))["tree"]
-        rows = ["{mode} {type} {sha}\t{path}".format(**row) for row in tree if row["type"] != "tree"]
-        assert rows == (await checkout.git("ls-tree", "-r", "HEAD")).splitlines()
+        rows = ["{mode} {type} {sha}\t{path}".format(**row) for row in tree]
+        assert sorted(rows) == sorted((await checkout.git("ls-tree", "-r", "-t", "HEAD")).splitlines())
+        folder_ids = {row["path"]: row["sha"] for row in await read("/contents/?ref=work") if row["type"] == "dir"}
+        assert folder_ids["docs"] == (await checkout.git("rev-parse", "HEAD:docs")).strip()
 
         submodule = await read("/contents/vendor/lib")
         assert (submodule["type"], submodule["submodule_git_url"]) == ("submodule", f"{library}.git")

@@ -4,14 +4,14 @@ import configparser
 import posixpath
 import re
 from base64 import encodebytes
-from pathlib import PurePosixPath
+from collections.abc import Mapping
 from urllib.parse import quote
 
 from bot.lab.sandbox.call import Call, Outcome
-from bot.lab.sandbox.model.commits import found, sha_of
+from bot.lab.sandbox.model.commits import found
 from bot.lab.sandbox.model.records import Commit
 from bot.lab.sandbox.model.refusal import Refusal, not_found
-from bot.lab.sandbox.model.tree import Entry, Mode, Tree
+from bot.lab.sandbox.model.tree import Entry, Mode, Tree, compute_folder_ids, compute_tree_id
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 
@@ -80,7 +80,8 @@ def _describe_path(call: Call, ref: str, tree: Tree, path: str, entry: Entry | N
     html_url: str | None
     shown: Json
     if entry is None:
-        shown = {"type": "dir", "size": 0, "sha": sha_of(f"{ref}/{path}"), "download_url": None}
+        below = {name.removeprefix(f"{path}/"): tree[name] for name in tree if name.startswith(f"{path}/")}
+        shown = {"type": "dir", "size": 0, "sha": compute_tree_id(below), "download_url": None}
         git_url = f"{api}/git/trees/{shown['sha']}"
         html_url = f"{page}/tree/{place}"
     elif entry.is_submodule:
@@ -120,20 +121,20 @@ def show_tree(call: Call) -> Outcome:
     commit = found(call.listed, call.repo, call.args["ref"])
     if commit is None or not commit.tree:
         raise not_found()
-    folders = {str(folder) for path in commit.tree for folder in PurePosixPath(path).parents}
-    paths = sorted({*commit.tree, *folders} - {"."})
+    folder_ids = compute_folder_ids(commit.tree)
+    paths = sorted({*commit.tree, *folder_ids} - {""})
     if "recursive" not in call.query:
         paths = [path for path in paths if "/" not in path]
-    entries = [_describe_tree_entry(call, commit, path) for path in paths]
+    entries = [_describe_tree_entry(call, commit, path, folder_ids) for path in paths]
     url = f"{api_url(call.store, call.repo)}/git/trees/{commit.sha}"
     return Outcome(200, {"sha": commit.sha, "url": url, "tree": entries, "truncated": False})
 
 
-def _describe_tree_entry(call: Call, commit: Commit, path: str) -> Json:
+def _describe_tree_entry(call: Call, commit: Commit, path: str, folder_ids: Mapping[str, str]) -> Json:
     entry = commit.tree.get(path)
     shown: Json
     if entry is None:
-        shown = {"mode": "040000", "type": "tree", "sha": sha_of(f"{commit.sha}/{path}")}
+        shown = {"mode": "040000", "type": "tree", "sha": folder_ids[path]}
     elif entry.is_submodule:
         return {"path": path, "mode": entry.mode.value, "type": "commit", "sha": entry.sha}
     else:

@@ -49,6 +49,11 @@ def extract_files(tree: Tree) -> dict[str, bytes]:
 
 def compute_tree_id(tree: Mapping[str, Entry]) -> str:
     """Compute the id that git gives to these entries."""
+    return compute_folder_ids(tree)[""]
+
+
+def compute_folder_ids(tree: Mapping[str, Entry]) -> dict[str, str]:
+    """Compute the id that git gives to each folder, by its path. That of the root is empty."""
     folders = defaultdict[str, dict[str, Entry]](dict)
     rows = {}
     for path, entry in tree.items():
@@ -56,9 +61,11 @@ def compute_tree_id(tree: Mapping[str, Entry]) -> str:
         if rest:
             folders[name][rest] = entry
         else:
-            rows[name] = f"{entry.mode} {name}\0".encode() + bytes.fromhex(entry.sha)
+            rows[name] = f"{entry.mode} {name}\0".encode(errors="surrogateescape") + bytes.fromhex(entry.sha)
+    ids: dict[str, str] = {}
     for name, entries in folders.items():
+        ids |= {f"{name}/{path}".removesuffix("/"): sha for path, sha in compute_folder_ids(entries).items()}
         # Git sorts a folder as if its name ended with a slash.
-        rows[f"{name}/"] = f"40000 {name}\0".encode() + bytes.fromhex(compute_tree_id(entries))
+        rows[f"{name}/"] = f"40000 {name}\0".encode(errors="surrogateescape") + bytes.fromhex(ids[name])
     content = b"".join(rows[name] for name in sorted(rows))
-    return hashlib.sha1(b"tree %d\0%b" % (len(content), content), usedforsecurity=False).hexdigest()
+    return ids | {"": hashlib.sha1(b"tree %d\0%b" % (len(content), content), usedforsecurity=False).hexdigest()}
