@@ -11,6 +11,7 @@ from bot.findings.of_commits import has_objections, list_answers, list_unsettled
 from bot.findings.remark import ModelStatement, Remark
 from bot.record.proof import (
     BrokenFile,
+    CommitProof,
     CriterionAnswer,
     CriterionStatus,
     EarlierTestsCheck,
@@ -82,6 +83,15 @@ def word_test_facts(judged: JudgedCommit, language: Language) -> Iterator[Remark
         yield Remark(str(say.restored()), commits)
     if judged.lacks_new_test:
         yield Remark(str(say.adds_no_test()))
+
+
+def word_copy_facts(proof: CommitProof | None, language: Language) -> Iterator[Remark]:
+    """Yield who has changed the source of a copy, and which of its files the copy leaves out."""
+    say = TEXTS[language]
+    if proof and proof.source_authors:
+        yield Remark(str(say.source_authors()), proof.source_authors)
+    if proof and proof.removed_paths:
+        yield Remark(str(say.removed_paths()), proof.removed_paths)
 
 
 def word_review(review: ModelReview | None, language: Language) -> Iterator[Remark]:

@@ -11,6 +11,7 @@ from bot.basics.vocabulary import RepoId
 LOOK_KIND = "look"
 COPY_PROFILE = "ecos-copy"
 """The script that comes with ecos, and makes copies."""
+MAX_NAMED_PATHS = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,14 +34,22 @@ class CopyTask:
 
 
 class CopyState(StrEnum):
-    """How a repository's copy relates to the source. Line ends and modes make no difference."""
+    """How a repository's copy relates to the source."""
 
     EQUAL = "equal"
     BEHIND = "behind"
-    """It is an earlier version of the source."""
+    """It is an earlier version of the source, or lacks the executable bit or the line ends that a script needs."""
     MISSING = "missing"
     CHANGED = "changed"
-    """It is no version of the source, so copying loses what somebody wrote there."""
+    """It is no version of the source, or lacks only what was removed there. So copying undoes what somebody did."""
+
+
+@dataclass(frozen=True, slots=True)
+class NamedPaths:
+    """The first ``MAX_NAMED_PATHS`` of ``count`` paths."""
+
+    paths: tuple[str, ...] = ()
+    count: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +80,10 @@ class Sighting:
     copy_state: CopyState | None = None
     copy_version: str = ""
     """A short name for the present content of the copy, which changes with it."""
+    removed: NamedPaths = NamedPaths()
+    """The files of a copy that were deleted or renamed there. ``change`` does not bring them back."""
+    moved: NamedPaths = NamedPaths()
+    """The files that ``change`` takes away, since the source has renamed them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -291,6 +291,10 @@ class CommitProof:
     """Only the test of a merge has any, since a runner pushes no commit with a new failure."""
     overwritten_paths: tuple[str, ...] | None = None
     """The files whose local changes a copy replaces. ``None`` if the commit is no copy."""
+    removed_paths: tuple[str, ...] = ()
+    """The files that a copy leaves out, since the repository has deleted or renamed them."""
+    source_authors: tuple[str, ...] = ()
+    """The names in the commits of a copy's source, since the version that the copy replaces."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -55,6 +55,10 @@ class SavedAttempt:
     """Whether there is unpublished work, and the last agent did not finish."""
     overwritten_paths: tuple[str, ...] | None = None
     """The files whose local changes the last copy has replaced."""
+    removed_paths: tuple[str, ...] = ()
+    """The files that it has left out, since the repository has deleted or renamed them."""
+    source_authors: tuple[str, ...] = ()
+    """Who has made the changes in its source."""
     text_digest: str = ""
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False

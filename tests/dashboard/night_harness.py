@@ -42,6 +42,8 @@ class Work:
     findings: tuple[ReviewObjection, ...] = ()
     diff_digest: str = ""
     tests: tuple[str, ...] = ("make test",)
+    source_authors: tuple[str, ...] = ()
+    """With any, the work is a copy."""
 
 
 class NightHarness(PlanHarness):
@@ -82,7 +84,14 @@ class NightHarness(PlanHarness):
             commit=branch.head,
             summary=work.summary,
             tests=work.tests,
-            proof=CommitProof(work.check, "41 passed in 0.52s", review, diff_digest=work.diff_digest),
+            proof=CommitProof(
+                work.check,
+                "41 passed in 0.52s",
+                review,
+                diff_digest=work.diff_digest,
+                overwritten_paths=() if work.source_authors else None,
+                source_authors=work.source_authors,
+            ),
         )
         self.end(
             job,

@@ -63,6 +63,13 @@ def test_what_passed_is_one_line_that_opens():
 
 
 @pytest.mark.slow
+def test_authors_of_the_source_of_a_copy_stand_outside_the_folds():
+    page = read_review(play_morning([replace(FEATURE, source_authors=("<Sam>",))]))
+
+    assert "The source was changed by: <Sam>" in page.unfolded
+
+
+@pytest.mark.slow
 def test_one_mark_precedes_the_words_of_each_model():
     page = read_review(play_objection())
 

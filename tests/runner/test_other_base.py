@@ -1,5 +1,6 @@
 """With a real bot and real git, a runner's attempts, looks, siblings and pins use the base that the policy names."""
 
+import asyncio
 import re
 
 import pytest
@@ -13,7 +14,7 @@ from bot.record.looks import CopySource, CopyState, LookQuestion
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.plan_checkout.targets import fetch_target
 from bot.runner_api.preflight import PreflightRequest, Problem
-from tests.runner.git.origin import commit_files
+from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
@@ -83,6 +84,19 @@ async def test_searches_and_copies_read_the_base(machine):
 
     assert [row.found for row in found.sightings] == [search.searches, ()]
     assert [row.copy_state for row in copied.sightings] == [CopyState.EQUAL, CopyState.MISSING]
+
+
+async def test_look_at_a_copy_reads_the_history_of_the_base(machine, tmp_path):
+    lab = machine.lab
+    lab.act(acts.WriteFile(USER, RepoName("shop", "web"), "hook", "1\n"))
+    await make_branch(lab, {"hook": "1\n"})
+    await asyncio.to_thread(run_git_command, tmp_path, "clone", "--branch=develop", lab.build_person_url("api"), "api")
+    commit_files(tmp_path / "api", {"hook": None})
+    await lab.push_as_person("api", tmp_path / "api", "HEAD:develop")
+
+    copied = await look(machine, LookQuestion(copy=CopySource(find_repo(lab, "web"), "hook")), "api")
+
+    assert [(row.copy_state, row.removed.paths) for row in copied.sightings] == [(CopyState.CHANGED, ("hook",))]
 
 
 async def test_checkout_of_a_repository_without_a_pull_request_has_its_base(machine):

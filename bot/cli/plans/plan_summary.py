@@ -10,6 +10,7 @@ from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.next_step import build_step_finder, describe_next_step
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, read_open_proposals, show_proposal_summary
+from bot.cli.plans.remarks import format_remarks
 from bot.cli.plans.review import (
     describe_checks,
     describe_doubts,
@@ -196,6 +197,8 @@ def _describe_pull(pull: PullReview, remark: str, *, is_repeated: bool) -> Itera
     if checks.failed or checks.running or checks.skipped or checks.missing or checks.is_unstable:
         yield f"  Checks: {describe_checks(checks)}"
     yield from describe_pull_state(pull)
+    for issue in pull.issues:
+        yield from format_remarks(issue.copy_facts, indent=2, max_names=MAX_NAMES_PER_REMARK)
     # Any other verdict gives the gap as a reason.
     if pull.test_gap and all(verdict.result is Verdict.NOTHING_FOUND for verdict in pull.list_verdicts()):
         yield f"  {pull.test_gap}"

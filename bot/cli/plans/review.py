@@ -257,6 +257,7 @@ def _describe_verdict(verdict: WordedVerdict, indent: str) -> Iterator[str]:
 def _describe_issue(issue: IssueReview) -> Iterator[str]:
     yield f"  {_format_item(issue.item)}"
     yield from _describe_verdict(issue.verdict, indent="    ")
+    yield from format_remarks(issue.copy_facts, indent=4)
     for criterion in issue.criteria:
         yield f"    Criterion: {criterion}"
     for delivery in issue.deliveries:

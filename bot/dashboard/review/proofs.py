@@ -50,6 +50,7 @@ def fit_proofs(row: PullRow) -> None:
     """Take what the viewer may not see out of ``row``, and reveal the hidden characters in the rest."""
     for issue in row.issues:
         issue.verdict = _fit_verdict(issue.verdict, row)
+        issue.copy_facts = _fit_remarks(issue.copy_facts, row)
     row.verdict = row.verdict and _fit_verdict(row.verdict, row)
     for delivery in row.list_deliveries():
         delivery.remarks = [*_fit_remarks(delivery.remarks, row)]

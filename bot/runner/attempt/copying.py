@@ -10,6 +10,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.question import post_question
 from bot.runner.copies.consent import may_overwrite
 from bot.runner.copies.errors import CopyRefused
+from bot.runner.copies.rules import CopyOutcome
 from bot.runner.copies.source import load_source
 from bot.runner.copies.target import compare_copy, write_copy
 from bot.runner.git.workspace import Workspace
@@ -40,24 +41,38 @@ async def make_copy(
         source = await load_source(parts, job.copy.repository, task.source)
         claim.progress.on_start()
         async with workspace.edit_index() as git:
-            outcome = await compare_copy(git, source)
-            questions = context.get("questions", ())
-            is_allowed = outcome.state is not CopyState.CHANGED or may_overwrite(outcome.version, task, questions)
+            outcome = await compare_copy(git, source, workspace.base_commit)
+            is_agreed = may_overwrite(outcome.version, task, context.get("questions", ()))
+            if is_agreed and outcome.removed_paths:
+                outcome = await compare_copy(git, source, workspace.base_commit, restores=True)
+            # A tick for another version may have been for the removed files, which must not stay away in silence.
+            needs_consent = outcome.state is CopyState.CHANGED or bool(task.overwrites and outcome.removed_paths)
+            is_allowed = is_agreed or not needs_consent
             if is_allowed:
                 await write_copy(git, outcome)
+        authors = await source.history.list_authors(outcome.replaced_digests)
     except CopyRefused as refusal:
         return await ask(say.copy_refused(reason=refusal.obstacle.describe(language)), "the copy cannot be made")
     except Outage as outage:
         return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(outage))
     if not is_allowed:
-        question = say.copy_changed(
-            path=outcome.changed_paths[0],
-            other_count=len(outcome.changed_paths) - 1,
-            repository=job.copy.repository,
-            version=outcome.version,
-        )
-        return await ask(question, "the copy has local changes")
-    parts.folder.get_issue_files(job.item).update_attempt(overwritten_paths=outcome.changed_paths)
-    # A copied file is no litter, even if it has the name of an agent's own settings.
+        return await ask(_word_question(outcome, job.copy.repository, language), "the copy has local changes")
+    parts.folder.get_issue_files(job.item).update_attempt(
+        overwritten_paths=(*outcome.changed_paths, *(outcome.removed_paths if is_agreed else ())),
+        removed_paths=() if is_agreed else outcome.removed_paths,
+        source_authors=authors,
+    )
+    # A copied file is no litter, even if it has the name of an agent's own settings, or only other line ends.
     await workspace.save_intent(replace(workspace.get_intent(job.turn), named_files=tuple(outcome.written)))
     return None
+
+
+def _word_question(outcome: CopyOutcome, repository: str, language: Language) -> str:
+    """Ask whether the copy may undo the local changes of ``outcome``."""
+    say = _TEXTS[language]
+    sentences = []
+    if removed := outcome.removed_paths:
+        sentences.append(say.copy_removed(path=removed[0], other_count=len(removed) - 1))
+    if changed := outcome.changed_paths:
+        sentences.append(say.copy_changed(path=changed[0], other_count=len(changed) - 1, repository=repository))
+    return " ".join((*sentences, say.copy_consent(version=outcome.version)))

@@ -204,6 +204,8 @@ class WorkJudge:
             passed.proof,
             broke_off=saved.broke_off,
             overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
+            removed_paths=saved.removed_paths if self._parts.profile.makes_copies else (),
+            source_authors=saved.source_authors if self._parts.profile.makes_copies else (),
             unpublished=unpublished,
             review=review,
             files=files and self._mending_chance.add_answer(files),

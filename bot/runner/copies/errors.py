@@ -19,6 +19,7 @@ class RefusalReason(StrEnum):
     EMPTY = "empty"
     COMMIT_GONE = "commit-gone"
     PATH_MISSING = "path-missing"
+    PATH_RENAMED = "path-renamed"
     TOO_MANY_FILES = "files"
     TOO_MANY_BYTES = "bytes"
     SOURCE_LINK = "source-link"
@@ -46,6 +47,8 @@ class Obstacle:
     commit: str = ""
     spelling: str = ""
     """How the repository spells ``path``."""
+    new_path: str = ""
+    """What the source has renamed ``path`` to."""
     amount: int = 0
     """How many files or bytes the source has."""
     most: int = 0

@@ -1,7 +1,7 @@
 """Decides which paths may be copied, and what is in their way in a repository. Pure."""
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from bot.runner.copies.errors import Obstacle, RefusalReason
 from bot.runner.git.diff import SUBMODULE_MODE
@@ -24,9 +24,18 @@ def is_safe_path(path: str) -> bool:
     return not any(map(_UNSAFE_NAME_PATTERN.fullmatch, path.split("/")))
 
 
+def is_at_or_below(path: str, root: str) -> bool:
+    return f"{path}/".startswith(f"{root}/")
+
+
+def list_folders(paths: Iterable[str]) -> set[str]:
+    """List the folders that have one of ``paths``, at any depth."""
+    return {folder for path in paths for folder in list_prefixes(path)[:-1]}
+
+
 def find_obstacle(paths: Collection[str], modes: Mapping[str, str]) -> Obstacle | None:
     """Find what keeps files from being written at ``paths``. ``modes`` has the mode of each file of the repository."""
-    folders = {folder for path in modes for folder in list_prefixes(path)[:-1]}
+    folders = list_folders(modes)
     spellings = {path.lower(): path for path in (*folders, *modes)}
     for path in paths:
         for prefix in list_prefixes(path):

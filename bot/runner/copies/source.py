@@ -1,20 +1,22 @@
 """Fetches the source of a copy, and reads its files and their earlier versions."""
 
 import re
-from dataclasses import replace
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
+from posixpath import dirname
 
 from bot.basics.vocabulary import RepoName
 from bot.record.looks import CopySource
 from bot.runner.copies.errors import CopyRefused, Obstacle, RefusalReason, SourceMissing, SourceTooLarge
-from bot.runner.copies.history import read_versions
-from bot.runner.copies.paths import is_safe_path, tidy_path
+from bot.runner.copies.history import SourceHistory, find_new_path, read_history
+from bot.runner.copies.paths import is_at_or_below, is_safe_path, list_folders, tidy_path
 from bot.runner.copies.rules import RegularFile, SourceFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents, read_blob_sizes
 from bot.runner.git.disk_limits.mode_rules import EXECUTABLE_MODE, LINK_MODE
 from bot.runner.git.pointers import LFS_POINTER_PREFIX
 from bot.runner.git.program import Git
-from bot.runner.git.tree_entries import read_entries
+from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.runner.parts import RunnerParts
 
 MAX_COPY_BYTES = 5_000_000
@@ -23,7 +25,14 @@ _REASONS_BY_MODE = {LINK_MODE: RefusalReason.SOURCE_LINK, SUBMODULE_MODE: Refusa
 _COMMIT_PATTERN = re.compile("[0-9a-f]{40,64}")
 
 
-async def load_source(parts: RunnerParts, repository: str, source: CopySource) -> SourceFiles:
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FetchedSource(SourceFiles):
+    """A source in the runner's clone, which can tell more of its history."""
+
+    history: SourceHistory
+
+
+async def load_source(parts: RunnerParts, repository: str, source: CopySource) -> FetchedSource:
     """Fetch ``repository``, and read ``source`` at its commit, or else at the head of the base branch.
 
     Raises Outage, and CopyRefused, of which SourceMissing and SourceTooLarge are kinds.
@@ -43,10 +52,40 @@ async def load_source(parts: RunnerParts, repository: str, source: CopySource) -
         raise SourceMissing(
             Obstacle(RefusalReason.COMMIT_GONE, path, repository, branch=remote.base_branch, commit=commit[:7])
         )
-    files = await _read_files(clone.git, repository, commit, path)
+    entries = await read_entries(clone.git, commit)
+    files = await _read_files(clone.git, repository, entries, path)
     if not files:
-        raise SourceMissing(Obstacle(RefusalReason.PATH_MISSING, path, repository, branch=remote.base_branch))
-    return SourceFiles(replace(source, path=path, commit=commit), files, await read_versions(clone.git, commit, path))
+        new_path = await find_new_path(clone.git, commit, path, entries)
+        reason = RefusalReason.PATH_RENAMED if new_path else RefusalReason.PATH_MISSING
+        raise SourceMissing(Obstacle(reason, path, repository, branch=remote.base_branch, new_path=new_path or ""))
+    history = await read_history(clone.git, commit, path)
+    return FetchedSource(
+        source=replace(source, path=path, commit=commit),
+        files=files,
+        versions={name: history.list_versions(name) for name in history.changes},
+        former_paths=_map_former_paths(history, path, files, entries),
+        absences={name: history.list_absences(name) for name in files},
+        history=history,
+    )
+
+
+def _map_former_paths(
+    history: SourceHistory, root: str, paths: Collection[str], present_paths: Collection[str]
+) -> dict[str, list[str]]:
+    """Map each of ``paths`` to the earlier paths at which a repository can have its copy.
+
+    A file that was moved into a copied folder was no part of it, unless the folder that it came from is gone.
+    """
+    present_folders = {"", *list_folders(present_paths)}
+    return {
+        path: [
+            former
+            for former in history.list_former_paths(path)
+            if former not in present_paths
+            if path == root or is_at_or_below(former, root) or dirname(former) not in present_folders
+        ]
+        for path in paths
+    }
 
 
 async def _is_on_branch(clone: BareClone, commit: str, tip: str) -> bool:
@@ -56,10 +95,11 @@ async def _is_on_branch(clone: BareClone, commit: str, tip: str) -> bool:
     return bool(is_fetched) and await clone.is_ancestor(commit, tip)
 
 
-async def _read_files(git: Git, repository: str, commit: str, path: str) -> dict[str, RegularFile]:
+async def _read_files(
+    git: Git, repository: str, all_entries: Mapping[str, TreeEntry], path: str
+) -> dict[str, RegularFile]:
     """Read the files at or below ``path``. Raises CopyRefused."""
-    all_entries = await read_entries(git, commit)
-    entries = {name: entry for name, entry in all_entries.items() if f"{name}/".startswith(f"{path}/")}
+    entries = {name: entry for name, entry in all_entries.items() if is_at_or_below(name, path)}
     if len(entries) > MAX_COPY_FILES:
         raise SourceTooLarge(
             Obstacle(RefusalReason.TOO_MANY_FILES, path, repository, amount=len(entries), most=MAX_COPY_FILES)

@@ -5,10 +5,13 @@ executable bit loses none.
 """
 
 from collections.abc import Collection, Iterable
+from itertools import chain
 from pathlib import Path
 
+from bot.record.looks import CopyState
+from bot.runner.copies.deletions import find_own_deletions
 from bot.runner.copies.errors import CopyRefused, NewCopyRefused, Obstacle, RefusalReason
-from bot.runner.copies.paths import REGULAR_MODES, find_obstacle
+from bot.runner.copies.paths import REGULAR_MODES, find_obstacle, is_at_or_below, list_folders
 from bot.runner.copies.rules import CopyOutcome, RegularFile, SourceFiles, TargetFiles, judge_copy
 from bot.runner.git.diff import read_blob_contents
 from bot.runner.git.disk_limits.mode_rules import EXECUTABLE_MODE, FILE_MODE
@@ -20,7 +23,7 @@ _ABSENT_VALUES = ("unspecified", "unset")
 
 
 async def apply_copy(git: Git, checkout: Path, files: SourceFiles) -> CopyOutcome:
-    """Write ``files`` into the work tree and the index of ``checkout``, also over local changes.
+    """Write ``files`` into the work tree and the index of ``checkout``, also over edited files.
 
     Return how the copy related to them before. Raises Outage, and CopyRefused if something is in the way.
     """
@@ -30,10 +33,15 @@ async def apply_copy(git: Git, checkout: Path, files: SourceFiles) -> CopyOutcom
     return outcome
 
 
-async def compare_copy(git: Git, source: SourceFiles) -> CopyOutcome:
-    """Compare the index of the checkout in which ``git`` runs with ``source``. Raises Outage and CopyRefused."""
+async def compare_copy(git: Git, source: SourceFiles, base: str = "HEAD", *, restores: bool = False) -> CopyOutcome:
+    """Compare the index of the checkout in which ``git`` runs with ``source``. Raises Outage and CopyRefused.
+
+    The history of ``base`` tells which files the owner has removed. They are to be written only with ``restores``.
+    """
     index = await read_index(git)
-    paths = {*source.files, *source.versions}
+    paths = {*source.files, *source.versions, *chain.from_iterable(source.former_paths.values())}
+    lacking = source.files.keys() - index.keys()
+    absent_paths = {name for path in lacking for name in (path, *source.former_paths.get(path, ()))} - index.keys()
     entries = {path: index[path] for path in paths & index.keys() if index[path].mode in REGULAR_MODES}
     contents = await read_blob_contents(git, {entry.object_id for entry in entries.values()}) if entries else {}
     files = {
@@ -46,8 +54,10 @@ async def compare_copy(git: Git, source: SourceFiles) -> CopyOutcome:
         files,
         text_paths={*attributes.get("text", ()), *attributes.get("eol", ())},
         binary_paths=attributes.get("binary", ()),
+        deleted_paths=await find_own_deletions(git, base, absent_paths, source) if absent_paths else (),
+        folders=list_folders(index),
     )
-    outcome = judge_copy(source, target)
+    outcome = judge_copy(source, target, restores=restores)
     modes = {path: entry.mode for path, entry in index.items() if path not in outcome.deleted}
     obstacle = find_obstacle(outcome.written, modes)
     if not obstacle and (filtered := sorted(outcome.written.keys() & attributes.get("filter", ()))):
@@ -55,8 +65,8 @@ async def compare_copy(git: Git, source: SourceFiles) -> CopyOutcome:
     if not obstacle and (ignored := await _list_ignored(git, outcome.written.keys() - index.keys())):
         obstacle = Obstacle(RefusalReason.IGNORED, ignored[0])
     if obstacle:
-        has_path = any(f"{path}/".startswith(f"{source.source.path}/") for path in index)
-        refusal = CopyRefused if has_path else NewCopyRefused
+        has_path = any(is_at_or_below(path, source.source.path) for path in index)
+        refusal = CopyRefused if has_path or outcome.state is not CopyState.MISSING else NewCopyRefused
         raise refusal(obstacle)
     return outcome
 

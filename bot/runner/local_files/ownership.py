@@ -7,7 +7,7 @@ from bot.record.looks import COPY_PROFILE
 
 COPY_TRAILER = f"Made-by: {COPY_PROFILE}"
 """The line that marks the commit of a copy. The operator's runner makes it, but others have written its content."""
-_GITHUB_COMMITTER = "noreply@github.com"
+GITHUB_COMMITTER = "noreply@github.com"
 """The committer of what people do on GitHub's pages."""
 
 
@@ -52,7 +52,7 @@ def list_commits_of_others(
         commit
         for commit in commits
         if commit.author not in operator.addresses
-        or commit.committer not in (*operator.addresses, _GITHUB_COMMITTER)
+        or commit.committer not in (*operator.addresses, GITHUB_COMMITTER)
         or first_pushers.get(commit.sha, operator.account) != operator.account
         or COPY_TRAILER in commit.message.splitlines()
     ]

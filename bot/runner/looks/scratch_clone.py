@@ -26,6 +26,13 @@ class ScratchClone:
     commit: str
     """The head of the base branch. An empty repository has none."""
 
+    async def fetch_history(self, token: str) -> None:
+        """Fetch the earlier commits, with the names of their files but not the contents. Raises Outage."""
+        if (self.bare.path / "shallow").exists():
+            git = add_credentials(self.bare.git, self.remote, token)
+            options = ("--quiet", "--unshallow", "--no-tags", "--filter=blob:none")
+            await read_remote(git, "fetch", *options, "origin", f"refs/heads/{self.remote.base_branch}")
+
 
 @asynccontextmanager
 async def clone_tip(

@@ -169,6 +169,8 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
         unpublished=known.unpublished or proof.unpublished,
         overwritten_paths=known.overwritten_paths or proof.overwritten_paths,
+        removed_paths=known.removed_paths or proof.removed_paths,
+        source_authors=known.source_authors or proof.source_authors,
     )
 
 

@@ -19,7 +19,7 @@ from bot.findings.kinds import Verdict, Weight
 from bot.findings.markdown import render_remarks
 from bot.findings.marks import enclose_part
 from bot.findings.of_commits import add_commit, get_unpublished_changes, list_commit_findings
-from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
+from bot.findings.wording import WordedVerdict, word_copy_facts, word_review, word_test_facts, word_verdict
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.record.proof import CommitProof, UnpublishedChange
@@ -321,7 +321,9 @@ def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MA
 
 def _render_summary(job: RunnerJob, report: Report, length: int) -> str:
     if report.is_script:
-        return _render_script_summary(job)
+        language = Language(job.language)
+        copy_facts = render_remarks(word_copy_facts(report.proof, language), language, length)
+        return _join_blocks(_render_script_summary(job), copy_facts)
     texts = _get_texts(job)
     return _render_quote(texts.summary(), read_agent_report(report.summary).summary, length) or texts.no_summary()
 

@@ -93,6 +93,14 @@ def test_plan_has_one_line_for_a_sound_issue_and_the_reasons_of_the_others(run_p
 
 
 @pytest.mark.slow
+def test_plan_names_who_has_changed_the_source_of_a_copy(run_plan):
+    night = play_night([Work("Copy the hook", source_authors=("Sam",))])
+
+    for options in ((), ("--all",)):
+        assert "The source was changed by: `Sam`" in run_plan(night, *options)
+
+
+@pytest.mark.slow
 def test_plan_quotes_the_agent_on_whose_word_an_issue_was_closed_unchanged(run_plan):
     harness = BatchHarness(2, is_script=False)
     harness.approve()

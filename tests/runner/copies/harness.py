@@ -6,7 +6,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from tempfile import mkdtemp
 
-from bot.lab.runs.lab import shop
+from bot.basics.vocabulary import RepoName
+from bot.lab.runs.lab import USER, shop
+from bot.lab.sandbox import acts
 from bot.record.looks import COPY_PROFILE, LOOK_KIND
 from bot.runner.agents.profiles import load_script
 from bot.runner.slots import AgentRunner
@@ -45,17 +47,30 @@ class SharedFiles:
         await self.lab.stage.rest()
         return commits[-1]
 
+    async def use_git_of_windows(self):
+        """Give the runner's clone of ``shop/web`` the settings that it has on Windows."""
+        parts = self.machine.parts
+        remote = await parts.pulls.fetch_repository(RepoName("shop", "web"))
+        clone = parts.workspaces.get_clone(remote)
+        await clone.fetch_tip(remote, "")
+        await clone.git("config", "core.filemode", "false")
+        await clone.git("config", "core.autocrlf", "true")
+
     async def say(self, item, text):
         self.lab.skip(2_000)
         self.lab.comment(item, text)
         await self.lab.stage.rest()
 
-    async def approve_copy(self, path):
+    async def approve_copy(self, path, *, ticks_all=False):
         plan = self.lab.open("api", "Share a file")
         self.lab.comment(plan, f"/ecos split --copy api:{path} --repository web")
         while not self.lab.comments(plan)[1:]:
             await asyncio.sleep(0.1)
             await self.machine.do_jobs(LOOK_KIND)
+        if ticks_all:
+            await self.lab.stage.rest()
+            *_, proposal = self.lab.stage.world.store.comments_on(self.lab.issue(plan).at)
+            self.lab.act(acts.EditComment(USER, proposal.id, proposal.body.replace("- [ ] N", "- [x] N")))
         await self.say(plan, "/ecos approve")
 
     async def run_copies(self):

@@ -13,7 +13,7 @@ from bot.record.looks import COPY_PROFILE
 from bot.runner_api.operations import NEXT
 from tests.english_words import list_english_writes
 from tests.runner.copies.harness import ISSUE, PLAN, REQUEST, open_shared_files
-from tests.runner.git.origin import UNKNOWN_TOKEN
+from tests.runner.git.origin import UNKNOWN_TOKEN, commit_files, run_git_command
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -31,7 +31,7 @@ async def test_folder_is_copied_from_the_approved_commit_although_a_link_in_it_i
     notes = {".kilocode/mcp.json": "{}\n", ".kilocode/rules.md": "See [the design](../DESIGN.md).\n"}
     hook = ".kilocode/check"
     commit = await shared.push("api", {hook: OLD, "DESIGN.md": "# Design\n"}, {hook: NEW, **notes})
-    await shared.push("web", {hook: OLD.replace("\n", "\r\n")})
+    await shared.push("web", {hook: OLD.replace("\n", "\r\n"), ".kilocode/mcp.json": "{}\r\n"})
     await shared.approve_copy(".kilocode")
     await shared.push("api", {hook: "not approved\n"})
 
@@ -39,7 +39,7 @@ async def test_folder_is_copied_from_the_approved_commit_although_a_link_in_it_i
 
     checkout = await shared.clone_pull()
     copied = {path: (checkout / path).read_bytes().decode() for path in (hook, *notes)}
-    assert copied == {hook: NEW.replace("\n", "\r\n"), **notes}
+    assert copied == {hook: NEW, **notes, ".kilocode/mcp.json": "{}\r\n"}
     description = shared.lab.pulls()[ISSUE][0].body
     assert f"ecos copied `.kilocode` from `shop/api`, at commit `{commit[:12]}`." in description
     assert "DESIGN.md" in description
@@ -75,6 +75,17 @@ async def test_review_says_that_an_untested_copy_equals_its_source_and_warns_onc
     assert "source has changed" in await read_output(shared, "plan", PLAN)
 
 
+async def test_tick_brings_back_the_deleted_files_that_the_proposal_has_named(shared):
+    files = {HOOK: OLD, "hooks/lib/sql": "sql\n"}
+    await shared.push("api", files, {HOOK: NEW})
+    await shared.push("web", files, {"hooks/lib/sql": None})
+    await shared.approve_copy("hooks", ticks_all=True)
+
+    assert await shared.run_copies() == ["pull-request"]
+    checkout = await shared.clone_pull()
+    assert [(checkout / path).read_bytes().decode() for path in files] == [NEW, "sql\n"]
+
+
 async def test_copy_that_has_become_equal_needs_no_change(shared):
     await shared.push("api", {HOOK: NEW})
     await shared.approve_copy(HOOK)
@@ -101,6 +112,60 @@ async def test_local_changes_since_the_approval_are_overwritten_only_after_that_
     review = await read_output(shared, "plan", PLAN)
     assert "The copy overwrites local changes." in review
     assert f"It concerns: `{HOOK}`" in review
+
+
+async def test_deleted_file_is_named_and_stays_away_while_the_others_are_copied(shared):
+    files = {HOOK: OLD, "hooks/lib/sql": "sql\n"}
+    await shared.push("api", files, {HOOK: NEW})
+    await shared.push("web", files, {"hooks/lib/sql": None})
+    await shared.approve_copy("hooks")
+
+    assert "in web, and brought back only if you tick it: `hooks/lib/sql`" in "".join(shared.lab.comments(PLAN))
+    assert await shared.run_copies() == ["pull-request"]
+    assert run_git_command(await shared.clone_pull(), "ls-files", "hooks") == HOOK
+    for text in (await read_output(shared, "plan", PLAN), shared.lab.pulls()[ISSUE][0].body):
+        assert "has deleted or renamed them: `hooks/lib/sql`" in text
+        assert "The source was changed by: `Ann`" in text
+
+
+@pytest.mark.guard
+async def test_file_that_was_deleted_since_the_approval_comes_back_only_after_that_answer(shared):
+    await shared.push("api", {HOOK: OLD}, {HOOK: NEW})
+    await shared.push("web", {HOOK: OLD})
+    await shared.approve_copy(HOOK)
+    await shared.push("web", {HOOK: None})
+
+    assert (await shared.run_copies(), shared.lab.pulls()) == (["asked"], {})
+    assert "was deleted or renamed here" in "".join(shared.lab.comments(ISSUE))
+    await shared.say(ISSUE, "overwrite")
+    assert await shared.run_copies() == ["pull-request"]
+    assert f"It concerns: `{HOOK}`" in await read_output(shared, "plan", PLAN)
+
+
+@pytest.mark.parametrize(
+    ("path", "files"),
+    [
+        ("hooks/run", {"hooks/run": NEW}),
+        (HOOK, {HOOK: NEW.replace("\n", "\r\n")}),
+        (HOOK, {HOOK: NEW.replace("\n", "\r\n"), ".gitattributes": "hooks/* -text\n"}),
+    ],
+    ids=["executable bit", "line ends", "line ends that git keeps"],
+)
+async def test_runner_like_one_on_windows_publishes_only_the_bit_or_the_line_ends(shared, path, files):
+    clone = await shared.clone("api")
+    commit_files(clone, {HOOK: NEW, "hooks/run": NEW})
+    run_git_command(clone, "update-index", "--chmod=+x", "hooks/run")
+    run_git_command(clone, "commit", "-m", "Let it run")
+    await shared.lab.push_as_person("api", clone, "HEAD:main")
+    await shared.push("web", files)
+    await shared.use_git_of_windows()
+    await shared.approve_copy(path)
+
+    assert await shared.run_copies() == ["pull-request"]
+
+    copied = run_git_command(await shared.clone_pull(), "ls-files", "--stage", path)
+    assert copied == run_git_command(clone, "ls-files", "--stage", path)
+    assert "not published" not in await read_output(shared, "plan", PLAN, "--all")
 
 
 async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):
@@ -162,6 +227,8 @@ async def test_secret_that_the_repository_has_removed_is_not_copied_back(shared)
     await shared.push("web", {HOOK: secret})
     await shared.approve_copy(HOOK)
     await shared.push("web", {HOOK: None})
+    assert await shared.run_copies() == ["asked"]
+    await shared.say(ISSUE, "overwrite")
 
     assert (await shared.run_copies(), shared.lab.pulls()) == (["refused"], {})
     assert UNKNOWN_TOKEN not in "".join(shared.lab.comments(ISSUE))

@@ -10,6 +10,7 @@ from bot.runner.copies.rules import RegularFile, SourceFiles
 from bot.runner.copies.source import MAX_COPY_BYTES, MAX_COPY_FILES, load_source
 from bot.runner.copies.target import apply_copy, compare_copy, write_copy
 from bot.runner.git.program import Git
+from bot.runner.local_files.ownership import COPY_TRAILER
 from tests.runner.git.origin import (
     ISOLATED_GIT_ENVIRONMENT,
     FakeGitOrigin,
@@ -102,6 +103,88 @@ async def test_versions_count_from_before_a_rename_and_up_to_the_commit(origin, 
     for number, (text, state) in enumerate(cases.items()):
         checkout = make_checkout(tmp_path / str(number), {HOOK: text})
         assert (await apply_copy(GIT, checkout, source)).state == state
+
+
+def commit_at(folder, day, files, message="Change files", author="Ann"):
+    """Commit ``files`` on a day of January 2020."""
+    write_files(folder, files)
+    run_git_command(folder, "add", "--all")
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setitem(ISOLATED_GIT_ENVIRONMENT, "GIT_COMMITTER_DATE", f"2020-01-{day:02}T12:00:00Z")
+        run_git_command(folder, "commit", "-m", message, f"--author={author} <someone@example.com>")
+
+
+def push_person(origin):
+    run_git_command(origin.person, "push", str(origin.bare), "HEAD:main")
+
+
+async def test_deletion_is_the_owners_unless_it_followed_the_source_or_was_undone(origin, tmp_path):
+    commit_at(origin.person, 1, {HOOK: FIRST, "hooks/other": "other\n"})
+    commit_at(origin.person, 10, {HOOK: None})
+    commit_at(origin.person, 20, {HOOK: SECOND})
+    push_person(origin)
+    source = await load(origin, "hooks")
+    cases = [
+        ([(5, {HOOK: None})], (HOOK,)),
+        ([(15, {HOOK: None})], ()),
+        ([(25, {HOOK: None})], (HOOK,)),
+        ([(25, {HOOK: None}, f"Copy\n\n{COPY_TRAILER}")], ()),
+        ([(25, {HOOK: None, "hooks/mine": FIRST})], (HOOK,)),
+        ([(5, {HOOK: None}), (6, {HOOK: FIRST})], ()),
+        ([(15, {HOOK: None}), (21, {HOOK: SECOND}), (22, {HOOK: None})], (HOOK,)),
+    ]
+    for number, (commits, removed) in enumerate(cases):
+        checkout = make_checkout(tmp_path / str(number), {HOOK: FIRST, "hooks/other": "other\n"})
+        for commit in commits:
+            commit_at(checkout, *commit)
+        assert (await apply_copy(GIT, checkout, source)).removed_paths == removed
+        assert (checkout / HOOK).exists() == (not removed)
+
+
+async def test_removed_file_that_git_ignores_holds_up_only_its_own_return(origin, tmp_path):
+    origin.push("main", {HOOK: FIRST, "hooks/local": "a\n"})
+    origin.push("main", {HOOK: SECOND})
+    source = await load(origin, "hooks")
+    checkout = make_checkout(tmp_path / "web", {HOOK: FIRST, "hooks/local": "a\n"})
+    commit_files(checkout, {"hooks/local": None, ".gitignore": "local\n"})
+
+    assert [*(await apply_copy(GIT, checkout, source)).written] == [HOOK]
+    with pytest.raises(CopyRefused, match="git ignores hooks/local here"):
+        await compare_copy(GIT.in_folder(checkout), source, restores=True)
+
+
+async def test_renamed_file_or_folder_is_moved_and_its_old_path_tells_the_new_one(origin, tmp_path):
+    origin.push("main", {"check": FIRST, "old/lib/a": "a\n", "old/b": "b\n", "LICENSE": "free\n"})
+    origin.push(
+        "main",
+        {"check": None, "bin/check": FIRST, "old/lib/a": None, "old/b": None, "new/lib/a": "a\n", "new/b": "b\n"},
+    )
+    origin.push("main", {"bin/check": None, HOOK: SECOND, "LICENSE": None, "new/LICENSE": "free\n"})
+    checkout = make_checkout(tmp_path / "web", {"check": FIRST, "old/lib/a": "a\n", "LICENSE": "free\n"})
+
+    for old, new, moved in (("check", HOOK, "check"), ("old", "new", "old/lib/a")):
+        outcome = await apply_copy(GIT, checkout, await load(origin, new))
+        assert (outcome.state, outcome.deleted, (checkout / old).exists()) == (CopyState.BEHIND, (moved,), False)
+        with pytest.raises(SourceMissing, match=f"acme/api has renamed {old} to {new} on main"):
+            await load(origin, old)
+
+
+async def test_authors_are_those_since_the_version_that_the_copy_replaces(origin, tmp_path):
+    person = origin.person
+    commit_at(person, 1, {HOOK: FIRST, "hooks/other": "1\n"}, author="Early")
+    run_git_command(person, "checkout", "-b", "side")
+    commit_at(person, 2, {HOOK: "# one\n" + FIRST}, author="Sam Côté")
+    run_git_command(person, "checkout", "main")
+    commit_at(person, 3, {HOOK: SECOND}, author="Known")
+    commit_at(person, 4, {"hooks/other": "2\n", "a.txt": "two\n"}, author="Elsewhere")
+    run_git_command(person, "merge", "--no-edit", "side")
+    push_person(origin)
+    source = await load(origin, "hooks")
+    checkout = make_checkout(tmp_path / "web", {HOOK: SECOND, "hooks/other": "2\n"})
+
+    outcome = await apply_copy(GIT, checkout, source)
+
+    assert await source.history.list_authors(outcome.replaced_digests) == ("Ann", "Sam Côté")
 
 
 async def test_source_that_cannot_be_copied_is_refused(origin):

@@ -1,12 +1,14 @@
 """Tests how a copy is compared with its source, and what is written."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import Language
 from bot.record.looks import CopySource, CopyState
 from bot.runner.copies.errors import Obstacle, RefusalReason
 from bot.runner.copies.line_ends import digest_content
-from bot.runner.copies.paths import find_obstacle, is_safe_path, tidy_path
+from bot.runner.copies.paths import find_obstacle, is_safe_path, list_folders, tidy_path
 from bot.runner.copies.rules import RegularFile, SourceFiles, TargetFiles, judge_copy
 from tests.english_words import list_english_lines
 
@@ -99,6 +101,88 @@ def test_copy_is_executable_if_the_source_or_the_present_file_is(in_source, in_t
 def test_each_file_of_a_folder_is_judged_by_itself(present, state, written, deleted):
     outcome = judge({"a": [OLD, NEW], "b": [NEW], "gone": [OLD, None]}, present)
     assert (outcome.state, [*outcome.written], [*outcome.deleted]) == (state, written.split(), deleted.split())
+
+
+SCRIPT, OLD_SCRIPT = b"#!/bin/sh\nexit 0\n", b"#!/bin/sh\nexit 1\n"
+
+
+@pytest.mark.parametrize(
+    ("newest", "present", "written"),
+    [
+        (RegularFile(NEW, True), RegularFile(with_crlf(NEW)), RegularFile(with_crlf(NEW), True)),
+        (RegularFile(NEW), RegularFile(NEW, True), None),
+        (RegularFile(SCRIPT), RegularFile(with_crlf(SCRIPT), True), RegularFile(SCRIPT, True)),
+        (RegularFile(SCRIPT), RegularFile(b"#!/bin/sh\nexit 0\r\n"), RegularFile(SCRIPT)),
+        (RegularFile(SCRIPT), RegularFile(with_crlf(OLD_SCRIPT)), RegularFile(SCRIPT)),
+        (RegularFile(with_crlf(SCRIPT)), RegularFile(with_crlf(SCRIPT)), None),
+        (RegularFile(with_crlf(SCRIPT)), RegularFile(SCRIPT), None),
+    ],
+)
+def test_copy_is_behind_if_it_lacks_the_executable_bit_or_is_a_script_with_crlf(newest, present, written):
+    source = build_source({"hook": [OLD_SCRIPT, newest.content]}, is_executable=newest.is_executable)
+    outcome = judge_copy(source, TargetFiles({"hook": present}))
+    assert (outcome.state, outcome.written.get("hook")) == (BEHIND if written else EQUAL, written)
+
+
+def judge_folder(present, deleted, *, restores=False):
+    """Judge a copy of a folder with a subfolder, whose source has renamed ``hooks/was-b`` to ``hooks/b``."""
+    source = build_source({f"hooks/{name}": [OLD, NEW] for name in ("a", "b", "lib/c", "lib/d")})
+    source = replace(source, former_paths={"hooks/b": ["hooks/was-b"]})
+    files = {f"hooks/{name}": RegularFile(content) for name, content in present.items()}
+    target = TargetFiles(
+        files, deleted_paths={f"hooks/{name}" for name in deleted.split()}, folders=list_folders(files)
+    )
+    return judge_copy(source, target, restores=restores)
+
+
+def join_names(paths):
+    return " ".join(path.removeprefix("hooks/") for path in paths)
+
+
+LIB = {"lib/c": NEW, "lib/d": NEW}
+
+
+@pytest.mark.parametrize(
+    ("present", "deleted", "state", "written", "removed"),
+    [
+        ({"a": OLD, **LIB}, "b", BEHIND, "a", "b"),
+        ({"a": NEW, **LIB}, "b", CHANGED, "", "b"),
+        ({"a": NEW, **LIB}, "was-b", CHANGED, "", "b"),
+        ({"a": NEW, "was-b": NEW, **LIB}, "b", CHANGED, "", "b"),
+        ({"a": NEW, "b": NEW, **LIB}, "was-b", EQUAL, "", ""),
+        ({"a": b"mine\n", **LIB}, "b", CHANGED, "a", "b"),
+        ({"a": OLD}, "lib/c", BEHIND, "a b", "lib/c lib/d"),
+        ({"a": NEW, "b": NEW, "lib/own": NEW}, "lib/c", BEHIND, "lib/d", "lib/c"),
+        ({}, "a", CHANGED, "", "a b lib/c lib/d"),
+    ],
+)
+def test_file_or_folder_that_the_owner_has_removed_comes_back_only_on_request(
+    present, deleted, state, written, removed
+):
+    outcome = judge_folder(present, deleted)
+    restored = judge_folder(present, deleted, restores=True)
+
+    assert (outcome.state, join_names(outcome.written), join_names(outcome.removed_paths)) == (state, written, removed)
+    assert not outcome.deleted
+    assert restored.written.keys() == {*outcome.written, *outcome.removed_paths}
+    assert restored.version == outcome.version
+    assert (outcome.version == judge_folder(present, "").version) == (not removed)
+
+
+@pytest.mark.parametrize(
+    ("present", "state", "written", "deleted"),
+    [
+        ({"was-b": with_crlf(OLD)}, BEHIND, with_crlf(NEW), "was-b"),
+        ({"was-b": b"mine\n"}, CHANGED, NEW, "was-b"),
+        ({"was-b": OLD, "b": NEW}, BEHIND, None, "was-b"),
+        ({"was-b": b"mine\n", "b": NEW}, EQUAL, None, ""),
+    ],
+)
+def test_copy_under_an_earlier_name_is_moved_but_with_local_changes_is_changed(present, state, written, deleted):
+    outcome = judge_folder({"a": NEW, **LIB, **present}, "")
+
+    assert (outcome.state, outcome.written) == (state, {"hooks/b": RegularFile(written)} if written else {})
+    assert join_names(outcome.deleted) == join_names(outcome.moved_paths) == deleted
 
 
 def test_version_changes_with_the_copy_but_not_with_line_ends_or_own_files():

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.batches.copy_names import parse_source
 from bot.features.agents.batches.order_block import parse_order_block
@@ -53,6 +53,23 @@ def resolve_source(words: str, audience: Audience) -> CopySource | None:
 def read_copy_task(issue: WrittenIssue, audience: Audience) -> CopyTask | None:
     source = resolve_source(issue.copy, audience)
     return CopyTask(source, issue.overwrite) if source else None
+
+
+def leave_repos_to_overwrites(issues: Sequence[WrittenIssue], audience: Audience) -> Iterator[WrittenIssue]:
+    """Yield the ticked ``issues``, with each copy only in its own entry if that is ticked, so that it is made once."""
+    overwritten = {
+        (issue.copy, resolve_repository_name(name, audience))
+        for issue in issues
+        if issue.copy and issue.overwrite
+        for name in split_repository_field(issue.repository)
+    }
+    for issue in issues:
+        names = split_repository_field(issue.repository)
+        left = [name for name in names if (issue.copy, resolve_repository_name(name, audience)) not in overwritten]
+        if issue.overwrite or len(left) == len(names):
+            yield issue
+        elif left:
+            yield replace(issue, repository=", ".join(left))
 
 
 def find_copy_mistakes(issue: WrittenIssue, repos: Sequence[RepoId], audience: Audience) -> Iterator[SplitMistake]:

@@ -1,8 +1,7 @@
 """Makes the one entry of a split without planning: the plan's own words, for each chosen repository. Pure."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import islice
 
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
@@ -20,6 +19,7 @@ from bot.features.agents.proposals.repositories import list_chosen_repositories
 from bot.features.agents.proposals.text_check import TextChecker
 from bot.features.agents.proposals.verified import CheckedIssue
 from bot.orchestrator.say.audience import Audience
+from bot.record.looks import CopyState, Sighting
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.escape import format_code_block, format_inline_code
@@ -40,23 +40,24 @@ class BatchForm:
     script: str = ""
     copy: str = ""
     """The source, with its commit."""
-    overwrites: Mapping[RepoId, str] = field(default_factory=dict)
-    """The version of each copy with local changes. Each gets an entry of its own, which is not ticked."""
+    overwrites: Mapping[RepoId, Sighting] = field(default_factory=dict)
+    """Each copy with local changes. It gets an entry of its own, which is not ticked."""
 
 
-def set_overwrites_apart(entry: CheckedIssue, form: BatchForm, audience: Audience) -> tuple[CheckedIssue, ...]:
-    """Divide ``entry`` into one for all that lose nothing, and one for each copy with local changes that still fits."""
-    together = [repo for repo in entry.repos if repo not in form.overwrites]
-    groups = filter(None, (together, *([repo] for repo in entry.repos if repo in form.overwrites)))
-    return tuple(
-        replace(
-            entry,
-            issue=replace(entry.issue, key=f"N{number}", repository=_join_names(repos, audience)),
-            repo=repos[0],
-            further_repos=tuple(repos[1:]),
-        )
-        for number, repos in enumerate(islice(groups, MAX_PROPOSED_ISSUES), start=1)
-    )
+def set_overwrites_apart(
+    entry: CheckedIssue, form: BatchForm, audience: Audience
+) -> Iterator[tuple[CheckedIssue, Sighting | None]]:
+    """Divide ``entry`` into one for all that loses nothing, and one for each copy with local changes that still fits.
+
+    Each of the latter comes with its sighting. A copy that is behind, and lacks removed files, is in both.
+    """
+    apart = {repo: form.overwrites[repo] for repo in entry.repos if repo in form.overwrites}
+    together = [repo for repo in entry.repos if repo not in apart or apart[repo].copy_state is CopyState.BEHIND]
+    groups: list[tuple[list[RepoId], Sighting | None]] = [(together, None)] if together else []
+    groups += (([repo], sighting) for repo, sighting in apart.items())
+    for number, (repos, sighting) in enumerate(groups[:MAX_PROPOSED_ISSUES], start=1):
+        issue = replace(entry.issue, key=f"N{number}", repository=_join_names(repos, audience))
+        yield replace(entry, issue=issue, repo=repos[0], further_repos=tuple(repos[1:])), sighting
 
 
 def _join_names(repos: Sequence[RepoId], audience: Audience) -> str:

@@ -7,16 +7,17 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import RepoId
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopyState, Look, Sighting
+from bot.record.looks import CopyState, Look, NamedPaths, Sighting
 from bot.text.bot_address import is_hidden_character
 from bot.text.equal_diffs import group_equal
-from bot.text.escape import format_code_block
+from bot.text.escape import format_code_block, format_inline_code
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 MAX_DIFF_CHARS = 6_000
 MAX_CHARS_OF_ALL_DIFFS = 20_000
 """The room for diffs in a proposal. The review shows each of them whole."""
+MAX_CHARS_OF_ALL_PATHS = 5_000
 _GIT_HEADER = re.compile(r"index [0-9a-f]+\.\.")
 _STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])(?=\()")
 
@@ -49,6 +50,11 @@ class Survey:
         return self.list_copies(CopyState.CHANGED)
 
     @property
+    def copies_to_tick(self) -> list[Sighting]:
+        """The copies with local changes. Those that only lack removed files may be among ``safe_changes`` too."""
+        return [*self.changed_copies, *(row for row in self.safe_changes if row.removed.count)]
+
+    @property
     def failures(self) -> list[Sighting]:
         return [sighting for sighting in self.look.sightings if sighting.fault]
 
@@ -79,8 +85,42 @@ def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
         if repos
     )
     yield Markdown("\n").join(rows)
+    yield from _describe_paths(survey.look.sightings, audience)
     # A copy that is only behind gets what the source's history has, so its diff can wait for the review.
-    yield from _describe_diffs(survey.changed_copies if source else survey.safe_changes, audience)
+    edited_copies = [sighting for sighting in survey.changed_copies if sighting.change]
+    yield from _describe_diffs(edited_copies if source else survey.safe_changes, audience)
+
+
+def describe_tick(sighting: Sighting, audience: Audience) -> Markdown:
+    """Say why the entry for a copy with local changes is not ticked, and what a tick does."""
+    say = TEXTS[audience.language]
+    name = audience.render_repo_name(sighting.repo)
+    is_edited = sighting.copy_state is CopyState.CHANGED and bool(sighting.change)
+    sentences = [say.changed_locally(name=name) if is_edited else say.removed_locally(name=name)]
+    if sighting.removed.count:
+        sentences.append(say.comes_back(paths=_render_paths(sighting.removed, audience)))
+    return Markdown(" ").join(sentences)
+
+
+def _describe_paths(sightings: Sequence[Sighting], audience: Audience) -> Iterator[Markdown]:
+    """Name the files that repositories have removed, and those that they have under an earlier name."""
+    say = TEXTS[audience.language]
+    removals = group_equal((row for row in sightings if row.removed.count), lambda row: row.removed)
+    moves = group_equal((row for row in sightings if row.moved.count), lambda row: row.moved)
+    rows = [(say.removed, group, group[0].removed) for group in removals]
+    rows += ((say.moved, group, group[0].moved) for group in moves)
+    room = MAX_CHARS_OF_ALL_PATHS
+    for sentence, group, named in rows:
+        paths = _render_paths(named, audience)
+        room -= len(paths)
+        if room < 0:
+            paths = say.path_count(count=named.count)
+        yield sentence(names=_join_names(_list_repos(group), audience), paths=paths)
+
+
+def _render_paths(named: NamedPaths, audience: Audience) -> Markdown:
+    shown = Markdown(", ".join(format_inline_code(_reveal_markup(path)) for path in named.paths))
+    return TEXTS[audience.language].paths(shown=shown, rest=named.count - len(named.paths))
 
 
 def _describe_diffs(changes: Sequence[Sighting], audience: Audience) -> Iterator[Markdown]:
@@ -101,13 +141,18 @@ def _describe_diffs(changes: Sequence[Sighting], audience: Audience) -> Iterator
 
 
 def _render_diff(diff: str) -> str:
-    """Render a diff as a block of code. A proposal may hide nothing, so what could do that gets a backslash."""
+    """Render a diff as a block of code."""
     lines = (line for line in diff.replace("\r\n", "\n").rstrip("\n").split("\n") if not _GIT_HEADER.match(line))
     text = "\n".join(lines)
     if len(text) > MAX_DIFF_CHARS:
         text = f"{text[:MAX_DIFF_CHARS]}\n…"
+    return format_code_block(_reveal_markup(text), "diff")
+
+
+def _reveal_markup(text: str) -> str:
+    """Give a backslash to all in ``text`` that could hide something, which a proposal may not do."""
     text = "".join(ascii(character)[1:-1] if _is_unprintable(character) else character for character in text)
-    return format_code_block(_STARTS_OF_INVISIBLE_MARKUP.sub(r"\\", text), "diff")
+    return _STARTS_OF_INVISIBLE_MARKUP.sub(r"\\", text)
 
 
 def _is_unprintable(character: str) -> bool:

@@ -10,6 +10,7 @@ from bot.features.agents.batches.approval import (
     ProposedOrder,
     find_copy_mistakes,
     is_script_name,
+    leave_repos_to_overwrites,
     read_copy_task,
     read_order,
 )
@@ -259,6 +260,7 @@ def _parse_and_verify_parts(
     snapshot = state.items[plan]
     repository = state.repositories[plan.repo].snapshot
     audience = Audience(state, contents.get, "", repository)
+    parsed = replace(parsed, issues=tuple(leave_repos_to_overwrites(parsed.issues, audience)))
     title = contents.get(snapshot.title, "") if snapshot.title else ""
     whole = read_whole_plan(plan, audience)
     about = plan, "", title, repository.visibility, audience.language

@@ -33,9 +33,9 @@ def render_batch_proposal(brief: Brief, draft: Draft, survey: Survey | None, aud
     opening = Markdown("\n\n".join(paragraphs))
     form = BatchForm(draft.script)
     if survey:
-        overwrites = {sighting.repo: sighting.copy_version for sighting in survey.changed_copies}
+        overwrites = {sighting.repo: sighting for sighting in survey.copies_to_tick}
         form = BatchForm(draft.script, str(written_source or ""), overwrites)
-        affected = (*(sighting.repo for sighting in survey.safe_changes), *overwrites)
+        affected = dict.fromkeys((*(sighting.repo for sighting in survey.safe_changes), *overwrites))
         brief = replace(brief, chosen_repositories=tuple(_get_full_name(repo, audience) for repo in affected))
     if survey is None or survey.has_changes:
         proposal = render_without_planning(brief, form, opening, audience)

@@ -12,7 +12,7 @@ from bot.crews.port import Finished
 from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.agents.batches.entry import BatchForm, build_entry, set_overwrites_apart
 from bot.features.agents.batches.remarks import describe_reach
-from bot.features.agents.batches.survey import TEXTS as BATCH_TEXTS
+from bot.features.agents.batches.survey import describe_tick
 from bot.features.agents.proposals import comment
 from bot.features.agents.proposals.earlier_work.waits import describe_waits
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem, list_flaws
@@ -38,6 +38,7 @@ from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.record.looks import Sighting
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.visibility import may_show_code
 from bot.text.markdown.blocks import find_line_number
@@ -132,6 +133,8 @@ class _ProposalRenderer:
         self._brief = brief
         self._form = form or BatchForm()
         self._is_batch = False
+        self._overwrites: dict[str, Sighting] = {}
+        """The copies with local changes, by the keys of their entries."""
         self._audience = audience
         self._say = TEXTS[audience.language]
         entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
@@ -170,7 +173,9 @@ class _ProposalRenderer:
         for problem in verify_proposal(Proposal((entry.issue,), ()), brief, self._audience, by_model=False).problems:
             why = render_split_problem(problem.key, problem.flaw.value, problem.item, self._audience)
             remarks.append(self._say.needs_edit(why=why))
-        entries = set_overwrites_apart(entry, self._form, self._audience)
+        divided = [*set_overwrites_apart(entry, self._form, self._audience)]
+        self._overwrites = {checked.issue.key: sighting for checked, sighting in divided if sighting}
+        entries = tuple(checked for checked, _ in divided)
         return self.render(VerifiedProposal(entries, (), ()), "\n\n".join(remarks), {})
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:
@@ -242,7 +247,7 @@ class _ProposalRenderer:
         link_item = self._audience.render_item_link
         remarks = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
         remarks |= {key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()}
-        remarks |= self._describe_overwrites(issues)
+        remarks |= {key: describe_tick(sighting, self._audience) for key, sighting in self._overwrites.items()}
         cites = self._list_cites(issues, verified, (*possible_duplicates.values(), *repeated.values()))
         for middle in self._list_forms_of_issues(issues, written, remarks, unticked_keys):
             text = "\n\n".join((*opening, *middle, *closing))
@@ -260,15 +265,6 @@ class _ProposalRenderer:
         line = comment.render_plan_title(title, self._audience.language)
         if title != self._brief.title and find_text_flaw(line) is None:
             yield line
-
-    def _describe_overwrites(self, issues: Sequence[CheckedIssue]) -> dict[str, Markdown]:
-        """Say of each entry that would overwrite local changes why it is not ticked."""
-        say = BATCH_TEXTS[self._audience.language]
-        return {
-            checked.issue.key: say.changed_locally(name=self._audience.render_repo_name(checked.repo))
-            for checked in issues
-            if checked.repo in self._form.overwrites
-        }
 
     def _drop_issues_with_markup(self, verified: VerifiedProposal) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
         """Return the issues without those that would make each edit of the proposal invalid, and all problems."""
@@ -463,7 +459,7 @@ class _ProposalRenderer:
             passages=issue.passages if self._may_name_passages else (),
             script=self._form.script,
             copy=self._form.copy,
-            overwrite=self._form.overwrites.get(checked.repo, ""),
+            overwrite=self._overwrites[issue.key].copy_version if issue.key in self._overwrites else "",
         )
 
     def _render_left_out_lines(

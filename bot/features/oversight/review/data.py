@@ -87,6 +87,8 @@ class IssueReview:
     verdict: WordedVerdict
     criteria: list[str]
     deliveries: Sequence[DeliveryReview]
+    copy_facts: Sequence[Remark] = ()
+    """For a copy: who has changed its source, and which files it leaves out."""
 
 
 @frozen.dataclass(frozen=True, slots=True)

@@ -19,7 +19,7 @@ from bot.findings.command_results import split_checking_commands, word_command_r
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import add_commit
 from bot.findings.stored import list_issue_findings, list_judged_commits, read_judged_commit
-from bot.findings.wording import WordedVerdict, word_review, word_test_facts, word_verdict
+from bot.findings.wording import WordedVerdict, word_copy_facts, word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
@@ -47,11 +47,13 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
         commits = add_commit([] if delivery.starts_over else commits, judged)
         rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
     _mark_outdated(rows, is_persons=is_persons_pull(pull, state))
+    copies = [row.proof for row in commits if row.overwritten_paths is not None]
     return IssueReview(
         item=item,
         verdict=word_verdict(list_issue_findings(issue, pull, state, audience.words), language),
         criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
         deliveries=rows,
+        copy_facts=[*word_copy_facts(copies[-1], language)] if copies else [],  # Each copy replaces the earlier ones.
     )
 
 

@@ -1,16 +1,18 @@
 """Looks at the base branches of many repositories, as many at once as there are slots. Nothing is pushed."""
 
 import asyncio
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.basics.errors import Outage
-from bot.record.looks import CopyState, Sighting
+from bot.record.looks import MAX_NAMED_PATHS, CopyState, NamedPaths, Sighting
 from bot.runner.agents.launch import CannotStart
 from bot.runner.copies.errors import CopyRefused, NewCopyRefused, SourceMissing, SourceTooLarge
 from bot.runner.copies.rules import SourceFiles
 from bot.runner.copies.source import load_source
 from bot.runner.copies.target import apply_copy
 from bot.runner.folder import IssueFiles
+from bot.runner.git.tree_entries import read_entries
 from bot.runner.jobs.session import JobSession
 from bot.runner.looks.scratch_clone import ScratchClone, clone_tip
 from bot.runner.looks.script_trial import ScriptTrials
@@ -111,6 +113,8 @@ class _Looker:
         if question.script:
             return await self._script.try_script(TrialTree(self._parts, clone), files)
         if self._source:
+            if self._source.files.keys() - (await read_entries(clone.bare.git, clone.commit)).keys():
+                await clone.fetch_history(self._parts.pulls.token())  # It tells a deleted file from a new one.
             return await _try_copy(TrialTree(self._parts, clone), self._source)
         return Sighting(clone.target.repo, found=await find_matching_searches(clone, question.searches))
 
@@ -119,6 +123,16 @@ async def _try_copy(trial: TrialTree, source: SourceFiles) -> Sighting:
     tree = await trial.check_out()
     outcome = await apply_copy(tree.git, trial.path, source)
     sighting = Sighting(trial.clone.target.repo)
-    if outcome.state is not CopyState.EQUAL:
+    if outcome.written or outcome.deleted:
         sighting = await trial.describe_change(tree, (await tree.git("write-tree")).strip())
-    return replace(sighting, copy_state=outcome.state, copy_version=outcome.version)
+    return replace(
+        sighting,
+        copy_state=outcome.state,
+        copy_version=outcome.version,
+        removed=_name_paths(outcome.removed_paths),
+        moved=_name_paths(outcome.moved_paths),
+    )
+
+
+def _name_paths(paths: Sequence[str]) -> NamedPaths:
+    return NamedPaths(tuple(path.encode(errors="replace").decode() for path in paths[:MAX_NAMED_PATHS]), len(paths))

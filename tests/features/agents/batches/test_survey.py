@@ -1,5 +1,7 @@
 """`--look` and `--copy` propose issues only where something would change, and show why."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import Language, Permission, RepoName
@@ -7,7 +9,7 @@ from bot.features.agents.batches.copy_names import WrittenSource, parse_source
 from bot.features.agents.batches.survey import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.record.looks import COPY_PROFILE, CopyState, Sighting
+from bot.record.looks import COPY_PROFILE, CopyState, NamedPaths, Sighting
 from bot.state.feature_tables.orders import ORDERS
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.batches.harness import COMMIT, COPY, LOOK, LookHarness, sight_change, sight_copy
@@ -97,6 +99,22 @@ def test_copy_with_local_changes_is_overwritten_only_if_it_is_ticked():
     overwrites = {issue: request.copy.overwrites for issue, request in requests.items()}
     assert overwrites == {"shop-0#1": "", "shop-1#1": "", "shop-3#1": "abc123"}
     assert {(request.profile, request.copy.source.commit) for request in requests.values()} == {(COPY_PROFILE, COMMIT)}
+
+
+@pytest.mark.parametrize("others", [{}, {"shop-1": COPIES["shop-1"]}], ids=["alone", "with another"])
+@pytest.mark.parametrize("is_ticked", [False, True])
+def test_removed_file_has_its_own_tick_and_its_repository_gets_one_issue(others, is_ticked):
+    removed = NamedPaths(("hooks/<!--a",), count=3)
+    harness = LookHarness({"shop-0": replace(COPIES["shop-0"], removed=removed), **others})
+    assert "in shop-0, and brought back only if you tick it: `hooks/<!--a` and 2 more" in harness.tell(COPY)
+    assert harness.list_entries() == [(", ".join(("shop-0", *others)), True), ("shop-0", False)]
+
+    if is_ticked:
+        harness.edit_proposal("- [ ] N2", "- [x] N2")
+    harness.tell("/ecos approve")
+
+    overwrites = {issue: request.copy.overwrites for issue, request in harness.list_requests().items()}
+    assert overwrites == {"shop-0#1": "abc123" if is_ticked else "", **{f"{name}#1": "" for name in others}}
 
 
 @pytest.mark.slow
