@@ -50,7 +50,7 @@ class Finding:
     holds_up_merge: bool = False
     """Whether a description still closes the issue whose work was taken out."""
     missing_programs: tuple[str, ...] = ()
-    """The programs for whose lack commands have checked nothing."""
+    """The programs for whose lack commands have checked nothing, or files are not checked."""
     withheld_files: tuple[str, ...] = ()
     """The local files that the work and its base were tested without."""
     unpublished: tuple[UnpublishedChange, ...] = ()

@@ -154,7 +154,9 @@ def _list_file_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
         yield Finding(FindingKind.BROKEN_FILES, commit=last, name_count=files.broken_count)
     if paths := dict.fromkeys(path for _, files in checks for path in files.unchecked):
         count = max(len(paths), *(files.unchecked_count for _, files in checks))
-        yield Finding(FindingKind.UNCHECKED_FILES, names=tuple(paths), name_count=count)
+        python = max(files.missing_python for _, files in checks)
+        programs = (f"python3.{python}",) if python else ()
+        yield Finding(FindingKind.UNCHECKED_FILES, names=tuple(paths), name_count=count, missing_programs=programs)
 
 
 def _list_gap_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:

@@ -159,6 +159,8 @@ class FileCheck:
     """Whether no changed file is code, or says how code is installed, built or run."""
     agent_reason: str = ""
     """Why the agent has left the faults as they are, in its own words."""
+    missing_python: int = 0
+    """The N of a Python 3.N for whose lack a file is unchecked, or 0."""
 
 
 class CriterionStatus(StrEnum):

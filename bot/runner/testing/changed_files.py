@@ -83,6 +83,7 @@ async def check_changed_files(
         unchecked=tuple(sorted(inspection.unchecked)[:MAX_PROOF_ROWS]),
         unchecked_count=len(inspection.unchecked),
         changes_only_documents=await asyncio.to_thread(are_only_documents, changes.values()),
+        missing_python=inspection.refusals.missing_python,
     )
 
 
@@ -107,7 +108,7 @@ class _Inspection:
         self._git = git
         self._process = process
         self._trees = trees
-        self._refusals = RefusalJudge(process, trees)
+        self.refusals = RefusalJudge(process, trees)
         self._clock = asyncio.get_running_loop().time
         self._deadline = self._clock() + MAX_SECONDS
         self._deadline_of_search = self._deadline
@@ -128,7 +129,7 @@ class _Inspection:
                 try:
                     self._check_deadline()
                     result = await self._process.call(check_content, file.old_path, old, file.path, new)
-                    result = await self._refusals.settle(file.path, old, new, result)
+                    result = await self.refusals.settle(file.path, old, new, result)
                 except LimitExceeded:
                     self._leave_unchecked(file)
                     continue

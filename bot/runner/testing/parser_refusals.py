@@ -21,6 +21,8 @@ class RefusalJudge:
     """Judges the refusals in one change."""
 
     def __init__(self, process: LimitedProcess, trees: ChangedTreeReader) -> None:
+        self.missing_python = 0
+        """The N of the newest Python 3.N that a file needed, and that is not installed."""
         self._process = process
         self._trees = trees
         self._finder = NewerPythonFinder()
@@ -40,6 +42,7 @@ class RefusalJudge:
         version = await self._read_stated_version(path, content) if get_language(path) is FileLanguage.PYTHON else 0
         if version > sys.version_info.minor:
             if (python := await self._finder.find(version)) is None:
+                self.missing_python = max(self.missing_python, version)
                 return check._replace(is_unchecked=True)
             refusal = await self._parse_again(python, _decode(path, old_content), _decode(path, content))
         elif refusal.history is History.NEW and await self._do_neighbours_fail(path):

@@ -124,6 +124,10 @@ class MergeTest:
     """Whether commands have checked nothing, which is no gap, since only documents change."""
     base: str | None = None
     """The branch that it has merged into, as ``Branches`` has it. Earlier releases did not record it."""
+    has_unchecked_files: bool = False
+    """Whether ``proof`` names changed files that were not checked."""
+    lacks_python: bool = False
+    """Whether one of those needs a newer Python. A later test may find that installed."""
 
     @property
     def head(self) -> str:

@@ -201,6 +201,7 @@ def test_python_that_is_too_new_for_each_interpreter_is_not_checked(tmp_path, ve
     result = check(tmp_path, before, {**before, "app/src/a.py": "a = soon 1\n"})
 
     assert (result.broken_count, result.unchecked) == ((1, ()) if is_broken else (0, ("app/src/a.py",)))
+    assert result.missing_python == (0 if is_broken else 99)
 
 
 def test_newer_python_is_judged_by_its_own_interpreter_before_and_after(tmp_path, monkeypatch) -> None:

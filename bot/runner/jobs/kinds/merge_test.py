@@ -86,6 +86,9 @@ def _describe_fault(report: ReportMergeTest) -> str | None:
 def _describe_outcome(report: ReportMergeTest) -> str:
     if fault := _describe_fault(report):
         return fault
+    files = report.proof.files if report.proof else None
+    if files and files.unchecked and (report.needs_no_tests or report.outcome == "no-command"):
+        return "has a changed file that ecos could not check, and no test for it"
     if report.needs_no_tests:
         return "changes only documents, which stay readable and need no test"
     if report.unchecked_commands:

@@ -84,7 +84,7 @@ async def _may_tell_news(pull: IssueId, shown: MergeablePull, state: State, get_
     last = next(iter(list_tests_of_head(pull, head, state)), None)
     if find_new_branches(pull, shown.extract_branches(), state):
         return True
-    if last and _rests_on_other_commands(pull, last, state):
+    if last and ((last.lacks_python and last.judges_foreign_commits) or _rests_on_other_commands(pull, last, state)):
         return True
     has_met_conflict = last is not None and last.outcome is MergeTestOutcome.CONFLICT
     if shown.mergeable is False and not has_met_conflict:

@@ -124,6 +124,8 @@ def _list_file_faults(findings: Iterable[Finding]) -> tuple[str, ...]:
 def _name_file_fault(file: BrokenFile) -> str:
     """Name the place of a fault, and the target of a dead link, unless that may be a path outside the repository."""
     place = f"{file.path}:{file.line}" if file.line else file.path
+    if file.fault in (FileFault.GAINED_BYTE_ORDER_MARK, FileFault.LOST_BYTE_ORDER_MARK):
+        return f"{place}: BOM"  # Nobody can see this fault in its line.
     is_shown = file.fault is FileFault.DEAD_LINK and not _START_OF_PATH.search(_LEADING_DOTS.sub("", file.detail))
     return f"{place}: {file.detail}" if is_shown and file.detail else place
 

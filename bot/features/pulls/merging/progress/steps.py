@@ -58,7 +58,7 @@ def list_merge_steps(
                     needs_no_tests=bool(last_test and last_test.needs_no_tests),
                     has_unchecked_commands=bool(test and test.unchecked_commands),
                     lacks_command=pinned.test_plan.untested is UntestedReason.NO_COMMAND,
-                    has_checked_files=any(other.is_only_of_files for other in tests_of_head),
+                    has_checked_files=bool(last_test and not last_test.has_unchecked_files),
                 )
             ),
         )

@@ -186,7 +186,7 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     if not (test.outcome is MergeTestOutcome.PASSED or test.is_only_of_files):
         return False
     # A list shows only the doubts of the newest test.
-    if test.unchecked_commands or _judge_doubts(test, plan):
+    if test.unchecked_commands or test.lacks_python or _judge_doubts(test, plan):
         return False
     # The result of the base that excused a failure may be old. A second request may follow a mended machine.
     is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE

@@ -214,6 +214,48 @@ def test_doubt_that_the_list_did_not_show_stops_the_merge_once():
     assert harness.is_merged
 
 
+def open_pull_that_lacks_python():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    files = FileCheck(unchecked=("a.py",), unchecked_count=1, missing_python=14)
+    report(harness, take_job(harness, has_tests=False), CommitProof(files=files), "no-command")
+    return harness
+
+
+def test_asking_names_the_missing_python_and_has_the_files_checked_again():
+    harness = open_pull_that_lacks_python()
+    assert take_job(harness, has_tests=False) is None
+    assert "`uv python install python3.14`" in harness.tell("/ecos plan")
+
+    report(harness, take_job(harness, has_tests=False), CommitProof(files=FileCheck(1)), "no-command")
+
+    assert harness.shown[harness.head][1].endswith("no new fault in the changed files.")
+    assert not harness.ask(AskForHeadTest(PULL))
+
+
+@pytest.mark.guard
+def test_merge_looks_again_for_a_missing_python_and_stops_at_what_that_finds():
+    harness = open_pull_that_lacks_python()
+    broken = FileCheck(1, (BrokenFile("a.py", FileFault.DOES_NOT_PARSE, 1),), 1)
+    take_job(harness, has_tests=False)
+
+    harness.comment("anna", PULL, "/ecos merge")
+    report(harness, harness.wait_with_runner(20, has_tests=False), CommitProof(files=broken), "no-command")
+    harness.settle()
+
+    assert not harness.is_merged
+
+
+def test_check_names_a_byte_order_mark_since_its_line_shows_nothing():
+    harness = OwnPullHarness()
+    harness.open_pull()
+    files = FileCheck(1, (BrokenFile("a.json", FileFault.GAINED_BYTE_ORDER_MARK, 1),), 1)
+
+    report(harness, take_job(harness), CommitProof(files=files))
+
+    assert harness.shown[harness.head] == ("failure", "New faults in files: a.json:1: BOM")
+
+
 def test_merge_without_a_test_command_goes_on_if_the_runner_has_gone():
     harness = OwnPullHarness(MERGE_ENABLED_POLICY)
     harness.open_pull()

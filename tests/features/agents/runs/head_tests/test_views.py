@@ -110,7 +110,14 @@ def test_plan_does_not_deny_the_check_of_ecos():
     assert describe_checks(harness.ask(JudgeChecks((PULL,))).summaries[0]) == "none from CI"
 
 
-def test_merge_without_a_test_command_says_that_the_files_are_checked():
+@pytest.mark.parametrize(
+    ("files", "words"),
+    [
+        (FileCheck(1), "no test command, files checked"),
+        (FileCheck(unchecked=("a.py",), unchecked_count=1), "no test command"),
+    ],
+)
+def test_merge_without_a_test_command_says_whether_the_files_are_checked(files, words):
     harness = OwnPullHarness(MERGE_ENABLED_POLICY)
     harness.open_pull()
     take_job(harness, has_tests=False)
@@ -120,11 +127,11 @@ def test_merge_without_a_test_command_says_that_the_files_are_checked():
 
     assert row.test.startswith("The repository has no test command, so a runner")
     assert harness.ask(ListMerge(PULL)).request[0].note.startswith("waits for the check of its changed files")
-    report(harness, job, CommitProof(files=FileCheck(1)), "no-command")
+    report(harness, job, CommitProof(files=files), "no-command")
     harness.settle()
     step = harness.ask(ListMerge(PULL)).request[0].steps[0]
     assert harness.is_merged
-    assert (step.state, step.words) == ("skipped", "no test command, files checked")
+    assert (step.state, step.words) == ("skipped", words)
 
 
 @pytest.mark.parametrize("is_tested_before_request", [False, True])

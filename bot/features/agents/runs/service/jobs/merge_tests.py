@@ -195,6 +195,9 @@ def _build_test(
         proof = clean_proof(report.proof)
         texts.append(calls.build_text(encode_document(proof).decode(), pull))
         test = replace(test, proof=texts[-1].id, judges_foreign_commits=job.judges_foreign_commits)
+        if proof.files:
+            has_unchecked_files = bool(proof.files.unchecked)
+            test = replace(test, has_unchecked_files=has_unchecked_files, lacks_python=bool(proof.files.missing_python))
         test = replace(test, doubts=_list_new_doubts(pull, test, proof, caller))
     test, locks = add_rehearsal(test, report, calls, caller, pull)
     return test, [*texts, *names, *locks]
