@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
@@ -20,7 +21,9 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from tests.dashboard.mornings_harness import PageText
+from tests.dashboard.night_harness import NightHarness, Work
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
+from tests.features.agents.runs.joint_harness import WEB
 from tests.features.agents.runs.run_harness import WAZAA, RunHarness
 from tests.replica.harness import parse_issue_name
 
@@ -253,6 +256,19 @@ def test_review_omits_hidden_repositories_and_shows_code_only_with_read_access()
     shown = Visitor(harness, None, open_to_all).html(path_of(harness))
     assert f"{PRIVATE}#900" in shown
     assert "secret.txt" not in shown
+
+
+@pytest.mark.guard
+def test_review_names_the_authors_of_a_source_only_with_read_access():
+    harness = NightHarness([Work("Copy the hook", WEB, source_authors=("Samira",))])
+    harness.do_next_issue()
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", WEB), Visibility.PRIVATE))
+    harness.settle()
+    open_to_all = Dashboard(replace(SETTINGS, open=AnonymousAccess.EVERYTHING), build_dashboard_parts(harness), b"key")
+
+    assert "Samira" in Visitor(harness, "anna").html(path_of(harness))
+    shown = Visitor(harness, None, open_to_all).html(path_of(harness))
+    assert ("Copy the hook" in shown, "Samira" in shown) == (True, False)
 
 
 @pytest.mark.parametrize("status", [404, 502])

@@ -42,7 +42,8 @@ async def list_changes(git: Git, commit: str, paths: Collection[str], *, with_me
 
 async def list_renames(git: Git, commits: Iterable[str]) -> list[tuple[str, str, str]]:
     """List the commit, the old path and the new path of each file that one of ``commits`` has renamed."""
-    output = await git("diff-tree", *_DIFF_OPTIONS, "--find-renames", "--diff-filter=R", stdin=_join_lines(commits))
+    options = ("--find-renames", "--no-rename-empty", "--diff-filter=R")  # All empty files are alike.
+    output = await git("diff-tree", *_DIFF_OPTIONS, *options, stdin=_join_lines(commits))
     return [(commit, old_path, new_path) for commit, _, (old_path, new_path) in _parse_diffs(output)]
 
 

@@ -51,7 +51,12 @@ class SourceHistory:
         """List who has written or committed a change since the versions that a copy replaces, newest first."""
         paths_by_start = defaultdict[str, list[str]](list)
         for path, digest in replaced_digests.items():
-            paths_by_start[self._find_commit_of_version(path, digest)] += [path, *self.list_former_paths(path)]
+            if path not in self.changes:  # It is an earlier name, whose changes are among those of the new one.
+                continue
+            start = self._find_commit_of_version(path, digest)
+            # Otherwise the copy only gets a bit or line ends that the source always had.
+            if start or digest != self.digests.get(self.changes[path][0].blob):
+                paths_by_start[start] += [path, *self.list_former_paths(path)]
         names = []
         for start, paths in paths_by_start.items():
             request = "\n".join((self.commit, *([f"^{start}"] if start else []), "--", *paths, ""))
@@ -63,8 +68,8 @@ class SourceHistory:
 
     def _find_commit_of_version(self, path: str, digest: str) -> str:
         """Return the newest commit in which ``path`` had ``digest`` and was not as it is now, or an empty text."""
-        states = [(change.path, change.mode, change.blob) for change in self.changes.get(path, ())]
-        for change, state in zip(self.changes.get(path, ()), states, strict=True):
+        states = [(change.path, change.mode, change.blob) for change in self.changes[path]]
+        for change, state in zip(self.changes[path], states, strict=True):
             if state != states[0] and self.digests.get(change.blob) == digest:
                 return change.commit
         return ""
@@ -113,8 +118,9 @@ async def find_new_path(git: Git, commit: str, path: str, present_paths: Collect
     """Return where the file or folder that was at ``path`` is now, if it was renamed to some of ``present_paths``."""
     for _ in range(_MAX_RENAMES):
         changes = await list_changes(git, commit, [path], with_merges=False)
+        deleting_commits = [change.commit for change in changes if change.is_deletion]
         new_paths = Counter[str]()
-        for _, old_path, new_path in await list_renames(git, [change.commit for change in changes[:1]]):
+        for _, old_path, new_path in await list_renames(git, deleting_commits[:1]):
             rest = old_path.removeprefix(path)
             if is_at_or_below(old_path, path) and new_path.endswith(rest):
                 new_paths[new_path.removesuffix(rest)] += 1

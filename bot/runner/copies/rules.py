@@ -82,7 +82,11 @@ def judge_copy(source: SourceFiles, target: TargetFiles, *, restores: bool = Fal
     removed_paths = _list_removed_paths(source, target, renamed_paths=set(new_paths.values()))
     left_out = () if restores else removed_paths
     # These files are the copy of a renamed one, whatever they have now.
-    predecessors = {new: old for old, new in new_paths.items() if new not in digests and new not in removed_paths}
+    predecessors = {
+        new: old
+        for old, new in reversed(new_paths.items())  # The newest name wins.
+        if new not in digests and new not in removed_paths
+    }
     known_paths = {
         path
         for path, digest in digests.items()

@@ -61,9 +61,13 @@ class SharedFiles:
         self.lab.comment(item, text)
         await self.lab.stage.rest()
 
-    async def approve_copy(self, path, *, ticks_all=False):
+    async def read_output(self, *words):
+        async with self.lab.command(*words) as running:
+            return " ".join((await running)[1].split())
+
+    async def approve_copy(self, path, *, options="", ticks_all=False):
         plan = self.lab.open("api", "Share a file")
-        self.lab.comment(plan, f"/ecos split --copy api:{path} --repository web")
+        self.lab.comment(plan, f"/ecos split --copy api:{path} --repository web {options}")
         while not self.lab.comments(plan)[1:]:
             await asyncio.sleep(0.1)
             await self.machine.do_jobs(LOOK_KIND)

@@ -57,22 +57,17 @@ async def test_set_up_runs_for_the_tests_of_a_copy_but_not_before_it(shared):
     assert log.read_text().split() == ["0"]
 
 
-async def read_output(shared, *words):
-    async with shared.lab.command(*words) as running:
-        return " ".join((await running)[1].split())
-
-
 async def test_review_says_that_an_untested_copy_equals_its_source_and_warns_once_that_has_changed(shared):
     await shared.push("api", {HOOK: OLD})
     await shared.approve_copy(HOOK)
     assert await shared.run_copies() == ["pull-request"]
     await shared.push("api", {"hooks/other": NEW})
 
-    review = await read_output(shared, "plan", PLAN)
+    review = await shared.read_output("plan", PLAN)
     assert "equals the approved version of its source" in review
     assert ("--ask-agent" in review, "source has changed" in review) == (False, False)
     await shared.push("api", {HOOK: NEW})
-    assert "source has changed" in await read_output(shared, "plan", PLAN)
+    assert "source has changed" in await shared.read_output("plan", PLAN)
 
 
 async def test_tick_brings_back_the_deleted_files_that_the_proposal_has_named(shared):
@@ -84,6 +79,17 @@ async def test_tick_brings_back_the_deleted_files_that_the_proposal_has_named(sh
     assert await shared.run_copies() == ["pull-request"]
     checkout = await shared.clone_pull()
     assert [(checkout / path).read_bytes().decode() for path in files] == [NEW, "sql\n"]
+
+
+@pytest.mark.guard
+async def test_tick_does_not_bring_back_a_file_that_was_deleted_after_it(shared):
+    files = {HOOK: OLD, "hooks/sql": "sql\n", "hooks/lint": "lint\n"}
+    await shared.push("api", files, {HOOK: NEW})
+    await shared.push("web", files, {"hooks/sql": None})
+    await shared.approve_copy("hooks", ticks_all=True)
+    await shared.push("web", {"hooks/lint": None})
+
+    assert (await shared.run_copies(), shared.lab.pulls()) == (["asked"], {})
 
 
 async def test_copy_that_has_become_equal_needs_no_change(shared):
@@ -109,7 +115,7 @@ async def test_local_changes_since_the_approval_are_overwritten_only_after_that_
     await shared.say(ISSUE, "overwrite")
     assert await shared.run_copies() == ["pull-request"]
     assert ((await shared.clone_pull()) / HOOK).read_bytes() == NEW.encode()
-    review = await read_output(shared, "plan", PLAN)
+    review = await shared.read_output("plan", PLAN)
     assert "The copy overwrites local changes." in review
     assert f"It concerns: `{HOOK}`" in review
 
@@ -123,7 +129,7 @@ async def test_deleted_file_is_named_and_stays_away_while_the_others_are_copied(
     assert "in web, and brought back only if you tick it: `hooks/lib/sql`" in "".join(shared.lab.comments(PLAN))
     assert await shared.run_copies() == ["pull-request"]
     assert run_git_command(await shared.clone_pull(), "ls-files", "hooks") == HOOK
-    for text in (await read_output(shared, "plan", PLAN), shared.lab.pulls()[ISSUE][0].body):
+    for text in (await shared.read_output("plan", PLAN), shared.lab.pulls()[ISSUE][0].body):
         assert "has deleted or renamed them: `hooks/lib/sql`" in text
         assert "The source was changed by: `Ann`" in text
 
@@ -139,7 +145,7 @@ async def test_file_that_was_deleted_since_the_approval_comes_back_only_after_th
     assert "was deleted or renamed here" in "".join(shared.lab.comments(ISSUE))
     await shared.say(ISSUE, "overwrite")
     assert await shared.run_copies() == ["pull-request"]
-    assert f"It concerns: `{HOOK}`" in await read_output(shared, "plan", PLAN)
+    assert f"It concerns: `{HOOK}`" in await shared.read_output("plan", PLAN)
 
 
 @pytest.mark.parametrize(
@@ -165,7 +171,7 @@ async def test_runner_like_one_on_windows_publishes_only_the_bit_or_the_line_end
 
     copied = run_git_command(await shared.clone_pull(), "ls-files", "--stage", path)
     assert copied == run_git_command(clone, "ls-files", "--stage", path)
-    assert "not published" not in await read_output(shared, "plan", PLAN, "--all")
+    assert "not published" not in await shared.read_output("plan", PLAN, "--all")
 
 
 async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):
@@ -232,6 +238,16 @@ async def test_secret_that_the_repository_has_removed_is_not_copied_back(shared)
 
     assert (await shared.run_copies(), shared.lab.pulls()) == (["refused"], {})
     assert UNKNOWN_TOKEN not in "".join(shared.lab.comments(ISSUE))
+
+
+@pytest.mark.guard
+async def test_secret_in_the_name_of_a_file_that_stays_away_is_not_shown(shared):
+    await shared.push("api", {HOOK: NEW, f"hooks/{UNKNOWN_TOKEN}": "a\n"})
+    await shared.push("web", {HOOK: NEW}, {HOOK: None})
+    await shared.approve_copy("hooks")
+
+    thread = "".join(shared.lab.comments(PLAN))
+    assert ("Deleted or renamed" in thread, UNKNOWN_TOKEN in thread) == (True, False)
 
 
 @pytest.mark.guard

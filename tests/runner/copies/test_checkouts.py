@@ -187,6 +187,78 @@ async def test_authors_are_those_since_the_version_that_the_copy_replaces(origin
     assert await source.history.list_authors(outcome.replaced_digests) == ("Ann", "Sam Côté")
 
 
+async def test_source_has_no_authors_where_a_copy_only_gets_the_bit_or_the_line_ends(origin, tmp_path):
+    origin.push("main", {HOOK: FIRST})
+    origin.push("main", {HOOK: SECOND})
+    source = await load(origin, HOOK)
+
+    outcome = await apply_copy(GIT, make_checkout(tmp_path / "web", {HOOK: SECOND.replace("\n", "\r\n")}), source)
+
+    assert (outcome.state, await source.history.list_authors(outcome.replaced_digests)) == (CopyState.BEHIND, ())
+
+
+async def test_authors_of_a_moved_copy_are_not_those_from_before_its_version(origin, tmp_path):
+    commit_at(origin.person, 1, {"check": FIRST}, author="Early")
+    commit_at(origin.person, 2, {"check": None, HOOK: SECOND}, author="Sam")
+    push_person(origin)
+    source = await load(origin, HOOK)
+
+    outcome = await apply_copy(GIT, make_checkout(tmp_path / "web", {"check": FIRST}), source)
+
+    assert await source.history.list_authors(outcome.replaced_digests) == ("Sam", "Ann")
+
+
+@pytest.mark.parametrize("how", ["merged", "squashed", "in the merge itself"])
+async def test_deletion_that_comes_with_a_merge_is_the_owners(origin, tmp_path, how):
+    origin.push("main", {HOOK: FIRST})
+    checkout = make_checkout(tmp_path / "web", {HOOK: FIRST})
+    run_git_command(checkout, "checkout", "-b", "side")
+    commit_files(checkout, {"side": ""} if how == "in the merge itself" else {HOOK: None})
+    run_git_command(checkout, "checkout", "-")
+    commit_files(checkout, {"other": ""})
+    run_git_command(checkout, "merge", "--squash" if how == "squashed" else "--no-commit", "side")
+    commit_files(checkout, {HOOK: None} if how == "in the merge itself" else {})
+
+    outcome = await apply_copy(GIT, checkout, await load(origin, HOOK))
+
+    assert (outcome.state, outcome.removed_paths, outcome.written) == (CopyState.CHANGED, (HOOK,), {})
+
+
+@pytest.mark.parametrize(("message", "state"), [("Tidy up", "changed"), (f"Copy\n\n{COPY_TRAILER}", "missing")])
+async def test_deletion_of_the_old_name_is_the_owners_unless_a_copy_made_it(origin, tmp_path, message, state):
+    commit_at(origin.person, 1, {"bin/check": FIRST})
+    commit_at(origin.person, 10, {"bin/check": None, HOOK: FIRST})
+    push_person(origin)
+    checkout = make_checkout(tmp_path / "web", {"bin/check": FIRST})
+    commit_at(checkout, 15, {"bin/check": None}, message)
+
+    assert (await apply_copy(GIT, checkout, await load(origin, HOOK))).state == state
+
+
+async def test_new_empty_file_is_no_rename_of_one_that_the_source_has_deleted_elsewhere(origin, tmp_path):
+    origin.push("main", {HOOK: FIRST, "lib/__init__.py": ""})
+    origin.push("main", {"hooks/.gitkeep": "", "lib/__init__.py": None})
+    checkout = make_checkout(tmp_path / "web", {HOOK: FIRST, "lib/__init__.py": ""})
+
+    outcome = await apply_copy(GIT, checkout, await load(origin, "hooks"))
+
+    assert ([*outcome.written], outcome.deleted) == (["hooks/.gitkeep"], ())
+
+
+async def test_old_path_tells_the_new_one_although_it_was_edited_while_the_rename_waited_on_a_branch(origin):
+    person = origin.person
+    commit_at(person, 1, {"check": FIRST})
+    run_git_command(person, "checkout", "-b", "side")
+    commit_at(person, 2, {"check": None, "bin/check": FIRST})
+    run_git_command(person, "checkout", "main")
+    commit_at(person, 3, {"check": SECOND})
+    run_git_command(person, "merge", "--no-edit", "side")
+    push_person(origin)
+
+    with pytest.raises(SourceMissing, match="has renamed check to bin/check"):
+        await load(origin, "check")
+
+
 async def test_source_that_cannot_be_copied_is_refused(origin):
     many = {f"many/{number}": "" for number in range(MAX_COPY_FILES + 1)}
     pointer = "version https://git-lfs.github.com/spec/v1\n"

@@ -185,6 +185,14 @@ def test_copy_under_an_earlier_name_is_moved_but_with_local_changes_is_changed(p
     assert join_names(outcome.deleted) == join_names(outcome.moved_paths) == deleted
 
 
+def test_copy_is_the_file_with_the_newest_of_the_earlier_names():
+    source = replace(build_source({"third": [OLD, NEW]}), former_paths={"third": ["second", "first"]})
+
+    outcome = judge_copy(source, TargetFiles({"first": RegularFile(b"mine\n"), "second": RegularFile(OLD)}))
+
+    assert (outcome.state, outcome.deleted) == (BEHIND, ("second",))
+
+
 def test_version_changes_with_the_copy_but_not_with_line_ends_or_own_files():
     def name(**present):
         return judge({"a": [NEW], "b": [NEW]}, present).version

@@ -14,6 +14,7 @@ from bot.runner_api.operations import ENROLL
 from bot.runner_api.runs import Enroll, Next
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
 from bot.state.feature_tables.orders import ORDERS, OmissionReason, RoundOutcome
+from tests.runner.copies.harness import open_shared_files
 from tests.runner.looks.harness import commit_files, serve_looks
 from tests.runner.machine import open_machine
 
@@ -128,3 +129,38 @@ async def test_weekly_copy_by_comments_is_merged_rests_and_follows_its_source(tm
         assert read_copies() == ["three\n", "three\r\n", "mine\n", None]
         await copy_and_merge(machine, "shop/tools#2")
         assert (read_copies(), lab.faults()) == (["four\n", "four\r\n", "mine\n", None], [])
+
+
+async def test_round_only_reports_the_new_path_of_a_file_that_the_source_has_renamed(tmp_path):
+    async with open_shared_files(tmp_path) as shared:
+        lab = shared.lab
+        for name in ("api", "web"):
+            await shared.push(name, {HOOK: "one\n"})
+        await shared.approve_copy(HOOK, options="--every week")
+        await shared.push("api", {HOOK: None, "bin/check": "one\n"})
+
+        report = await pass_days(shared.machine, 7)
+
+        assert (report.outcome, len(lab.stage.world.store.issues), lab.pulls()) == (RoundOutcome.LOOK_FAILED, 1, {})
+        orders = await shared.read_output("orders")
+        assert f"has renamed {HOOK} to bin/check" in orders
+        assert "end any order for the old path" in orders
+
+
+async def test_round_leaves_a_deleted_file_away_and_its_review_names_that_and_who_changed_the_source(tmp_path):
+    async with open_shared_files(tmp_path) as shared:
+        lab = shared.lab
+        files = {HOOK: "one\n", "hooks/sql": "sql\n"}
+        await shared.push("api", files)
+        await shared.push("web", files, {"hooks/sql": None})
+        await shared.approve_copy("hooks", options="--every week")
+        await shared.push("api", {HOOK: "two\n"})
+
+        assert (await pass_days(shared.machine, 7)).outcome is RoundOutcome.OPENED
+        await lab.until(lambda: not PLANS_BEING_FILED.of(lab.stage.run.bot.calls.state) or lab.skip(3_000))
+        assert await shared.run_copies() == ["pull-request"]
+
+        assert [path.name for path in (await shared.clone_pull()).glob("hooks/*")] == ["check"]
+        for review in (await shared.read_output("plan", "shop/api#2"), "".join(lab.comments("shop/api#2"))):
+            assert "has deleted or renamed them: `hooks/sql`" in review
+            assert "The source was changed by: `Ann`" in review

@@ -22,6 +22,7 @@ from bot.runner.parts import RunnerEvent
 from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
 from bot.system.private_files import make_private_folder
 from bot.system.tasks import cancel_and_wait
+from bot.text.secrets import SecretScanner
 
 MIN_READING_SLOTS = 8
 """Searches and copies run no code and mostly wait for GitHub, so they need not keep to a profile's few slots."""
@@ -115,11 +116,11 @@ class _Looker:
         if self._source:
             if self._source.files.keys() - (await read_entries(clone.bare.git, clone.commit)).keys():
                 await clone.fetch_history(self._parts.pulls.token())  # It tells a deleted file from a new one.
-            return await _try_copy(TrialTree(self._parts, clone), self._source)
+            return await _try_copy(TrialTree(self._parts, clone), self._source, self._parts.gather_secrets())
         return Sighting(clone.target.repo, found=await find_matching_searches(clone, question.searches))
 
 
-async def _try_copy(trial: TrialTree, source: SourceFiles) -> Sighting:
+async def _try_copy(trial: TrialTree, source: SourceFiles, secrets: SecretScanner) -> Sighting:
     tree = await trial.check_out()
     outcome = await apply_copy(tree.git, trial.path, source)
     sighting = Sighting(trial.clone.target.repo)
@@ -129,10 +130,11 @@ async def _try_copy(trial: TrialTree, source: SourceFiles) -> Sighting:
         sighting,
         copy_state=outcome.state,
         copy_version=outcome.version,
-        removed=_name_paths(outcome.removed_paths),
-        moved=_name_paths(outcome.moved_paths),
+        removed=_name_paths(outcome.removed_paths, secrets),
+        moved=_name_paths(outcome.moved_paths, secrets),
     )
 
 
-def _name_paths(paths: Sequence[str]) -> NamedPaths:
-    return NamedPaths(tuple(path.encode(errors="replace").decode() for path in paths[:MAX_NAMED_PATHS]), len(paths))
+def _name_paths(paths: Sequence[str], secrets: SecretScanner) -> NamedPaths:
+    named = (secrets.mask(path).encode(errors="replace").decode() for path in paths[:MAX_NAMED_PATHS])
+    return NamedPaths(tuple(named), len(paths))

@@ -138,6 +138,20 @@ def test_public_plan_shows_nothing_from_the_code_of_a_repository_that_became_pri
     assert (WEB in thread, "worth a look" in thread, "2 of 2" in thread) == (is_trusted,) * 3
 
 
+def test_review_names_the_authors_of_a_source_as_text_and_only_to_those_who_may_read_the_code():
+    trust = build_test_policy(trust=[["gerivdb/WAZAA", f"gerivdb/{WEB}"]]).trust
+    harness = ThreadHarness([Work("Copy the hook", WEB, source_authors=("Sam", "@rita <!-- x"))], trust=trust)
+    harness.finish_work()
+
+    assert "The source was changed by: `Sam`" in harness.read_opening()
+    assert not any(live in harness.read_opening() for live in ("@rita", "<!-- x"))
+
+    harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", WEB), Visibility.PRIVATE))
+    harness.settle()
+    assert "About the copies" in harness.read_opening()
+    assert "Sam" not in harness.read_opening()
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("language", Language)
 def test_review_of_many_wordy_doubts_names_each_and_fits_into_a_comment(language):

@@ -33,7 +33,7 @@ from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.disarm import quote_disarmed
-from bot.text.equal_diffs import group_repeated
+from bot.text.equal_diffs import group_equal, group_repeated
 from bot.text.images import list_image_addresses
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, MessageTemplates
@@ -109,6 +109,7 @@ class PlanEvidence:
         yield self._render_plan_review() if has_findings else ""
         yield self._render_verdicts(Verdict.NOT_CHECKED)
         yield render_section(say.diffs(), [*self._list_diffs()], audience, MAX_LONG_SECTION_CHARS)
+        yield render_section(say.copies(), [*self._list_copy_facts()], audience)
         yield render_section(say.decisions(), [*self._list_decisions()], audience)
         yield render_section(say.conversation(), [*self._list_conversation()], audience)
         yield self._render_verdicts(Verdict.NOTHING_FOUND)
@@ -187,6 +188,18 @@ class PlanEvidence:
         findings = render_remarks(word_objections(review.findings, self._language), self._language, MAX_SECTION_CHARS)
         remedy = self._say.plan_remedy() if findings else ""
         return f"{self._say.plan_review(words=review.words)}\n\n{findings}\n\n{remedy}"
+
+    def _list_copy_facts(self) -> Iterator[str]:
+        """Yield who has changed the source of each copy, and which files it leaves out."""
+        copies = (work for work in self._works if work.review.copy_facts)
+        for group in group_equal(copies, self._render_copy_facts):
+            names = render_item_names([work.issue for work in group], self._audience)
+            yield f"{names}\n{self._render_copy_facts(group[0])}"
+
+    def _render_copy_facts(self, work: _Work) -> str:
+        if not self._may_show_code(work.issue, work.pull):
+            return f"- {self._say.see_pull()}"
+        return render_remarks(work.review.copy_facts, self._language, MAX_REASON_CHARS)
 
     def _list_decisions(self) -> Iterator[str]:
         for work in self._works:
