@@ -202,6 +202,7 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
     yield from map(str.strip, _describe_checks_and_state(pull))
     for issue in pull.issues:
         yield f"Verdict: {issue.verdict.words}"
+        yield from format_remarks(issue.copy_facts, indent=0)
         for delivery in issue.deliveries:
             if delivery.agent_summary and not delivery.has_outdated_summary:
                 yield f"The agent says > {' '.join(delivery.agent_summary.split())}"

@@ -101,6 +101,15 @@ def test_plan_names_who_has_changed_the_source_of_a_copy(run_plan):
 
 
 @pytest.mark.slow
+def test_full_plan_names_who_has_changed_the_source_of_copies_with_equal_diffs(run_plan):
+    copy = Work("Copy the hook", diff_digest="same", source_authors=("Sam",))
+
+    review = run_plan(play_night([copy, replace(copy, repo="shop")], store=build_wide_store(["shop"])), "--all")
+
+    assert "The source was changed by: `Sam`" in review.partition("Each:")[2]
+
+
+@pytest.mark.slow
 def test_plan_quotes_the_agent_on_whose_word_an_issue_was_closed_unchanged(run_plan):
     harness = BatchHarness(2, is_script=False)
     harness.approve()
