@@ -86,12 +86,16 @@ def word_test_facts(judged: JudgedCommit, language: Language) -> Iterator[Remark
 
 
 def word_copy_facts(proof: CommitProof | None, language: Language) -> Iterator[Remark]:
-    """Yield who has changed the source of a copy, and which of its files the copy leaves out."""
+    """Yield who has changed the source of a copy, which files the copy leaves out, and what its diff does not show."""
     say = TEXTS[language]
     if proof and proof.source_authors:
         yield Remark(str(say.source_authors()), proof.source_authors)
     if proof and proof.removed_paths:
         yield Remark(str(say.removed_paths()), proof.removed_paths)
+    if proof and proof.paths_given_bit:
+        yield Remark(str(say.paths_given_bit()), proof.paths_given_bit)
+    if proof and proof.paths_given_lf:
+        yield Remark(str(say.paths_given_lf()), proof.paths_given_lf)
 
 
 def word_review(review: ModelReview | None, language: Language) -> Iterator[Remark]:

@@ -22,6 +22,8 @@ class CopySource:
     path: str
     commit: str = ""
     """The commit that has the version to copy. A look that gets none takes the head of the base branch."""
+    keeps_to_path: bool = False
+    """Whether an old copy outside ``path`` stays. It does in a round, for which nobody has approved a move."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +86,10 @@ class Sighting:
     """The files of a copy that were deleted or renamed there. ``change`` does not bring them back."""
     moved: NamedPaths = NamedPaths()
     """The files that ``change`` takes away, since the source has renamed them."""
+    paths_given_bit: NamedPaths = NamedPaths()
+    """The files that ``change`` makes executable."""
+    paths_given_lf: NamedPaths = NamedPaths()
+    """The scripts in which ``change`` replaces CRLF with LF."""
 
 
 @dataclass(frozen=True, slots=True)

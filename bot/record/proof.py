@@ -297,6 +297,10 @@ class CommitProof:
     """The files that a copy leaves out, since the repository has deleted or renamed them."""
     source_authors: tuple[str, ...] = ()
     """The names in the commits of a copy's source, since the version that the copy replaces."""
+    paths_given_bit: tuple[str, ...] = ()
+    """The files that a copy makes executable."""
+    paths_given_lf: tuple[str, ...] = ()
+    """The scripts in which a copy replaces CRLF with LF."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -59,6 +59,10 @@ class SavedAttempt:
     """The files that it has left out, since the repository has deleted or renamed them."""
     source_authors: tuple[str, ...] = ()
     """Who has made the changes in its source."""
+    paths_given_bit: tuple[str, ...] = ()
+    """The files that it makes executable."""
+    paths_given_lf: tuple[str, ...] = ()
+    """The scripts in which it replaces CRLF with LF."""
     text_digest: str = ""
     """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False

@@ -302,6 +302,14 @@ def test_copy_is_said_to_equal_its_source_only_until_somebody_adds_a_commit(has_
     assert ("equals the approved version" in str(word_verdict(findings, Language.ENGLISH))) == is_said
 
 
+def test_copy_that_leaves_a_file_out_is_said_to_equal_its_source_only_in_the_copied_files():
+    proof = CommitProof(overwritten_paths=(), removed_paths=("hooks/sql",))
+
+    findings = list_commit_findings([JudgedCommit(1, "abc", proof, has_test_command=False)])
+
+    assert "Each copied file equals the approved version" in str(word_verdict(findings, Language.ENGLISH))
+
+
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize(("site", "is_about_documents"), [("", False), ("unproven", True), ("lint", False)])
 def test_verdict_names_a_missing_program_once(language, site, is_about_documents):

@@ -5,12 +5,12 @@ from dataclasses import replace
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import CopyState
+from bot.record.looks import CopyState, CopyTask
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.question import post_question
 from bot.runner.copies.consent import may_overwrite
 from bot.runner.copies.errors import CopyRefused
-from bot.runner.copies.rules import CopyOutcome
+from bot.runner.copies.rules import CopyOutcome, SourceFiles
 from bot.runner.copies.source import load_source
 from bot.runner.copies.target import compare_copy, write_copy
 from bot.runner.git.workspace import Workspace
@@ -45,9 +45,7 @@ async def make_copy(
             is_agreed = may_overwrite(outcome.version, task, context.get("questions", ()))
             if is_agreed and outcome.removed_paths:
                 outcome = await compare_copy(git, source, workspace.base_commit, restores=True)
-            # A tick for another version may have been for the removed files, which must not stay away in silence.
-            needs_consent = outcome.state is CopyState.CHANGED or bool(task.overwrites and outcome.removed_paths)
-            is_allowed = is_agreed or not needs_consent
+            is_allowed = is_agreed or not _needs_consent(outcome, source, task)
             if is_allowed:
                 await write_copy(git, outcome)
         authors = await source.history.list_authors(outcome.replaced_digests)
@@ -61,10 +59,19 @@ async def make_copy(
         overwritten_paths=(*outcome.changed_paths, *(outcome.removed_paths if is_agreed else ())),
         removed_paths=() if is_agreed else outcome.removed_paths,
         source_authors=authors,
+        paths_given_bit=outcome.paths_given_bit,
+        paths_given_lf=outcome.paths_given_lf,
     )
     # A copied file is no litter, even if it has the name of an agent's own settings, or only other line ends.
     await workspace.save_intent(replace(workspace.get_intent(job.turn), named_files=tuple(outcome.written)))
     return None
+
+
+def _needs_consent(outcome: CopyOutcome, source: SourceFiles, task: CopyTask) -> bool:
+    """Return whether the copy has local edits, is gone as a whole, or may have been ticked for its removed files."""
+    is_gone = outcome.state is CopyState.CHANGED and len(outcome.removed_paths) == len(source.files)
+    # A tick for another version may have been for the removed files, which must not stay away in silence.
+    return is_gone or bool(outcome.changed_paths or (task.overwrites and outcome.removed_paths))
 
 
 def _word_question(outcome: CopyOutcome, repository: str, language: Language) -> str:

@@ -206,6 +206,8 @@ class WorkJudge:
             overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
             removed_paths=saved.removed_paths if self._parts.profile.makes_copies else (),
             source_authors=saved.source_authors if self._parts.profile.makes_copies else (),
+            paths_given_bit=saved.paths_given_bit if self._parts.profile.makes_copies else (),
+            paths_given_lf=saved.paths_given_lf if self._parts.profile.makes_copies else (),
             unpublished=unpublished,
             review=review,
             files=files and self._mending_chance.add_answer(files),

@@ -67,6 +67,10 @@ class CopyOutcome:
     """The source's files that the owner has deleted or renamed, alone or with their folder."""
     moved_paths: tuple[str, ...] = ()
     """Those of ``deleted`` that the source has renamed."""
+    paths_given_bit: tuple[str, ...] = ()
+    """Those of ``written`` that were there without the executable bit, and get it."""
+    paths_given_lf: tuple[str, ...] = ()
+    """The scripts among ``written`` that were there with CRLF, and get LF."""
     replaced_digests: Mapping[str, str] = field(default_factory=dict)
     """The ``digest_content`` of what each of ``written`` and ``deleted`` replaces. It is empty for a new file."""
 
@@ -101,6 +105,8 @@ def judge_copy(source: SourceFiles, target: TargetFiles, *, restores: bool = Fal
     }
     deleted = tuple(path for path in copy_digests if path not in source.files and new_paths.get(path) not in left_out)
     changed_paths = tuple(path for path in copy_digests if path in (*written, *deleted) and path not in known_paths)
+    if source.source.keeps_to_path:
+        deleted = tuple(path for path in deleted if is_at_or_below(path, source.source.path))
     if not (copy_digests or removed_paths):
         state = CopyState.MISSING
     elif changed_paths:
@@ -109,6 +115,7 @@ def judge_copy(source: SourceFiles, target: TargetFiles, *, restores: bool = Fal
         state = CopyState.BEHIND
     else:
         state = CopyState.CHANGED if removed_paths else CopyState.EQUAL
+    replaced = {path: old for path in written if (old := target.files.get(predecessors.get(path, path)))}
     return CopyOutcome(
         state=state,
         version=_name_version(copy_digests | dict.fromkeys(removed_paths, "removed")),
@@ -117,6 +124,12 @@ def judge_copy(source: SourceFiles, target: TargetFiles, *, restores: bool = Fal
         changed_paths=changed_paths,
         removed_paths=removed_paths,
         moved_paths=tuple(path for path in deleted if path in new_paths),
+        paths_given_bit=tuple(
+            path for path, old in replaced.items() if written[path].is_executable and not old.is_executable
+        ),
+        paths_given_lf=tuple(
+            path for path, old in replaced.items() if _needs_lf(source.files[path]) and CRLF in old.content
+        ),
         replaced_digests={path: digests.get(predecessors.get(path, path), "") for path in (*written, *deleted)},
     )
 

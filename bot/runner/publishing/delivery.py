@@ -171,6 +171,8 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         overwritten_paths=known.overwritten_paths or proof.overwritten_paths,
         removed_paths=known.removed_paths or proof.removed_paths,
         source_authors=known.source_authors or proof.source_authors,
+        paths_given_bit=known.paths_given_bit or proof.paths_given_bit,
+        paths_given_lf=known.paths_given_lf or proof.paths_given_lf,
     )
 
 

@@ -101,6 +101,17 @@ async def test_copy_that_has_become_equal_needs_no_change(shared):
     assert (shared.lab.is_closed(ISSUE), shared.lab.pulls()) == (True, {})
 
 
+async def test_folder_that_has_become_equal_apart_from_a_deleted_file_needs_no_change(shared):
+    files = {HOOK: OLD, "hooks/sql": "sql\n"}
+    await shared.push("api", files, {HOOK: NEW})
+    await shared.push("web", files, {"hooks/sql": None})
+    await shared.approve_copy("hooks")
+    await shared.push("web", {HOOK: NEW})
+
+    assert await shared.run_copies() == ["asked"]
+    assert (shared.lab.is_closed(ISSUE), shared.lab.pulls()) == (True, {})
+
+
 @pytest.mark.guard
 async def test_local_changes_since_the_approval_are_overwritten_only_after_that_answer(shared):
     await shared.push("api", {HOOK: NEW})
@@ -171,7 +182,11 @@ async def test_runner_like_one_on_windows_publishes_only_the_bit_or_the_line_end
 
     copied = run_git_command(await shared.clone_pull(), "ls-files", "--stage", path)
     assert copied == run_git_command(clone, "ls-files", "--stage", path)
-    assert "not published" not in await shared.read_output("plan", PLAN, "--all")
+    review = await shared.read_output("plan", PLAN, "--all")
+    assert "not published" not in review
+    has_bit = path == "hooks/run"
+    for text in (shared.lab.comments(PLAN)[1], review, shared.lab.pulls()[ISSUE][0].body):
+        assert ("executable bit" in text, "LF in place of CRLF" in text) == (has_bit, not has_bit)
 
 
 async def test_obstacle_is_named_and_the_copy_is_made_once_it_is_gone(shared):

@@ -193,6 +193,27 @@ def test_copy_is_the_file_with_the_newest_of_the_earlier_names():
     assert (outcome.state, outcome.deleted) == (BEHIND, ("second",))
 
 
+@pytest.mark.parametrize(
+    ("present", "state", "deleted"),
+    [
+        ({"bin/a": NEW}, BEHIND, ()),
+        ({"bin/a": NEW, "hooks/a": NEW}, EQUAL, ()),
+        ({"bin/a": b"mine\n"}, CHANGED, ()),
+        ({"hooks/was-a": NEW}, BEHIND, ("hooks/was-a",)),
+    ],
+)
+def test_copy_that_keeps_to_its_path_deletes_an_earlier_name_only_there(present, state, deleted):
+    source = replace(
+        build_source({"hooks/a": [NEW]}),
+        source=CopySource(7, "hooks", keeps_to_path=True),
+        former_paths={"hooks/a": ["hooks/was-a", "bin/a"]},
+    )
+
+    outcome = judge_copy(source, TargetFiles({path: RegularFile(content) for path, content in present.items()}))
+
+    assert (outcome.state, outcome.deleted) == (state, deleted)
+
+
 def test_version_changes_with_the_copy_but_not_with_line_ends_or_own_files():
     def name(**present):
         return judge({"a": [NEW], "b": [NEW]}, present).version

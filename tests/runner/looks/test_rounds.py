@@ -164,3 +164,19 @@ async def test_round_leaves_a_deleted_file_away_and_its_review_names_that_and_wh
         for review in (await shared.read_output("plan", "shop/api#2"), "".join(lab.comments("shop/api#2"))):
             assert "has deleted or renamed them: `hooks/sql`" in review
             assert "The source was changed by: `Ann`" in review
+
+
+async def test_round_leaves_the_old_copy_of_a_file_that_the_source_has_moved_into_the_folder(tmp_path):
+    async with open_shared_files(tmp_path) as shared:
+        lab = shared.lab
+        for name in ("api", "web"):
+            await shared.push(name, {HOOK: "one\n", "bin/lint": "lint\n"})
+        await shared.approve_copy("hooks", options="--every week")
+        await shared.push("api", {"bin/lint": None, "hooks/lint": "lint\n"})
+
+        assert (await pass_days(shared.machine, 7)).outcome is RoundOutcome.OPENED
+        await lab.until(lambda: not PLANS_BEING_FILED.of(lab.stage.run.bot.calls.state) or lab.skip(3_000))
+        assert await shared.run_copies() == ["pull-request"]
+
+        checkout = await shared.clone_pull()
+        assert [(checkout / path).exists() for path in ("bin/lint", "hooks/lint")] == [True, True]

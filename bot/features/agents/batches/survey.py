@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import RepoId
@@ -50,6 +51,11 @@ class Survey:
         return self.list_copies(CopyState.CHANGED)
 
     @property
+    def edited_copies(self) -> list[Sighting]:
+        """Those of ``changed_copies`` that do not only lack removed files."""
+        return [sighting for sighting in self.changed_copies if sighting.change]
+
+    @property
     def copies_to_tick(self) -> list[Sighting]:
         """The copies with local changes. Those that only lack removed files may be among ``safe_changes`` too."""
         return [*self.changed_copies, *(row for row in self.safe_changes if row.removed.count)]
@@ -74,6 +80,8 @@ def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
         repository = audience.render_repo_name(source.repo)
         yield say.copies_compared(path=source.path, repository=repository, commit=source.commit[:7])
         groups = {state.value: _list_repos(survey.list_copies(state)) for state in CopyState}
+        # A copy that only lacks removed files is named with those.
+        groups[CopyState.CHANGED.value] = _list_repos(survey.edited_copies)
     else:
         yield say.script_tried()
         idle = (sighting for sighting in survey.look.sightings if not (sighting.change or sighting.fault))
@@ -84,11 +92,11 @@ def describe_survey(survey: Survey, audience: Audience) -> Iterator[Markdown]:
         for outcome, repos in groups.items()
         if repos
     )
-    yield Markdown("\n").join(rows)
+    if any(groups.values()):
+        yield Markdown("\n").join(rows)
     yield from _describe_paths(survey.look.sightings, audience)
     # A copy that is only behind gets what the source's history has, so its diff can wait for the review.
-    edited_copies = [sighting for sighting in survey.changed_copies if sighting.change]
-    yield from _describe_diffs(edited_copies if source else survey.safe_changes, audience)
+    yield from _describe_diffs(survey.edited_copies if source else survey.safe_changes, audience)
 
 
 def describe_tick(sighting: Sighting, audience: Audience) -> Markdown:
@@ -103,12 +111,19 @@ def describe_tick(sighting: Sighting, audience: Audience) -> Markdown:
 
 
 def _describe_paths(sightings: Sequence[Sighting], audience: Audience) -> Iterator[Markdown]:
-    """Name the files that repositories have removed, and those that they have under an earlier name."""
+    """Name the files that repositories have removed, have under an earlier name, or cannot run."""
     say = TEXTS[audience.language]
-    removals = group_equal((row for row in sightings if row.removed.count), lambda row: row.removed)
-    moves = group_equal((row for row in sightings if row.moved.count), lambda row: row.moved)
-    rows = [(say.removed, group, group[0].removed) for group in removals]
-    rows += ((say.moved, group, group[0].moved) for group in moves)
+    topics = (
+        (say.removed, attrgetter("removed")),
+        (say.moved, attrgetter("moved")),
+        (say.given_bit, attrgetter("paths_given_bit")),
+        (say.given_lf, attrgetter("paths_given_lf")),
+    )
+    rows = [
+        (sentence, group, get_paths(group[0]))
+        for sentence, get_paths in topics
+        for group in group_equal((row for row in sightings if get_paths(row).count), get_paths)
+    ]
     room = MAX_CHARS_OF_ALL_PATHS
     for sentence, group, named in rows:
         paths = _render_paths(named, audience)

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 
 from bot.basics.errors import Outage
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId, TextId
 from bot.features.agents.looks.asking import LookFailed, look_at
 from bot.features.agents.orders import choice
@@ -54,7 +55,8 @@ class RoundAttempt:
             return self._report(RoundOutcome.NO_GITHUB if has_outage else RoundOutcome.NO_REPOSITORY)
         audience = Audience(state, self._context.words, "", state.repositories[self._plan.repo].snapshot)
         words = choose_words(self._plan, order, repos, audience)
-        question = LookQuestion(script=order.script, copy=order.copy, task=str(words))
+        source = replace(order.copy, keeps_to_path=True) if order.copy else None
+        question = LookQuestion(script=order.script, copy=source, task=str(words))
         try:
             look = await look_at(repos, question, self._context)
         except LookFailed as failure:

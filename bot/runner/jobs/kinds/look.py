@@ -132,6 +132,8 @@ async def _try_copy(trial: TrialTree, source: SourceFiles, secrets: SecretScanne
         copy_version=outcome.version,
         removed=_name_paths(outcome.removed_paths, secrets),
         moved=_name_paths(outcome.moved_paths, secrets),
+        paths_given_bit=_name_paths(outcome.paths_given_bit, secrets),
+        paths_given_lf=_name_paths(outcome.paths_given_lf, secrets),
     )
 
 

@@ -117,6 +117,15 @@ def test_removed_file_has_its_own_tick_and_its_repository_gets_one_issue(others,
     assert overwrites == {"shop-0#1": "abc123" if is_ticked else "", **{f"{name}#1": "" for name in others}}
 
 
+def test_copy_that_only_lacks_a_removed_file_is_not_also_listed_as_changed():
+    lacking = Sighting(0, copy_state=CopyState.CHANGED, copy_version="abc123", removed=NamedPaths(("hooks/a",), 1))
+
+    proposal = LookHarness({"shop-0": lacking, "shop-3": COPIES["shop-3"]}).tell(COPY)
+
+    assert "overwritten only if you tick it (1): shop-3" in proposal
+    assert "**Deleted or renamed** in shop-0" in proposal
+
+
 @pytest.mark.slow
 def test_missing_copy_is_added_where_a_person_names_the_repository():
     harness = LookHarness(COPIES)

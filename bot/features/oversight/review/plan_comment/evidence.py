@@ -190,7 +190,7 @@ class PlanEvidence:
         return f"{self._say.plan_review(words=review.words)}\n\n{findings}\n\n{remedy}"
 
     def _list_copy_facts(self) -> Iterator[str]:
-        """Yield who has changed the source of each copy, and which files it leaves out."""
+        """Yield who has changed the source of each copy, which files it leaves out, and what its diff does not show."""
         copies = (work for work in self._works if work.review.copy_facts)
         for group in group_equal(copies, self._render_copy_facts):
             names = render_item_names([work.issue for work in group], self._audience)
