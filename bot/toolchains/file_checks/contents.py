@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from bot.basics.front_matter import find_front_matter
 from bot.record.proof import BrokenFile, FileFault
-from bot.toolchains.file_checks.damage import find_byte_order_fault, find_new_conflict_marker
+from bot.toolchains.file_checks.damage import find_bom_fault, find_new_conflict_marker
 from bot.toolchains.file_checks.dialects import is_other_dialect
 from bot.toolchains.file_checks.doubled_keys import find_newly_doubled_keys
 from bot.toolchains.file_checks.garbling import Garbling, compare_garbling
@@ -62,7 +62,7 @@ def check_content(old_path: str, old_content: bytes, path: str, content: bytes) 
         return ContentCheck(bool(faults or new), faults, Garbling({}, set()), is_unchecked=is_skipped)
     garbling = compare_garbling(old.text, "" if new.encoding == LEGACY_ENCODING else new.text)
     marker = find_new_conflict_marker(old, new)
-    faults = [*filter(None, (encoding_fault, find_byte_order_fault(old_content, content, new), marker))]
+    faults = [*filter(None, (encoding_fault, find_bom_fault(old_content, content, new), marker))]
     check = ContentCheck(True, faults, garbling)
     if marker or not (new.text.strip() or old.text.strip()):  # The two sides of a conflict explain any other fault.
         return check

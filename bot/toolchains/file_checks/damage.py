@@ -28,7 +28,7 @@ def find_new_conflict_marker(old: TextFile, new: TextFile) -> BrokenFile | None:
     return None
 
 
-def find_byte_order_fault(old_content: bytes, content: bytes, new: TextFile) -> BrokenFile | None:
+def find_bom_fault(old_content: bytes, content: bytes, new: TextFile) -> BrokenFile | None:
     """Return the fault of a file whose byte order mark has come or gone, if its readers mind that."""
     had_mark = old_content.startswith(_UNICODE_MARKS)
     has_mark = content.startswith(codecs.BOM_UTF8)
