@@ -24,6 +24,7 @@ from benchmarks import (
     dashboard,
     earlier_tests,
     everywhere,
+    file_history,
     fold,
     footprint,
     forecast,
@@ -106,6 +107,8 @@ def main() -> int:
         return short_plans.main(sys.argv[2:])
     if sys.argv[1:2] == ["earlier-tests"]:
         return earlier_tests.main(sys.argv[2:])
+    if sys.argv[1:2] == ["file-history"]:
+        return file_history.main(sys.argv[2:])
     if sys.argv[1:2] == ["real-repositories"]:
         return real_repositories.main(sys.argv[2:])
     if sys.argv[1:2] == ["history"]:
@@ -135,7 +138,8 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "name",
         choices=BENCHMARKS,
-        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., real-repositories CLONE..., short-plans, history",
+        help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., file-history GIT_DIR..., real-repositories CLONE..., "
+        "short-plans, history",
     )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")

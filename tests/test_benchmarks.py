@@ -256,6 +256,21 @@ def test_earlier_tests_flags_the_commit_that_changes_an_expected_value(tmp_path:
 
 
 @pytest.mark.long
+def test_file_history_names_the_commit_that_breaks_a_file_and_finds_its_own_breaks(tmp_path: Path) -> None:
+    run_git(tmp_path, "init", "--quiet")
+    for text in ('{"a": 1}', '{"a": 1, "a": 2}', '{"a": 2}'):
+        (tmp_path / "a.json").write_text(text)
+        run_git(tmp_path, "add", "--all")
+        run_git(tmp_path, "commit", "--quiet", "--message=Change")
+
+    output = subprocess.check_output([sys.executable, "-m", "benchmarks", "file-history", tmp_path], cwd=ROOT)
+
+    report = json.loads(output)
+    assert [*report["findings"].values()] == [["a.json:1 doubled-key a"]]
+    assert report["found_breaks"] == {"mark in JSON: a.json": True, "cut JSON: a.json": True}
+
+
+@pytest.mark.long
 @pytest.mark.parametrize(("broken_line", "is_guarded"), [("RATE = 3", True), ("RATE = 1 + 1", False)])
 def test_real_repositories_counts_as_guarded_only_if_the_break_is_stopped(
     tmp_path: Path, broken_line: str, is_guarded: bool

@@ -73,3 +73,12 @@ who-uses-whom:
   [datasette, datasette.io, datasette-app, datasette-auth-tokens, datasette-cluster-map, datasette-graphql,
    datasette-vega, db-to-sqlite, dclient, django-sql-dashboard, djp, llm, llm-gemini, s3-credentials, shot-scraper,
    showboat, simonwillisonblog, sqlite-migrate, sqlite-utils, til]
+
+# Chosen by their kind before ecos ran on any.
+file-history:
+  obsidianmd/obsidian-help@fa179e91: "vaults, one for each language"
+  docsifyjs/docsify@c8f93ff3: "a docsify site"
+  gohugoio/hugoDocs@1c613349f: "a Hugo site"
+  argoproj/argo-helm@af0a9310: "Helm charts"
+  wshobson/agents@367cb6a: "files for coding agents"
+  pester/Pester@ec8ca45b: "PowerShell"
