@@ -4,14 +4,19 @@ from dataclasses import replace
 
 import pytest
 
+from bot.features.agents.runs.pin_facts import PinsCalled
+from bot.features.pulls.merging.predicting import fact_reader
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME
+from bot.features.pulls.merging.workers import worker
 from bot.features.pulls.merging.workers.write import list_pending_merges
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
+from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
 from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.features.pulls.merging.merging_harness import push_to_main, retarget, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
@@ -119,6 +124,37 @@ def test_change_between_the_calls_of_a_merge_stops_it(change, path_part, stage, 
 
     assert desk.list_merged() == []
     assert desk.list_stages(FIRST) == [stage]
+
+
+def test_pin_that_a_runner_reports_and_pushes_during_a_look_does_not_stop_the_merge(monkeypatch):
+    desk = MergeHarness()
+    desk.start_checks(FIRST)
+    desk.merge(FIRST)
+    pull = desk.get_item_id(FIRST)
+    pushes = [push]
+
+    async def report_and_push(*_):
+        if pushes:
+            pushes.pop()(desk)
+            result = CommitResult(desk.world.store.issues[pull].branch.head, "base", "kilo")
+            await contexts[0].propose(Received(PinsCalled(pull, result)), "pins")
+            await contexts[0].wait_for_decision("pins")
+
+    async def is_reported(commit, candidate, _):
+        return find_commit_result(pull, commit, candidate.audience.state) is not None
+
+    contexts = []
+    advance_request = worker._advance_request
+    monkeypatch.setattr(
+        worker, "_advance_request", lambda *given: contexts.append(given[-1]) or advance_request(*given)
+    )
+    monkeypatch.setattr(worker, "read_ahead_for_judging", report_and_push)
+    monkeypatch.setattr(fact_reader, "_is_announced_pin", is_reported)
+    desk.settle()
+
+    (pinned,) = MERGE_REQUESTS.of(desk.state)[pull].pulls
+    assert not pushes
+    assert (pinned.stage, pinned.head) == ("merged", desk.world.store.issues[pull].branch.head)
 
 
 def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():

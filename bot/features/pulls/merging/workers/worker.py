@@ -38,7 +38,7 @@ from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
-from bot.state.feature_tables.pull_tests import PULL_TESTS, find_pin_stage
+from bot.state.feature_tables.pull_tests import PULL_TESTS, find_pin_stage, get_pull_tests
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
@@ -190,6 +190,9 @@ async def _judge_waiting_pulls(
             if pinned.note is None:
                 await _log_step(MergeWaitChanged(item, request.at, pinned.pull, WAIT_FOR_GITHUB.note), context)
             continue
+        has_new_result = get_pull_tests(pinned.pull, context.state) != get_pull_tests(pinned.pull, state)
+        if has_new_result and next_move == Halt(MergeStage.NEW_COMMIT):
+            return  # GitHub may have shown a pin that the runner has reported meanwhile. That report brings a new look.
         if is_inherited and not isinstance(next_move, Merged):
             next_move = Halt(MergeStage.MOVED)
         if not (isinstance(next_move, Halt) and next_move.is_wait):
