@@ -80,6 +80,14 @@ class MergedFiles:
 
 
 @dataclass(frozen=True, slots=True)
+class MissedBase:
+    """Says that ``pull`` goes into the default branch, while tests take its repository from the base ``branch``."""
+
+    pull: IssueId
+    branch: str
+
+
+@dataclass(frozen=True, slots=True)
 class MergeTest:
     """One test of what the merge of a pull request would give."""
 
@@ -128,6 +136,8 @@ class MergeTest:
     """Whether ``proof`` names changed files that were not checked."""
     lacks_python: bool = False
     """Whether one of those needs a newer Python. A later test may find that installed."""
+    missed_base: MissedBase | None = None
+    """A dependency whose change its siblings lacked. That may be why it has failed."""
 
     @property
     def head(self) -> str:

@@ -10,7 +10,7 @@ from bot.record.pins import PinRehearsal
 from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor, hash_branch_name
 from bot.state.check_judge import UnstartedChecks
-from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures
+from bot.state.feature_tables.merge_tests import MergeTestGap, MissedBase, NamedFailures
 from bot.state.model import State
 from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
@@ -66,7 +66,7 @@ class MergeCause(StrEnum):
     QUEUED = "queued"
     TEST_DUE = "test-due"
     TEST_FAULT = "test-fault"
-    """The test could not run, which is a wait. With a ``gap``, ``has_doubts`` or a ``missed_base``, it is a stop."""
+    """The test could not run, which is a wait. With a ``gap`` or with ``has_doubts``, it is a stop."""
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
     """Its test has met a conflict. With an item, it conflicts with that pull request, in the files of the names."""
@@ -142,6 +142,8 @@ class MergeTestRequest:
     """The log entry of the pull request's last test, which is outdated. Any newer one ends the request for the test."""
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """The base branches that the plan's merges have moved, each with the commit that it had before."""
+    missed_base: MissedBase | None = None
+    """A dependency that is not among ``heads``, since the pull request will lack its change after both merges."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -204,7 +206,7 @@ class MergeNote:
     github_only: GitHubOnly | None = None
     """Why a person must merge it: at once with ``GITHUB_REFUSED``, and otherwise after this wait."""
     missed_base: str = ""
-    """The base from which its dependents in other repositories take it, although it goes into the default branch."""
+    """With ``TEST_FAILED``: the base that its test had of the repository of the item, which does not go there."""
 
     @property
     def started_names(self) -> tuple[str, ...]:

@@ -89,7 +89,9 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
         case MergeTestCalled(pull, test):
             facts: list[Fact] = [MergeTested(pull, test)]
             is_for_merge = test.unrequested_at is None or is_awaiting_merge(pull, state)
-            if test.outcome is MergeTestOutcome.FAILED and is_for_merge and is_agent_pull(pull, state):
+            # An agent gets the change that this test has missed, and so could not find the failure.
+            needs_agent = test.outcome is MergeTestOutcome.FAILED and test.missed_base is None
+            if needs_agent and is_for_merge and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
             if test.is_script_outdated and is_agent_pull(pull, state):
                 facts.append(RepairNoted(pull, add_conflict(get_repair_state(pull, state), test.head, situation.now)))

@@ -231,12 +231,11 @@ def explain_note(
         return say.awaits_github()
     if note.users:
         return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
-    if note.missed_base:
-        return say.missed_base(branch=note.missed_base, how=_say_how_to_ask(pull, audience, language))
     if note.has_doubts:
         return explain_doubts(pull, note.commit, audience, language)
     visible = [*filter(audience.can_see_item, note.items)]
-    if len(visible) < len(note.items) and (note.names or note.commit or note.cause is MergeCause.PINS_FAILED):
+    tells_of_items = note.names or note.commit or note.missed_base or note.cause is MergeCause.PINS_FAILED
+    if len(visible) < len(note.items) and tells_of_items:
         return say.hidden_reason()
     requests = filter(None, (find_merge_request(other, audience.state) for other in visible))
     is_current = item is not None or all(can_recheck(other) for _, other in requests)
@@ -257,6 +256,8 @@ def explain_note(
         is_foreseen=item is not None,
         is_comment=audience.where is not None,
     )
+    if note.missed_base:
+        return say.missed_base(note=values, branch=note.missed_base)
     if note.cause is MergeCause.DROPPED_WORK and visible and not can_drop_take_out(visible[0], pull, audience.state):
         return say.dropped_work_mixed(note=values)
     if note.cause is MergeCause.TEST_CONFLICT and note.items:

@@ -5,14 +5,13 @@ import asyncio
 import pytest
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import Language, RepoName
-from bot.cli.plans.merge import describe_merge_list
+from bot.basics.vocabulary import Language, PinKind, RepoName
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.arguments import ListMerge
-from bot.features.pulls.merging.testing.tested import FilesAfterMerges
+from bot.features.pulls.merging.testing.tested import FilesAfterMerges, judge_merge_test
 from bot.features.pulls.merging.texts import announce_method
 from bot.features.pulls.merging.tools.stored_listing import _recall_plain_pull
 from bot.lab.sandbox import acts
@@ -20,8 +19,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.policy import BaseBranch, MergeMethod, MergeMethods, Policy
 from bot.record.snapshots import Branches, hash_branch_name
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
-from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary
+from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, MissedBase
+from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin, show_branch, show_pull
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, MergeHarness
 from tests.features.pulls.merging.judge_harness import APP, LIB
@@ -190,17 +190,41 @@ def test_release_is_merged_with_a_merge_commit_although_the_policy_squashes():
     assert merged.message.startswith("Merge pull request")
 
 
-def test_plan_is_refused_if_its_library_goes_into_the_default_branch_and_that_merges_alone():
+def test_plan_without_tests_merges_although_its_first_pull_request_goes_into_the_default_branch():
     desk = start_with_library_for_develop(into="main")
-
-    merge_list = "\n".join(describe_merge_list(desk.ask(ListMerge(desk.plan))))
     desk.merge()
+    assert desk.list_merged() == list(PULLS)
 
-    assert "does not go into `develop`" in merge_list
-    assert desk.list_merged() == []
-    assert "does not go into `develop`" in list_notes(desk)[FIRST]
-    desk.merge(FIRST)
-    assert desk.list_merged() == [FIRST]
+
+PIN = LibraryPin(LIB.repo, "npm", "lib", PinKind.COMMIT)
+USE = Use(APP.repo, LIB.repo, "lib", PinKind.COMMIT)
+
+
+@pytest.mark.parametrize(
+    ("into", "head", "pins", "uses", "gets_change"),
+    [
+        ("main", "work", (), (), False),
+        ("main", "work", (PIN,), (), True),
+        ("main", "work", (), (replace(USE, follows_branch=True),), True),
+        ("main", "work", (), (replace(USE, ref="develop"),), False),
+        ("main", "develop", (), (), True),
+        ("develop", "work", (), (), True),
+    ],
+    ids=["copy", "pin", "follower", "follower of the base", "release", "into the base"],
+)
+def test_dependent_is_tested_with_a_change_only_if_it_will_have_that_after_the_merge(
+    into, head, pins, uses, gets_change
+):
+    library = pin(LIB, base=into, is_for_other_base=into == "develop")
+    desk = make_desk(library, pin(APP, pins=pins, test_plan=MergeTestPlan("tester")))
+    desk.link(APP, LIB)
+    desk.put(BRANCHES, LIB, Branches.from_names(None if into == "main" else into, head, 0))
+    desk.put(MANIFEST_SUMMARIES, APP.repo, ManifestSummary(uses=uses))
+
+    test = asyncio.run(judge_merge_test(desk.make_candidate(1), desk.send)).note.test
+
+    assert [pull for pull, _ in test.heads] == ([LIB, APP] if gets_change else [APP])
+    assert test.missed_base == (None if gets_change else MissedBase(LIB, "develop"))
 
 
 def test_release_merges_with_its_dependent_since_the_base_has_its_change():
@@ -211,9 +235,7 @@ def test_release_merges_with_its_dependent_since_the_base_has_its_change():
     plan = desk.create_issue("anna", "WAZAA", "Ship it", f"- [ ] {LIBRARY}#899\n- [ ] #950")
     desk.settle()
 
-    merge_list = "\n".join(describe_merge_list(desk.ask(ListMerge(plan))))
     desk.merge(plan)
 
-    assert "does not go into" not in merge_list
     store = desk.world.store
     assert all(store.issues[desk.get_item_id(pull)].branch.merged for pull in (f"{LIBRARY}#899", "WAZAA#950"))

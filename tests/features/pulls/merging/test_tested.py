@@ -12,6 +12,7 @@ from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.pulls.merging.guards.base_queue import MAX_TURN
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
+from bot.features.pulls.merging.request.repair_advice import needs_fix
 from bot.features.pulls.merging.testing.tested_texts import describe_failures
 from bot.features.pulls.merging.testing.testers import describe_test_job
 from bot.features.pulls.merging.workers.write import is_merge_under_way
@@ -22,7 +23,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.payload import Received
-from bot.record.policy import Agent
+from bot.record.policy import Agent, BaseBranch
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner_api.jobs import OfferedProfile, TakeJob
@@ -33,9 +34,11 @@ from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
     MergeTestOutcome,
+    MissedBase,
     NamedFailures,
     list_finished_tests,
 )
+from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs import run_harness
@@ -128,6 +131,23 @@ def test_failure_stops_the_merge_and_the_next_request_tests_again():
     desk.merge(FIRST)
     desk.report("passed")
     assert desk.list_merged() == [FIRST]
+
+
+def test_failure_without_a_dependency_that_misses_its_base_stops_both_and_names_that():
+    desk = RunnerDesk(
+        policy=replace(MERGE_ENABLED_POLICY, base_branches=(BaseBranch(parse_issue_name(FIRST).repo, "develop"),))
+    )
+    desk.merge()
+    second, first = desk.get_item_id(SECOND), desk.get_item_id(FIRST)
+    files = MergedFiles(second.repo, (tip(desk.world.store, second.repo), desk.state.head_commits[second]))
+    failed = MergeTest(MergeTestOutcome.FAILED, (files,), missed_base=MissedBase(first, "develop"))
+
+    desk.propose(Received(MergeTestCalled(second, failed)), "test")
+    desk.settle()
+
+    stopped = find_merge_request(second, desk.state)[1]
+    assert (desk.list_merged(), stopped.note.cause, needs_fix(stopped)) == ([], "test-failed", False)
+    assert "set that pull request's base to `develop`" in list_notes(desk)[SECOND]
 
 
 def test_stop_names_the_new_failures_as_text_until_a_push():

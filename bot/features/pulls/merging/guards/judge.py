@@ -120,7 +120,6 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
         yield from _iter_dropped_work(facts)
     yield _require(facts, FactGroup.RIGHTS)
     yield Halt(facts.refusal) if facts.refusal else None
-    yield _judge_missed_base(facts, merge)
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
         yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
@@ -190,16 +189,6 @@ def _judge_stopped_others(facts: PullFacts, stopped: Mapping[IssueId, MergeStage
         return _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENT_STOPPED, cause)
     needed = [pull for pull in facts.needs if pull in stopped or pull not in facts.awaited]
     return _build_halt(MergeStage.DEPENDENCY, MergeCause.DEPENDENCY_STOPPED, *needed) if needed else None
-
-
-def _judge_missed_base(facts: PullFacts, merge: MergeFacts) -> Halt | None:
-    """Stop a library whose dependents would lack its change after its merge, since they take it from its base."""
-    if not facts.missed_base or merge.request.skips_tests(facts.pinned):
-        return None
-    repo = facts.pinned.pull.repo
-    if not any(other.pull in facts.dependents and other.pull.repo != repo for other in merge.request.waiting_pulls):
-        return None
-    return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, missed_base=facts.missed_base))
 
 
 def _iter_dropped_work(facts: PullFacts) -> _Rulings:

@@ -72,8 +72,6 @@ class PullFacts:
     """The unmerged pull requests of the request without which it cannot merge."""
     dependents: frozenset[IssueId] = frozenset()
     """The pull requests that need it, directly or not, now or when they were listed."""
-    missed_base: str = ""
-    """The base of its repository, if that will lack its change, since it goes into the default branch."""
     is_overruled: bool = False
     """Whether somebody has asked for changes after the request."""
     is_head_unread: bool = False

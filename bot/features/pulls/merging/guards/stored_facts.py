@@ -18,10 +18,8 @@ from bot.features.pulls.merging.request.dependencies import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import list_dependencies
-from bot.record.snapshots import hash_branch_name
-from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import is_head_unread
-from bot.state.feature_tables.branches import BRANCHES, find_base
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
@@ -30,7 +28,6 @@ from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
-from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 from bot.state.model import State
 from bot.work.closing import is_closed_by_github
 
@@ -62,7 +59,6 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
     return replace(
         facts,
         dependents=frozenset((*pinned.dependents, *dependents)),
-        missed_base=_find_missed_base(pinned, state),
         is_overruled=is_overruled(pull, candidate.request, state),
         is_head_unread=is_head_unread(pull, pinned.head, state),
         pushed_at=find_push_time(pinned, state),
@@ -73,19 +69,6 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
         ),
         pin_stage=_find_pin_stage_for_request(candidate),
     )
-
-
-def _find_missed_base(pinned: PinnedPull, state: State) -> str:
-    """Return the base of the repository of ``pinned``, if that goes into the default branch, and is no release."""
-    base = find_configured_base(state, pinned.pull.repo)
-    branches = BRANCHES.of(state).get(pinned.pull)
-    if not base or (branches and branches.head == hash_branch_name(base)):
-        return ""
-    summary = MANIFEST_SUMMARIES.of(state).get(pinned.pull.repo)
-    # A prediction from the state has no name of a branch.
-    is_for_default_branch = not pinned.base_digest if pinned.base else find_base(pinned.pull, state) == ""
-    branch = pinned.base or (summary and summary.default_branch)
-    return base if branch and branch != base and is_for_default_branch else ""
 
 
 def find_push_time(pinned: PinnedPull, state: State) -> Instant:

@@ -70,7 +70,7 @@ def ends_by_asking_again(pinned: PinnedPull) -> bool:
     note = pinned.note
     if note is None or pinned.stage in _STAGES_ENDED_BY_ASKING:
         return pinned.stage in _STAGES_ENDED_BY_ASKING
-    is_shown_by_list = note.gap is not None or note.has_doubts or bool(note.missed_base)
+    is_shown_by_list = note.gap is not None or note.has_doubts
     return not note.users and (note.cause in _CAUSES_ENDED_BY_ASKING or is_shown_by_list)
 
 

@@ -30,6 +30,8 @@ def is_fixable_stop(stage: MergeStage, note: MergeNote | None) -> bool:
     """Return whether a merge stops for a conflict, a failed test or a failed check, which a new commit can remove."""
     if stage is not MergeStage.CHECKS_FAILED or note is None:
         return stage is MergeStage.CONFLICT
+    if note.missed_base:  # Its work may be correct.
+        return False
     has_failed_check = note.cause is MergeCause.CHECKS_FAILED and bool(note.started_names)
     return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
 

@@ -13,6 +13,7 @@ from bot.features.pulls.merging.pins.pin_coverage import judge_new_rehearsal
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.request.dependencies import select_prerequisites
+from bot.features.pulls.merging.testing.missed_base import find_missed_base
 from bot.features.pulls.merging.testing.testers import must_test_later
 from bot.findings.foreign_commits import has_foreign_commits
 from bot.github.pulls import Send
@@ -61,7 +62,9 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
         return known_stop  # No test will come that could pass.
     if not plan.job_owner:
         return None
-    unmerged = _list_unmerged_dependencies(candidate)
+    dependencies = _list_unmerged_dependencies(candidate)
+    missed_bases = {other.pull: find_missed_base(other, pinned, state) for other in dependencies}
+    unmerged = [other for other in dependencies if not missed_bases[other.pull]]
     if must_test_later(pinned, unmerged, state):
         return None  # That code may run only once it is merged, so the test comes then.
     if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
@@ -86,6 +89,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
         heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
         after=find_last_test_entry(pinned.pull, state),
         commits_before_plan=await fetch_commits_before_plan(candidate, send),
+        missed_base=next(filter(None, missed_bases.values()), None),
     )
     has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
@@ -122,7 +126,10 @@ def judge_outcome(test: MergeTest) -> Halt | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
         cause = MergeCause.PINS_FAILED if test.rehearsal else MergeCause.TEST_FAILED
-        return Halt(MergeStage.CHECKS_FAILED, MergeNote(cause, failures=test.failures))
+        note = MergeNote(cause, failures=test.failures)
+        if test.missed_base:
+            note = replace(note, items=(test.missed_base.pull,), missed_base=test.missed_base.branch)
+        return Halt(MergeStage.CHECKS_FAILED, note)
     if test.outcome is MergeTestOutcome.CONFLICT:
         return Halt(MergeStage.CONFLICT, MergeNote(MergeCause.TEST_CONFLICT))
     return None

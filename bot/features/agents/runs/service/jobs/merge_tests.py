@@ -90,8 +90,10 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
     def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
         """Return ``test`` with its base: that of the merge which waits for it, or else the one that ecos has read."""
         if due := map_due_tests(caller.state).get(pull):
-            _, pinned, _ = due
-            return replace(test, base=pinned.base_digest)
+            _, pinned, test_request = due
+            missed = None if test.rehearsal else test_request.missed_base  # Only passed tests lead to a rehearsal.
+            had_sibling = missed is not None and any(files.repo == missed.pull.repo for files in test.files)
+            return replace(test, base=pinned.base_digest, missed_base=missed if had_sibling else None)
         return replace(test, base=find_base(pull, caller.state))
 
 
