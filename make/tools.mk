@@ -96,19 +96,20 @@ $(CLIENTS)/pnpm/.installed: $(VERSIONS) | $(CLIENTS)/.installed
 	@touch $@
 
 # Qwen Code needs Node 22, and aider a Python before 3.13.
-# No package's install script is run, so OpenCode's program is linked by hand.
+# No package's install script is run, so OpenCode's programs are linked by hand. Both versions have the same name.
 $(AGENTS)/.installed: $(VERSIONS) | $(UV)
 	@[ -n "$(CONDA)" ] || { echo 'make test-agents needs micromamba, mamba or conda' >&2; exit 1; }
-	@echo 'Installing Kilo, OpenCode, Codex, Qwen Code, goose, Gemini CLI and aider into $(@D)'
+	@echo 'Installing Kilo, OpenCode 1 and 2, Codex, Qwen Code, goose, Gemini CLI and aider into $(@D)'
 	@[ -x $(@D)/runtime/bin/npm ] || $(CONDA_CREATE) nodejs=22 python=3.12 --prefix "$(abspath $(@D))/runtime" >/dev/null
 	@PATH="$(abspath $(@D))/runtime/bin:$$PATH" npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix $(@D) \
 	  @kilocode/cli@7.7.7 opencode-ai@1.19.5 @openai/codex@0.177.3 @qwen-code/qwen-code@0.24.4 \
-	  @aaif/goose-binary-linux-x64@0.20.2 @google/gemini-cli@0.72.0
+	  @aaif/goose-binary-linux-x64@0.20.2 @google/gemini-cli@0.72.0 @opencode/cli@2.2.5
 	@$(UV) venv --quiet --clear --python $(@D)/runtime/bin/python $(@D)/aider
 	@$(UV) pip install --quiet --system-certs --python $(@D)/aider/bin/python aider-chat==0.86.2
 	@mkdir -p $(@D)/bin
 	@ln -sf ../runtime/bin/node ../aider/bin/aider ../node_modules/opencode-linux-x64/bin/opencode \
 	  $(addprefix ../node_modules/.bin/,kilo codex qwen goose gemini) $(@D)/bin
+	@ln -sf ../node_modules/@opencode/cli-linux-x64/bin/opencode $(@D)/bin/opencode2
 	@touch $@
 
 # The job has no network, so all that it would download is fetched here: Python, the locked packages, and the pinned actions.
