@@ -335,7 +335,10 @@ class LaunchJob:
             | dict(self.variables if agent else {})
         )
         if agent and self.profile.acp:
-            variables |= build_unattended_variables(variables)
+            try:
+                variables |= build_unattended_variables(variables)
+            except Misconfigured as error:
+                raise CannotStart(str(error)) from None
         return variables | {
             name: f"{variables.get(name, '')} {options}".lstrip() for name, options in self.added_options
         }

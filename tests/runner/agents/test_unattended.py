@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.profiles import load_profile
 
 DENIALS = [(tool, "deny") for tool in ("question", "suggest", "plan_enter", "plan_exit")]
@@ -58,6 +58,45 @@ def test_own_rules_in_the_same_variable_stay_before_the_denials(tmp_path, variab
     settings = {"variables": [variable]} if is_from_shell else {"environment": {variable: own_rules}}
     job = build_job(tmp_path, settings, {variable: own_rules})
     assert list_rules(job, variable) == [*kept, *DENIALS]
+
+
+@pytest.mark.parametrize(
+    ("in_variable", "in_settings", "kept"),
+    [
+        (None, {}, []),
+        ({"bash": "deny"}, {}, [("bash", "deny")]),
+        (None, {"permission": {"question": "allow", "grep": "deny"}}, [("grep", "deny")]),
+        ({"bash": "deny"}, {"permission": {"bash": "allow", "*": "allow"}}, [("*", "allow"), ("bash", "deny")]),
+        ({"*": "allow"}, {"permission": {"*": "deny", "read": "allow"}}, [("*", "deny"), ("read", "allow")]),
+        ({"bash": {"rm *": "deny"}}, {"permission": {"bash": {"curl *": "deny"}}},
+         [("bash", {"rm *": "deny", "curl *": "deny"})]),
+        ({"*": "deny", "bash": "allow"}, {"permission": {"bash": {"rm *": "deny"}}},
+         [("*", "deny"), ("bash", {"*": "allow", "rm *": "deny"})]),
+        ({"*": "deny"}, {"permission": {"bash": {"git *": "allow", "rm *": "deny"}}},
+         [("*", "deny"), ("bash", {"*": "deny", "rm *": "deny"})]),
+        ({"bash": "deny"}, {"permissions": [{"action": "*", "resource": "*", "effect": "allow"},
+                                            {"action": "edit", "resource": "*.env", "effect": "deny"}]},
+         [("*", "allow"), ("bash", "deny"), ("edit", {"*.env": "deny"})]),
+    ],
+)  # fmt: skip
+def test_both_versions_of_opencode_get_the_denials_of_both_variables(tmp_path, in_variable, in_settings, kept):
+    settings = json.dumps({"model": "house/large"} | in_settings) + " // mine"
+    variables = {"OPENCODE_PERMISSION": json.dumps(in_variable), "OPENCODE_CONFIG_CONTENT": settings}
+    job = build_job(tmp_path, {"variables": [*variables]}, variables, name="opencode")
+
+    merged = json.loads(job.build_environment(agent=True)["OPENCODE_CONFIG_CONTENT"])
+
+    assert (
+        [*merged.pop("permission").items()] == list_rules(job, "OPENCODE_PERMISSION") == [*kept, NO_SUBAGENTS, *DENIALS]
+    )
+    assert merged == {"model": "house/large"}
+
+
+@pytest.mark.parametrize("variable", ["KILO_PERMISSION", "OPENCODE_PERMISSION", "OPENCODE_CONFIG_CONTENT"])
+def test_agent_does_not_start_if_a_denial_cannot_be_read(tmp_path, variable):
+    job = build_job(tmp_path, {"variables": [variable]}, {variable: "{bash: deny}"})
+    with pytest.raises(CannotStart, match=variable):
+        job.build_environment(agent=True)
 
 
 def test_container_gets_the_variables_that_turn_the_tools_off(tmp_path):
