@@ -51,6 +51,7 @@ class FindingKind(StrEnum):
     BROKEN_FILES = "broken-files", Weight.DOUBT
     REVIEWER_OBJECTS = "reviewer-objects", Weight.DOUBT
     BROKE_OFF = "broke-off", Weight.DOUBT
+    """The agent could not finish. If that is for lack of a permission, the finding names the refused calls."""
     UNPUBLISHED_WORK = "unpublished-work", Weight.DOUBT
     LOCAL_CHANGES_LOST = "local-changes-lost", Weight.DOUBT
     UNCOVERED_FOLDERS = "uncovered-folders", Weight.BLIND_SPOT

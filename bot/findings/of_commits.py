@@ -65,6 +65,12 @@ def get_unpublished_changes(commits: Sequence[JudgedCommit]) -> tuple[Unpublishe
     return next((changes for changes in lists if changes is not None), ())
 
 
+def get_refused_calls(commits: Sequence[JudgedCommit]) -> tuple[str, ...]:
+    """Return the calls that the agents of an issue were refused, and whose result its ``commits`` may lack."""
+    lists = (row.proof.refused_calls for row in reversed(commits) if row.proof)
+    return next((calls for calls in lists if calls is not None), ())
+
+
 def add_commit(commits: Sequence[JudgedCommit], new: JudgedCommit) -> list[JudgedCommit]:
     """Return the commits of a pull request as they stand once ``new`` is pushed."""
     restored = new.check.restored_commits if new.check else ()
@@ -234,6 +240,8 @@ def _list_completion_findings(commits: Sequence[JudgedCommit]) -> Iterator[Findi
         is_made_up = any(row.is_repair or _is_reviewed(later) for later in finished)
         if row.broke_off and not is_made_up:
             yield Finding(FindingKind.BROKE_OFF, commit=row)
+    if refused_calls := get_refused_calls(commits):
+        yield Finding(FindingKind.BROKE_OFF, names=refused_calls)
     work = next((row for row in commits if not row.is_repair), None)
     if work and work.lacks_new_test:
         yield Finding(FindingKind.ADDS_NO_TEST, commit=work)

@@ -155,6 +155,8 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
     say = TEXTS[language]
     if finding.names:
         yield Remark(str(say.names_label(kind=finding.kind.value)), finding.names, name_count=finding.name_count)
+    if finding.kind is FindingKind.BROKE_OFF and finding.names:
+        yield Remark(str(say.allow_calls()))
     if finding.withheld_files:
         yield Remark(str(say.withheld_files()), finding.withheld_files)
     if finding.kind is FindingKind.UNCHECKED_COMMANDS and finding.withheld_files:

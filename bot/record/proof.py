@@ -301,6 +301,8 @@ class CommitProof:
     """The files that a copy makes executable."""
     paths_given_lf: tuple[str, ...] = ()
     """The scripts in which a copy replaces CRLF with LF."""
+    refused_calls: tuple[str, ...] | None = None
+    """The calls for which the issue's agents were refused a permission. ``None`` leaves the list of earlier commits."""
 
     @property
     def ignores_failures(self) -> bool:

@@ -53,6 +53,8 @@ class SavedAttempt:
     """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
     broke_off: bool = False
     """Whether there is unpublished work, and the last agent did not finish."""
+    refused_calls: tuple[str, ...] = ()
+    """The calls for which agents were refused a permission, and of which no person was told yet."""
     overwritten_paths: tuple[str, ...] | None = None
     """The files whose local changes the last copy has replaced."""
     removed_paths: tuple[str, ...] = ()

@@ -24,6 +24,7 @@ REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
     ("script", "verdicts", "words"),
     [
         (f"{WRITE}; {REPORT}", "ok ok ok ok", "$0.25"),
+        ("""echo '{"type": "result", "permission_denials": [{"tool_name": "Write"}]}'""", "ok ok failed", "`Write`"),
         ("echo Bad Gateway", "ok failed", "Bad Gateway"),
         pytest.param(WRITE, "ok ok ok warning", "limit its minutes", marks=long),
         pytest.param(REPORT, "ok ok failed ok", "can call tools", marks=long),

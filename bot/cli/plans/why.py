@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.client.service import fetch_bot_report
-from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.output.times import localize_times
 from bot.cli.plans.github_wait import print_wait_for_github
@@ -33,6 +33,7 @@ from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import RefreshItemAspect
 from bot.record.message import LinkOriginsShown, StatusShown
 from bot.record.payload import Decided, Received
+from bot.state.feature_tables.holds import find_open_question
 from bot.state.views import get_issue_ref
 
 
@@ -87,6 +88,9 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotRe
         return
     show_markdown(replies.render_reply((StatusShown(item), LinkOriginsShown(item)), ledger.build_audience()))
     print_turns(turns)
+    question = find_open_question(item, ledger.state)
+    if question and (words := ledger.build_audience().words(question.text)):
+        print_safe_text(f"The question: {collapse_whitespace(words)}")
     print_wait_for_github(report)
     sentences = LogDescriber(ledger.build_audience())
     for trace in HISTORY_TRACERS.rows:

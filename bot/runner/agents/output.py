@@ -1,4 +1,4 @@
-"""Parses what an agent reports about itself: its cost, its final message, and why it failed.
+"""Parses what an agent reports about itself: its cost, its final message, what it was refused, and why it failed.
 
 Only the agent's own error counts, never what its tools printed: a test about quotas must not pause the
 profile.
@@ -9,16 +9,17 @@ import math
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import takewhile
 from pathlib import Path
 from textwrap import dedent
-from typing import Any, Literal
+from typing import Any, ClassVar, Literal
 
 ExitKind = Literal["exited", "crashed", "silent", "looped", "limit", "sign-in", "quota"]
 """The ways in which a program can end. ``exited`` means that it finished normally."""
 MAX_EVENT_BYTES = 16_000_000
 """The largest size of one line of JSON, or of an agent's report file."""
+MAX_REFUSED_CALLS = 10
 SUMMARY_START_MARKER = "BEGIN SUMMARY"
 SUMMARY_END_MARKER = "END SUMMARY"
 _MAX_MESSAGE_CHARACTERS = 50_000
@@ -38,6 +39,11 @@ _SIGN_IN_ERROR_PATTERN = re.compile(
 )
 _USAGE_FOOTER_PATTERN = re.compile(r"\s*(?:Changes +\+\d+ -\d+|Total usage est:)")
 """Matches the first line of the statistics that Copilot prints on standard error, also after a failure."""
+_COPILOT_REFUSAL_PATTERN = re.compile(r"\s+(?:└ )?Permission denied and could not request permission from user\s*")
+_OPENCODE_REFUSAL_PATTERN = re.compile(r"The user has specified a rule which prevents you|Permission denied: \w+$")
+"""Matches the error of a call that a rule denies: in Kilo and OpenCode 1, or in OpenCode 2."""
+_SUBJECT_ARGUMENTS = ("command", "file_path", "filePath", "notebook_path", "path", "url")
+"""The arguments of tools that say what a call is about."""
 _FINAL_ERROR_LINES = 3
 _LOGGED_EVENT_KEYS = {
     *("text", "content", "title", "command", "file_path"),
@@ -88,6 +94,12 @@ def _extract_texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
             yield from _extract_texts(child, key, depth - 1)
 
 
+def _describe_call(tool: object, arguments: object) -> str:
+    """Return the name of a tool, followed by the command, path or address in its ``arguments``."""
+    subjects = (get_nested_value(arguments, name) for name in _SUBJECT_ARGUMENTS)
+    return f"{tool or ''} {next(filter(None, subjects), '')}".strip()
+
+
 def _find_marked_summary(message: str) -> str:
     """Return the text between the last pair of summary marker lines, which the prompt asks the agent to write."""
     lines = message.splitlines()
@@ -107,6 +119,9 @@ def _find_marked_summary(message: str) -> str:
 class OutputReader:
     """Reads an agent's standard output. This base class is for plain text, which reports no cost and no ending."""
 
+    granting_arguments: ClassVar[str] = ""
+    """The ``arguments`` of a profile with which this agent gets what it is refused, if it has any."""
+
     files: Path
     """The folder in which the agent may write files."""
     dollars: float | None = None
@@ -115,6 +130,8 @@ class OutputReader:
     """How the agent said that it ended, or ``None`` if it has not said so."""
     has_events: bool = False
     """Whether the agent has produced any JSON event or report."""
+    refused_calls: list[str] = field(default_factory=list)
+    """The first calls for which the agent was refused a permission. They are not masked."""
     _words: str = ""
     """The streamed text that is held back from the log until its line is complete."""
     _message: str = ""
@@ -156,11 +173,35 @@ class OutputReader:
         self._words = ""
         return partial_line
 
+    def _record_refusal(self, call: str) -> None:
+        if call and call not in self.refused_calls and len(self.refused_calls) < MAX_REFUSED_CALLS:
+            self.refused_calls.append(call)
+
     def _record_cost(self, dollars: object) -> None:
         """Record the total cost that the agent reports, if it is a valid amount. The recorded cost never decreases."""
         with suppress(OverflowError):
             if isinstance(dollars, int | float) and math.isfinite(dollars) and dollars >= 0:
                 self.dollars = max(self.dollars or 0.0, float(dollars))
+
+
+class _CopilotReader(OutputReader):
+    """Reads the plain text of Copilot CLI, in which a failed call has a title, its indented details, and its error."""
+
+    granting_arguments = "[--allow-all-paths, --allow-all-urls]"
+    _failed_call: tuple[str, ...] = ()
+    """The title and the first two lines of details, while the lines belong to a failed call."""
+
+    def feed_line(self, line: str) -> str | None:
+        if not line.startswith(" "):
+            self._failed_call = (line.removeprefix("✗ ").strip(),) if line.startswith("✗ ") else ()
+        elif self._failed_call and _COPILOT_REFUSAL_PATTERN.fullmatch(line):
+            call = ": ".join(self._failed_call[:2])
+            is_cut = len(self._failed_call) > 2 or call.endswith("…")
+            # It breaks lines inside words, and half a key would not be masked.
+            self._record_refusal(f"{call.rpartition(' ')[0]} …" if is_cut else call)
+        elif self._failed_call:
+            self._failed_call = (*self._failed_call, line.strip(" │\r"))[:3]
+        return super().feed_line(line)
 
 
 class JsonEventReader(OutputReader):
@@ -201,6 +242,7 @@ class JsonEventReader(OutputReader):
 
 
 class _ClaudeReader(JsonEventReader):
+    granting_arguments = "[--permission-mode, bypassPermissions]"
     _cause: ExitKind | None = None
     """The cause of failure that the latest assistant event named, if any."""
 
@@ -218,6 +260,10 @@ class _ClaudeReader(JsonEventReader):
             self._cause = causes.get(str(event.get("error")))
         elif event.get("type") == "result":
             self._record_cost(event.get("total_cost_usd"))
+            denials = event.get("permission_denials")
+            for denial in denials if isinstance(denials, list) else ():
+                tool = get_nested_value(denial, "tool_name")
+                self._record_refusal(_describe_call(tool, get_nested_value(denial, "tool_input")))
             if str(event.get("subtype")).startswith("error_max_"):
                 self.end = "limit"
             elif event.get("is_error"):
@@ -261,6 +307,8 @@ class AcpUpdateReader(JsonEventReader):
 
         Some agents repeat all fields in each update.
         """
+        if _is_end_of_turn(event):
+            return ["\n"]
         texts = super()._list_texts(event)
         tool_call_id = get_nested_value(event, "params", "update", "toolCallId")
         if tool_call_id is None:
@@ -276,12 +324,21 @@ class AcpUpdateReader(JsonEventReader):
             self._begin_message()
         elif get_nested_value(update, "sessionUpdate") == "agent_message_chunk":
             self._extend_message(get_nested_value(update, "content", "text"))
+        elif _is_end_of_turn(event):  # The words of a further turn begin on a line of their own.
+            self._extend_message("\n")
+        elif _OPENCODE_REFUSAL_PATTERN.match(str(get_nested_value(update, "rawOutput", "error"))):
+            self._record_refusal(_describe_call(update.get("kind"), update.get("rawInput")))
         cost = get_nested_value(update, "cost")
         if get_nested_value(cost, "currency") == "USD":
             self._record_cost(get_nested_value(cost, "amount"))
 
     def _is_text_chunk(self, event: dict[str, Any]) -> bool:
-        return str(get_nested_value(event, "params", "update", "sessionUpdate")).endswith("_chunk")
+        kind = str(get_nested_value(event, "params", "update", "sessionUpdate"))
+        return kind.endswith("_chunk") or _is_end_of_turn(event)
+
+
+def _is_end_of_turn(event: dict[str, Any]) -> bool:
+    return get_nested_value(event, "result", "stopReason") is not None
 
 
 class _MiniSweAgentReader(OutputReader):
@@ -317,6 +374,7 @@ READERS_BY_FORMAT: dict[str, type[OutputReader]] = {
     "text": OutputReader,
     "claude": _ClaudeReader,
     "codex": _CodexReader,
+    "copilot": _CopilotReader,
     "gemini": _GeminiReader,
     "mini": _MiniSweAgentReader,
 }

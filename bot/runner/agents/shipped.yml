@@ -35,6 +35,7 @@ copilot:
   # Its built-in server would let it use GitHub with the user's sign-in.
   command: [copilot, --allow-all-tools, --no-ask-user, --disable-builtin-mcps,
             --add-dir, "{files}", --add-dir, "{sibling}", -p, "Do the task in the file {prompt_file}"]
+  output: copilot
 
 cursor:
   # By its own message, --force also trusts the workspace. Some versions refuse --trust.

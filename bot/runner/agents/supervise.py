@@ -84,6 +84,8 @@ class ProgramEnding:
     """The tool inside whose call an agent fell silent, if there is one."""
     printed: str = ""
     """The ``output`` without the runner's own lines."""
+    refused_calls: tuple[str, ...] = ()
+    """The calls for which an agent was refused a permission, each as one short line without secrets."""
 
 
 def find_reason_to_stop(
@@ -282,7 +284,14 @@ class _SupervisedProgram:
             output = self._log.tail
             self._log.append_text(f"--- {self._name} {description}", is_own=True)
         detail = f"{self._name} {description}"
-        return ProgramEnding(kind, detail, output, silent_tool=self._silent_tool, printed=self._log.printed_tail)
+        return ProgramEnding(
+            kind,
+            detail,
+            output,
+            silent_tool=self._silent_tool,
+            printed=self._log.printed_tail,
+            refused_calls=tuple(map(self._shorten_call, self._reader.refused_calls)),
+        )
 
     def _show_activity(self) -> AbstractContextManager[None]:
         if self._is_agent and not self._job.profile.script:

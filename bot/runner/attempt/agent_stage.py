@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FAILURES_OF_WORK, REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import clean_record
 from bot.runner.agents import supervise
 from bot.runner.agents.log import add_to_log
@@ -16,6 +16,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import apply_lone_title, record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
+from bot.runner.attempt.refusals import Refusals
 from bot.runner.attempt.work_tests import WorkTester
 from bot.runner.blame.agent_errors import has_ended_well, may_be_outage, reads_like_outage
 from bot.runner.blame.failure_judge import FailureJudge
@@ -36,6 +37,7 @@ _TEXTS = MessageTemplates(__file__)
 _INTERRUPTED_MESSAGE = "the agent was interrupted"
 _ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
 _ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
+_ENDINGS_THAT_A_REFUSAL_MAY_CAUSE = FAILURES_OF_WORK - {AgentAttemptEnding.LIMIT, AgentAttemptEnding.REFUSED}
 _ENDINGS_BY_INTERRUPTION = {
     "limit": AgentAttemptEnding.LIMIT,
     "sign-in": AgentAttemptEnding.SIGN_IN,
@@ -57,6 +59,7 @@ class AgentStage:
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
         self._summary = parts.get_agent_summary(claim.job)
+        self._refusals = Refusals(parts, claim.job)
 
     async def run(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
@@ -65,9 +68,39 @@ class AgentStage:
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
         await self._claim.ensure_still_valid()
         commit_before = workspace.commit
-        agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
+        earlier_refusals = self._refusals.calls
+        try:
+            agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
+            self._refusals.record(workspace, agent_exit.refused_calls)
+        finally:
+            if self._claim.was_given_back:  # The agent has told a person itself what holds it up.
+                self._refusals.forget()
         if self._claim.stopped.done():
             return self._claim.stopped.result()
+        result = await self._judge_ending(workspace, context, agent_exit, commit_before)
+        if self._refusals.calls and result.ending in _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE:
+            is_repeated = bool(earlier_refusals and agent_exit.refused_calls)
+            return await self._blame_refusals(workspace, result, is_repeated=is_repeated)
+        return result
+
+    async def _blame_refusals(self, workspace: Workspace, result: AttemptResult, *, is_repeated: bool) -> AttemptResult:
+        """Ask a person for the refused permission, unless the fallback or one more attempt may do without it."""
+        calls = ", ".join(f"`{call}`" for call in self._refusals.calls)
+        result = result._replace(detail=f"{result.detail}, and the agent was refused a permission: {calls}")
+        is_stuck = result.ending is AgentAttemptEnding.NO_CHANGE or is_repeated or self._is_last_attempt
+        if self._job.has_fallback or not is_stuck:
+            return result
+        words = self._files.read_saved_attempt().last_words
+        if not await self._ask_person(workspace, words, do_tests_fail=result.ending is AgentAttemptEnding.TESTS_FAILED):
+            return result
+        self._files.update_attempt(failure=result.detail, output=result.output)
+        self._files.save_failed_output(result.whole_output)
+        return _ASKED._replace(detail=f"{result.detail}, so a person was asked")
+
+    async def _judge_ending(
+        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, commit_before: str
+    ) -> AttemptResult:
+        """Decide what an agent that was not stopped has left."""
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
         if agent_exit.kind == "looped":
@@ -158,12 +191,13 @@ class AgentStage:
         await self._claim.ensure_still_valid()
         return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch")
 
-    async def _ask_person(self, workspace: Workspace, words: str) -> bool:
-        """Post ``words`` as the agent's question, and return whether they were posted."""
+    async def _ask_person(self, workspace: Workspace, words: str, *, do_tests_fail: bool = False) -> bool:
+        """Post ``words`` as the agent's question, with what it was refused, and return whether they were posted."""
+        words = self._refusals.add_note(words, do_tests_fail=do_tests_fail)
         question = await add_unpublished_list(self._parts, self._job, workspace, words)
         is_posted = await post_question(self._parts, self._job, workspace, question)
         if is_posted:
-            self._files.update_attempt(was_idle=False, last_words="")
+            self._files.update_attempt(was_idle=False, last_words="", refused_calls=())
         return is_posted
 
     def _clean_words(self, workspace: Workspace, words: str) -> str:
@@ -210,9 +244,9 @@ class AgentStage:
             must_ask = self._has_had_its_chances
             self._files.update_attempt(before="", was_idle=True)
             return await self._give_up(workspace, result) if must_ask else result
-        words = await add_unpublished_list(self._parts, self._job, workspace, words)
+        words = await add_unpublished_list(self._parts, self._job, workspace, self._refusals.add_note(words))
         reply = self._clean_words(workspace, words)
-        self._files.update_attempt(before="", misses_edit=False, reply=reply)
+        self._files.update_attempt(before="", misses_edit=False, reply=reply, refused_calls=())
         self._summary.begin_turn(self._job.turn)  # The reply must not become the summary of a merge too.
         return await self.finish_reply(workspace, context)
 

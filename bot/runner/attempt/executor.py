@@ -190,7 +190,7 @@ class AttemptExecutor:
         saved.awaits_approval = awaits_approval
         if is_success:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False, reviews=None)
-            saved = replace(saved, was_idle=False, last_words="", answer_on_files=None)
+            saved = replace(saved, was_idle=False, last_words="", answer_on_files=None, refused_calls=())
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
         self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))
@@ -289,7 +289,7 @@ class AttemptExecutor:
 
     def _note_hand_over(self, profile: str, ending: str) -> None:
         """Let the agent know how the attempt of another profile has ended, and give it two chances of its own."""
-        self._files.update_attempt(was_idle=False)
+        self._files.update_attempt(was_idle=False, refused_calls=())  # It has other permissions.
         if ending == AgentAttemptEnding.QUOTA:  # Any failure of the work itself is saved already.
             self._files.update_attempt(failure=f"another agent, {profile}, used up its quota before it had finished")
 
@@ -354,7 +354,9 @@ class AttemptExecutor:
             self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:
-            self._files.update_attempt(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
+            self._files.update_attempt(
+                failure="", output="", broke_off=False, refused_calls=(), text_digest="", misses_edit=False
+            )
         return conflicts
 
     async def _check_joint_pull_not_rejected(self, workspace: Workspace) -> None:

@@ -12,6 +12,7 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.question import post_question
+from bot.runner.attempt.refusals import Refusals
 from bot.runner.attempt.reviewing.mending import MendingChance
 from bot.runner.attempt.reviewing.reviewer import MAX_REVIEWS, WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
@@ -203,6 +204,7 @@ class WorkJudge:
         proof = replace(
             passed.proof,
             broke_off=saved.broke_off,
+            refused_calls=Refusals(self._parts, job).list_for_proof(is_edited=changes.edited),
             overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
             removed_paths=saved.removed_paths if self._parts.profile.makes_copies else (),
             source_authors=saved.source_authors if self._parts.profile.makes_copies else (),

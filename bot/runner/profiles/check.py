@@ -29,6 +29,7 @@ _REMEDIES = {
     "quota": "Wait, or raise the quota with your provider.",
 }
 _DEFAULT_REMEDY = "Check the model's address, name and key in the agent's own settings."
+_REFUSAL_REMEDY = "Allow it in the profile's `arguments`, or in the agent's own settings."
 _SILENT_TOOL_REMEDY = "If that tool waits for a person, turn it off in the agent's own settings."
 
 
@@ -77,6 +78,10 @@ async def check_agent(
     if outcome.ended.silent_tool:  # Only a model that has answered calls a tool.
         silence = ProfileDiagnosis("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)
         return [*diagnoses, ProfileDiagnosis("model", "ok", "it answered"), silence]
+    if outcome.ended.refused_calls and not outcome.has_changes:
+        detail = f"the agent was refused a permission: `{outcome.ended.refused_calls[0]}`. {_REFUSAL_REMEDY}"
+        refusal = ProfileDiagnosis("tools", "failed", detail, last_lines)
+        return [*diagnoses, ProfileDiagnosis("model", "ok", "it answered"), refusal]
     has_finished = outcome.ended.kind == "exited"
     if not (outcome.has_changes or (has_finished and progress.dollars)):
         remedy = _REMEDIES.get(outcome.ended.kind, _DEFAULT_REMEDY)

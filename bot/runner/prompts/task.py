@@ -28,6 +28,7 @@ Entry = TypeVar("Entry")
 
 QUESTION_PREFIX = "QUESTION:"
 """An agent that cannot run ``ecos ask`` begins its summary with this prefix to ask a question."""
+ONE_TURN_RULE = "You get no later turn, whatever a tool says. Run nothing in the background: wait for each command."
 
 _TEXTS = MessageTemplates(__file__)
 _TASK_TEMPLATE = """\
@@ -39,6 +40,7 @@ The current folder is a git worktree of {repository}, on a branch for this {kind
   If the issue wants another branch, change nothing, say so with `ecos ask`, and exit.
 - Only change the files: when you exit, one commit is built from them, without what git ignores.
   Do not switch branches, reset, rebase, push or open a pull request.
+- {one_turn}
 - Leave no scratch file, secret, `.env` file, huge file or nested git repository.
 - A change in .github/workflows/, .github/actions/ or an action.yml is pushed only after a person has approved it.
 - {tests}
@@ -55,7 +57,8 @@ The current folder is a git worktree of {repository}, on a branch for this {kind
 Nobody reads your output while you work. These commands reach people, as do tools of the same names:
 
 - `ecos ask '{item}' 'QUESTION'`, also if the work is not for an agent. Then exit.
-  If you cannot run commands, begin your summary with "{question}" instead.
+  If you cannot run commands, or were refused a permission that the work needs, begin your summary with "{question}"
+  instead. Do not work around such a refusal.
 - `ecos block '{item}' 'REPO#N'` if that issue must be done first. Then exit.
 - `ecos note '{item}' 'TEXT'` for whoever works on this or a dependent issue next.
 - `ecos discovered 'TITLE'` files other work that you found.
@@ -254,6 +257,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         tests=_describe_tests(situation),
         scope=_describe_summary_scope(situation),
         summary_file=situation.summary_file,
+        one_turn=ONE_TURN_RULE,
         question=QUESTION_PREFIX,
         no_change=NO_CHANGE_PREFIX,
         changed_tests=CHANGED_TESTS_PREFIX,

@@ -167,6 +167,7 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
         merged_onto=proof.merged_onto or known.merged_onto,
         parent=proof.parent or known.parent,
         uncovered_folders=proof.uncovered_folders if proof.earlier_tests else known.uncovered_folders,
+        refused_calls=known.refused_calls if proof.refused_calls is None else proof.refused_calls,
         unpublished=known.unpublished or proof.unpublished,
         overwritten_paths=known.overwritten_paths or proof.overwritten_paths,
         removed_paths=known.removed_paths or proof.removed_paths,

@@ -48,6 +48,44 @@ def test_outcome_and_cost_come_only_from_the_agents_result_events_not_from_tool_
     assert (reader.end, reader.dollars) == (end, dollars)
 
 
+def fail_acp_call(error: str, **arguments: str) -> str:
+    update = {"status": "failed", "kind": "edit", "rawInput": arguments, "rawOutput": {"error": error}}
+    return json.dumps({"params": {"update": update}})
+
+
+COPILOT_ERROR = "Permission denied and could not request permission from user"
+DENIALS = [
+    {"tool_name": "Write", "tool_input": {"file_path": ".vscode/settings.json", "content": "{}"}},
+    {"tool_name": "Bash", "tool_input": {"command": "touch .claude/a"}},
+]
+
+
+@pytest.mark.parametrize(
+    ("kind", "output", "calls"),
+    [
+        ("claude", json.dumps(result(permission_denials=DENIALS * 2)),
+         ["Write .vscode/settings.json", "Bash touch .claude/a"]),
+        ("claude", json.dumps(result(permission_denials=[None, 1, {"tool_name": "Skill"}])), ["Skill"]),
+        ("claude", json.dumps(result(permission_denials=7)), []),
+        ("copilot", f"✗ Show it (shell)\r\n  │ cat /etc/hostname\r\n  └ {COPILOT_ERROR}\r",
+         ["Show it (shell): cat /etc/hostname"]),
+        ("copilot", f"✗ Edit a.txt\n   {COPILOT_ERROR}", ["Edit a.txt"]),
+        ("copilot", f"✗ Send\n  │ curl -u half-of\n  │ -a-key\n  └ {COPILOT_ERROR}", ["Send: curl -u …"]),
+        ("copilot", f"✗ Read a\n  └ No such file\n● Search\n  └ {COPILOT_ERROR}", []),
+        ("text", f"✗ Edit a.txt\n  └ {COPILOT_ERROR}", []),
+        ("acp", fail_acp_call("The user has specified a rule which prevents you from", filePath="a"), ["edit a"]),
+        ("acp", fail_acp_call("Permission denied: edit", path="a"), ["edit a"]),
+        ("acp", fail_acp_call("Permission denied: /etc/a", path="/etc/a"), []),
+    ],
+)  # fmt: skip
+def test_refused_calls_are_those_that_the_agent_itself_reports(kind: str, output: str, calls: list[str]) -> None:
+    reader = (AcpUpdateReader if kind == "acp" else READERS_BY_FORMAT[kind])(Path())
+    for line in output.split("\n"):
+        reader.feed_line(line)
+
+    assert reader.refused_calls == calls
+
+
 def test_streamed_json_events_are_logged_as_plain_text_lines() -> None:
     reader = READERS_BY_FORMAT["gemini"](Path())
     parts = [{"type": "message", "content": chunk, "delta": True} for chunk in ("I re", "ad.\nThen")]

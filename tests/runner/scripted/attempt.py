@@ -123,6 +123,7 @@ class ScriptedAttempt:
         """What the agent still does, as `WORK`, `WORK ENDING` or `WORK ENDING SUMMARY`. The work `-` is none."""
         self.dollars_per_turn = None
         self.output = ""
+        self.refused_calls = ()
         self.reviews = []
         """What the reviewer still answers: a finding, nothing, or `fails`."""
         self.answers = {
@@ -177,7 +178,13 @@ class ScriptedAttempt:
         if work != "-":
             self.workspace.record.commit = work
         self.repository.parts.get_agent_summary(self.job).save_message(summary)
-        return supervise.ProgramEnding(kind or "exited", f"the agent has {kind}", self.output, printed=self.output)
+        return supervise.ProgramEnding(
+            kind or "exited",
+            f"the agent has {kind}",
+            self.output,
+            printed=self.output,
+            refused_calls=self.refused_calls,
+        )
 
     async def review(self, agent):
         words = self.reviews.pop(0)

@@ -13,6 +13,7 @@ from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import record_summary
+from bot.runner.attempt.refusals import Refusals
 from bot.runner.attempt.reviewing.prompt import list_complaints
 from bot.runner.attempt.work_files import get_earlier_check, has_new_faults
 from bot.runner.attempt.work_tests import WorkTester
@@ -204,6 +205,7 @@ class MendingChance:
         job = self._claim.begin_mending(self._tester.build_launch_job(workspace, surroundings))
         try:
             ending = await run_agent_through_outages(job, prompt, self._claim.progress)
+            Refusals(self._parts, self._job).record(workspace, ending.refused_calls)
             await self._waive_cost_of_outage(job, ending)
         finally:
             self._claim.end_mending()

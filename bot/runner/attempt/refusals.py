@@ -1,0 +1,68 @@
+"""Keeps the calls for which an issue's agents were refused a permission, until a question or a verdict shows them."""
+
+from collections.abc import Iterable
+
+from bot.basics.vocabulary import Language
+from bot.findings.of_commits import get_refused_calls
+from bot.record.clients import REMARK_REASONS
+from bot.runner.agents.log import add_to_log
+from bot.runner.agents.output import MAX_REFUSED_CALLS, READERS_BY_FORMAT
+from bot.runner.git.workspace import Workspace
+from bot.runner.parts import RunnerParts
+from bot.runner.publishing.delivery import sanitize_text
+from bot.runner_api.runs import RunnerJob
+from bot.text.agent_reports import says_no_change_is_needed
+from bot.text.templates import MessageTemplates
+
+_TEXTS = MessageTemplates(__file__)
+
+
+class Refusals:
+    """The refused calls of one issue of which no person was told yet."""
+
+    def __init__(self, parts: RunnerParts, job: RunnerJob) -> None:
+        self._parts = parts
+        self._job = job
+        self._files = parts.folder.get_issue_files(job.item)
+
+    @property
+    def calls(self) -> tuple[str, ...]:
+        return self._files.read_saved_attempt().refused_calls
+
+    def record(self, workspace: Workspace, calls: Iterable[str]) -> None:
+        """Add ``calls`` before the earlier ones, and name them in the issue's log."""
+        if cleaned := [sanitize_text(self._parts, self._job, workspace, call) for call in calls]:
+            add_to_log(self._files.log, "\n".join(f"--- refused to the agent: {call}" for call in cleaned))
+            self._files.update_attempt(refused_calls=_join_calls(cleaned, self.calls))
+
+    def forget(self) -> None:
+        self._files.update_attempt(refused_calls=())
+
+    def add_note(self, words: str, *, do_tests_fail: bool = False) -> str:
+        """Return an agent's ``words`` for a person, with what it was refused and how to allow that."""
+        if not self.calls:
+            return words
+        profile = self._parts.profile
+        note = _TEXTS[Language(self._job.language)].refused(
+            calls=self.calls,
+            profile=profile.name,
+            arguments="" if profile.acp else READERS_BY_FORMAT[profile.output].granting_arguments,
+            do_tests_fail=do_tests_fail,
+        )
+        # The bot knows the report that no change is needed by its first words.
+        return f"{words}\n\n{note}" if says_no_change_is_needed(words) else f"{note}\n\n{words}".strip()
+
+    def list_for_proof(self, *, is_edited: bool) -> tuple[str, ...] | None:
+        """Return the refused calls of all work on the issue, or ``None`` if its published commits say just that.
+
+        Those of earlier commits end with a change that a person has asked for, who could read them in the verdict.
+        """
+        job = self._job
+        published = get_refused_calls([row for row in job.judged_commits if row.issue == job.number])
+        is_made_up = is_edited and not REMARK_REASONS.isdisjoint(job.needs_repair)
+        calls = _join_calls(() if is_made_up else published, self.calls)
+        return None if calls == published else calls
+
+
+def _join_calls(first: Iterable[str], second: Iterable[str]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys((*first, *second)))[:MAX_REFUSED_CALLS]
