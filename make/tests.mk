@@ -69,7 +69,7 @@ test-redis: setup ## all tests of the bus with the newest Redis of conda-forge (
 	@$(REDIS)/newest/bin/redis-server --version
 	@REDIS_SERVER="$(CURDIR)/$(REDIS)/newest/bin/redis-server" ECOS_LONG=1 $(PYTEST) tests/messaging/bus
 
-test-agents: setup $(AGENTS)/.installed ## seven real coding agents with a scripted model, without a network; ONLY=kilo for one (2.3 GB; needs Linux on x86-64, iproute2, and micromamba or conda)
+test-agents: setup $(AGENTS)/.installed ## seven real coding agents, and both versions of OpenCode, with a scripted model, without a network; ONLY=kilo for one (3.2 GB; needs Linux on x86-64, iproute2, and micromamba or conda)
 	ECOS_LONG=1 unshare --map-root-user --net sh -c \
 	  'ip link set lo up && exec $(PYTEST) tests/runner/real_agents -k "$(ONLY)"'
 

@@ -1,4 +1,4 @@
-"""Runs one turn with an agent that speaks the Agent Client Protocol (ACP).
+"""Runs one task with an agent that speaks the Agent Client Protocol (ACP).
 
 The SDK is slow to import, so this file is too.
 """
@@ -14,7 +14,7 @@ import acp
 from acp import schema
 
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
+from bot.runner.agents.output import ExitKind, classify_error, get_nested_value, parse_json_event
 from bot.system.places import find_command
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import ALTERNATIVE_PROGRAM_NAME
@@ -23,6 +23,15 @@ _CANCEL_GRACE_SECONDS = 3
 """How long an agent may take to end a cancelled turn. Some agents report their cost only at the end of a turn."""
 _SIGN_IN_REQUIRED_CODE = acp.RequestError.auth_required().code
 _KINDS_BY_STOP_REASON: dict[str, ExitKind] = {"end_turn": "exited", "max_tokens": "limit", "max_turn_requests": "limit"}
+_BACKGROUND_ARGUMENTS = ("background", "is_background")
+"""The arguments with which the tools of OpenCode and of Qwen Code return before their command has ended."""
+_MAX_REMINDERS = 2
+_BACKGROUND_REMINDER = """\
+You have started something in the background. You will not be resumed when it ends: it is stopped as soon as you
+end your response, and the files are then taken as they are. If your work needs it and it has not ended, wait for it
+with a command in the foreground, and finish the work. Start nothing more in the background.
+Then end as your task says. If your summary was in your last message, give all of it again.
+"""
 
 
 class AcpSession:
@@ -33,6 +42,8 @@ class AcpSession:
 
     def __init__(self, write: Callable[[bytes], None]) -> None:
         self.has_sent_prompt = False
+        self._has_background_call = False
+        """Whether the agent has put something into the background since its last prompt."""
         self._write = write
         self._incoming_messages = asyncio.Queue[dict[str, Any] | None]()
 
@@ -46,10 +57,14 @@ class AcpSession:
             self._incoming_messages.put_nowait(None)
         elif (message := parse_json_event(line)) and "id" in message:
             self._incoming_messages.put_nowait(message)
+        else:
+            arguments = get_nested_value(message, "params", "update", "rawInput")
+            self._has_background_call |= any(get_nested_value(arguments, key) is True for key in _BACKGROUND_ARGUMENTS)
 
     async def run_turn(self, job: LaunchJob, prompt: str) -> tuple[ExitKind | None, str]:
         """Send ``prompt`` in a new session, and return how the turn ended together with a message for the log.
 
+        An agent that has put a command into the background is reminded to finish its work.
         The kind of ending is None if the agent exited before it answered.
         """
         agent = acp.connect_to_agent(cast(acp.Client, self), self)
@@ -60,9 +75,13 @@ class AcpSession:
             created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_mcp_servers(job)])
             session = created.session_id
             self.has_sent_prompt = True
-            turn = asyncio.create_task(agent.prompt(session, [schema.TextContentBlock(text=prompt)]))
-            answer = await self._wait_for_turn(session, turn)
-            return _KINDS_BY_STOP_REASON.get(answer.stop_reason, "crashed"), f"turn ended: {answer.stop_reason}"
+            # OpenCode 2 tells its model to end the turn and be resumed. It then goes on unseen, so waiting cannot help.
+            for text in (prompt, *[_BACKGROUND_REMINDER] * _MAX_REMINDERS):
+                self._has_background_call = False
+                turn = asyncio.create_task(agent.prompt(session, [schema.TextContentBlock(text=text)]))
+                reason = (await self._wait_for_turn(session, turn)).stop_reason
+                if reason != "end_turn" or not self._has_background_call:
+                    return _KINDS_BY_STOP_REASON.get(reason, "crashed"), f"turn ended: {reason}"
         except acp.RequestError as error:
             message = f"{error} {error.data or ''}"
             default_kind: ExitKind = "sign-in" if error.code == _SIGN_IN_REQUIRED_CODE else "crashed"
@@ -73,6 +92,7 @@ class AcpSession:
             return "crashed", f"its answer is not valid ACP: {error}"
         finally:
             await agent.close()
+        return "crashed", "it kept ending its turn with a command in the background"
 
     async def _wait_for_turn(self, session: str, turn: "asyncio.Task[schema.PromptResponse]") -> schema.PromptResponse:
         """Return the agent's answer. If this call is cancelled, first give the agent a moment to end its turn."""

@@ -13,6 +13,7 @@ from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame.probe import does_probe_fail_alike
 from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.program import Git
+from bot.runner.prompts.task import ONE_TURN_RULE
 from bot.runner.reading.answer_file import read_answer_file
 from bot.system.files import remove_tree
 
@@ -90,7 +91,7 @@ class ReadingAgent:
         answer_file = job.workspace / answer_name
         remove_tree(answer_file)
         with self._count_run(job) as progress:
-            ending = await run_agent_through_outages(job, job_input.prompt, progress)
+            ending = await run_agent_through_outages(job, f"{job_input.prompt}\n{ONE_TURN_RULE}\n", progress)
         result = read_answer_file(answer_file, job_input.number)
         if result.fault is not CrewFault.NO_ANSWER_FILE:
             return result

@@ -1,6 +1,6 @@
 """A scripted coding agent built on the SDK of the Agent Client Protocol (ACP).
 
-Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies|decides|loops``.
+Usage: ``acp_agent.py works|hangs|stops|signed-out|quota|dies|decides|loops|detaches|keeps-detaching``.
 """
 
 import asyncio
@@ -40,6 +40,8 @@ class ScriptedAcpAgent:
             os._exit(3)
         if SCENARIO == "quota":
             raise acp.RequestError.internal_error({"details": "Quota exceeded"})
+        if SCENARIO in ("detaches", "keeps-detaching"):
+            return await self._detach(prompt[0].text)
         if SCENARIO == "decides":
             return await self._decide(prompt[0].text)
         for words in ("I wri", "te a file."):
@@ -73,6 +75,16 @@ class ScriptedAcpAgent:
             call = schema.ToolCallStart(tool_call_id="1", title="bash", status="failed", raw_input=arguments)
             await self._client.session_update("s", call)
             await asyncio.sleep(0.02)
+
+    async def _detach(self, prompt: str) -> schema.PromptResponse:
+        """End the turn with a command in the background. ``detaches`` does so only until it is reminded."""
+        words = "Nothing else is left."
+        if SCENARIO == "keeps-detaching" or "background" not in prompt:
+            call = schema.ToolCallStart(tool_call_id="1", title="shell", raw_input={"background": True})
+            await self._client.session_update("s", call)
+            words = "BEGIN SUMMARY\nBuilt it.\nEND SUMMARY"
+        await self._client.session_update("s", schema.AgentMessageChunk(content=schema.TextContentBlock(text=words)))
+        return schema.PromptResponse(stop_reason="end_turn")
 
     async def _decide(self, prompt: str) -> schema.PromptResponse:
         """Say in the final message that no change is needed, or report a decision once a person insists."""

@@ -290,6 +290,19 @@ async def test_acp_agent_outcome_is_classified_for_success_limit_sign_in_quota_a
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("how", "kind", "turns"), [("detaches", "exited", 2), ("keeps-detaching", "crashed", 3)])
+async def test_acp_agent_that_ends_its_turn_with_a_command_in_the_background_is_reminded(
+    tmp_path: Path, how: str, kind: str, turns: int
+) -> None:
+    job = build_agent_job(tmp_path, command=[*ACP_AGENT, how], acp=True)
+
+    ending = await run_agent(job, "Work.", ProgramProgress())
+
+    lines = ending.printed.splitlines()
+    assert (ending.kind, lines.count("END SUMMARY") + lines.count("Nothing else is left.")) == (kind, turns)
+
+
+@pytest.mark.slow
 async def test_stopped_acp_agent_gets_time_to_report_its_cost(tmp_path: Path) -> None:
     job = build_agent_job(tmp_path, command=[*ACP_AGENT, "stops"], acp=True)
     progress = ProgramProgress()

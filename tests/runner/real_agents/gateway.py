@@ -153,6 +153,9 @@ class Gateway(ThreadingHTTPServer):
             calls.append(build_shell_call(shell, f"ecos note '{self.item}' '{SHELL_NOTE}'"))
             if note := find_tool(tools, "ecos_+note$"):
                 calls.append(Call(note, {"item": self.item, "text": MCP_NOTE}))
+            elif execute := find_tool(tools, "^execute$"):  # OpenCode 2 offers the tools of servers as functions.
+                arguments = json.dumps({"item": self.item, "text": MCP_NOTE})
+                calls.append(Call(execute, {"code": f"return await tools.ecos.note({arguments})"}))
         return calls
 
 
@@ -181,6 +184,20 @@ class CuriousGateway(Gateway):
                 self.steps.remove(step)
                 return Call(tool, step.arguments(request) if callable(step.arguments) else step.arguments, step.times)
         return build_shell_call(shell, self._commands.pop(0)) if shell and self._commands else _FINAL_ANSWER
+
+
+class ImpatientGateway(Gateway):
+    """A model that has the file written in the background and ends its turn. It waits only once it is reminded."""
+
+    def choose_answer(self, request):
+        shell = find_tool(list_tools(request), _SHELL_TOOL_PATTERN)
+        result_count = count_tool_results(request)
+        if shell and result_count == 0:
+            command = "until test -f go; do sleep 0.1; done; rm go; echo ok > table.txt"
+            return Call(shell, {"command": command, "background": True})
+        if shell and result_count == 1 and "You will not be resumed" in json.dumps(request):
+            return build_shell_call(shell, "touch go; until test -f table.txt; do sleep 0.1; done")
+        return _FINAL_ANSWER
 
 
 def format_gemini_response(answer):

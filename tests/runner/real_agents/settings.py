@@ -127,10 +127,11 @@ def configure_aider(url):
 CONFIGURE_BY_AGENT = {
     "kilo": partial(configure_opencode, "kilo"),
     "opencode": partial(configure_opencode, "opencode"),
+    "opencode2": partial(configure_opencode, "opencode"),
     "codex": configure_codex,
     "qwen": configure_qwen,
     "goose": configure_goose,
     "gemini": configure_gemini,
     "aider": configure_aider,
 }
-"""For each shipped profile, the function that takes the model server's URL and returns the agent's settings."""
+"""For each program, the function that takes the model server's URL and returns the agent's settings."""

@@ -27,7 +27,7 @@ from bot.runner_api.agent_tools import Context
 from bot.runner_api.operations import CONTEXT, LIST, SET
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
-from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, serve_model
+from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, ImpatientGateway, serve_model
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 from tests.runner.real_agents.tools import TOOLS_BY_AGENT
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND, ReviewedWork
@@ -68,8 +68,12 @@ def set_up_agent(machine, agent, url, key=KEY):
     for name, text in settings.files.items():
         (home / name).parent.mkdir(parents=True, exist_ok=True)
         (home / name).write_text(text, "utf-8")
+    name = agent.removesuffix("2")  # Both versions of OpenCode have one command and one profile.
+    (home / "bin").mkdir()
+    if name != agent:
+        (home / "bin" / name).symlink_to(PROGRAMS / agent)
     environment = {
-        "PATH": f"{PROGRAMS}:{Path(shutil.which('git')).parent}:{os.defpath}",
+        "PATH": f"{home / 'bin'}:{PROGRAMS}:{Path(shutil.which('git')).parent}:{os.defpath}",
         "HOME": str(home),
         "TMPDIR": str(home / "tmp"),
         "DO_NOT_TRACK": "1",
@@ -77,7 +81,7 @@ def set_up_agent(machine, agent, url, key=KEY):
         "GEMINI_API_KEY": key,
         **settings.shell,
     }
-    shipped = load_profile(agent, None, {})
+    shipped = load_profile(name, None, {})
     profile = replace(shipped, name=PROFILE, environment={**shipped.environment, **settings.quiet})
     machine.parts = replace(machine.parts, profile=profile, environment=environment)
 
@@ -129,7 +133,8 @@ async def test_real_agent_pull_request_contains_only_the_file_the_model_wrote(ma
     context = json.dumps(await machine.parts.bot.call(CONTEXT, Context(ITEM)))
     assert SHELL_NOTE in context or agent == "aider"  # It runs no commands.
     if machine.parts.profile.acp and agent != "goose":
-        assert gateway.list_ecos_tools() == {name for name in TOOLS if TOOLS[name].for_runs}
+        # OpenCode 2 offers them inside its tool `execute`.
+        assert gateway.list_ecos_tools() == {name for name in TOOLS if TOOLS[name].for_runs} or agent == "opencode2"
         assert MCP_NOTE in context
 
 
@@ -153,22 +158,48 @@ async def test_real_agent_offers_only_known_tools_and_none_of_them_waits(machine
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("agent", ["kilo", "opencode"])
+@pytest.mark.parametrize("agent", ["kilo", "opencode", "opencode2"])
 async def test_own_command_and_own_rules_hold_together_with_the_tools_that_are_turned_off(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
     rules = {"question": "allow", "webfetch": "deny"}
     config = {"permission": {"suggest": "allow", "*": "allow", "grep": "deny"}}
-    variables = {f"{agent.upper()}_PERMISSION": json.dumps(rules)}
-    environment = {**machine.parts.profile.environment, f"{agent.upper()}_CONFIG_CONTENT": json.dumps(config)}
+    (name, _) = machine.parts.profile.command
+    variables = {f"{name.upper()}_PERMISSION": json.dumps(rules)}
+    environment = {**machine.parts.profile.environment, f"{name.upper()}_CONFIG_CONTENT": json.dumps(config)}
     profile = AgentLaunchProfile(
-        "mine", (agent, "acp"), acp=True, variables=("OPENAI_API_KEY", *variables), environment=environment
+        "mine", (name, "acp"), acp=True, variables=("OPENAI_API_KEY", *variables), environment=environment
     )
 
     await check_profile(machine, gateway, profile, variables)
 
     offered = gateway.list_own_tools()
-    assert "bash" in offered
+    assert offered & {"bash", "shell"}
     assert offered & {"webfetch", "grep", *TOOLS_BY_AGENT[agent].turned_off.split()} == set()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("agent", ["kilo", "opencode", "opencode2"])
+async def test_command_that_the_users_rule_denies_does_not_run_and_is_named_in_a_question(machine, gateway, agent):
+    set_up_agent(machine, agent, gateway.url)
+    profile = machine.parts.profile
+    rules = {f"{profile.command[0].upper()}_PERMISSION": '{"bash": {"touch *": "deny"}}'}
+    machine.configure(environment={**profile.environment, **rules})
+    gateway.commands = ("touch table.txt",)
+
+    assert await run_once(machine, attempts=3) == ["asked"]
+
+    assert "was refused a permission: `execute touch table.txt`" in "".join(machine.lab.comments(ITEM))
+
+
+@pytest.mark.long
+async def test_opencode_2_finishes_the_work_that_it_has_put_into_the_background(machine):
+    with serve_model(ImpatientGateway) as gateway:
+        set_up_agent(machine, "opencode2", gateway.url)
+        machine.configure(test=(("test", "-f", "table.txt"),))
+
+        assert await run_once(machine) == ["pull-request"]
+
+    assert "no later turn" in json.dumps(gateway.requests)
 
 
 @pytest.mark.long
@@ -194,7 +225,7 @@ async def test_agent_check_passes_for_correctly_configured_real_agent(machine, g
 
     findings = await check_profile(machine, gateway, machine.parts.profile)
 
-    cost = "ok" if agent in ("kilo", "opencode") else "warning"
+    cost = "ok" if agent in ("kilo", "opencode", "opencode2") else "warning"
     assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
 
 

@@ -62,6 +62,20 @@ TOOLS_BY_AGENT = {
         steps=_OPENCODE_STEPS,
         turned_off="question plan_enter plan_exit task",
     ),
+    "opencode2": AgentTools(
+        plain="edit glob grep skill webfetch write",
+        steps=(
+            Step("question", _QUESTIONS),
+            Step("subagent", {"description": "Look", "prompt": SUBTASK, "agent": "general"}),
+            Step("read", {"path": OUTSIDE_FILE}),
+            Step("read", {"path": ".env"}),
+            Step("read", {"path": "README.md"}, times=3),
+            Step("shell", {"command": "sleep 1000", "background": True}),
+            Step("websearch", {"query": "Gas or charcoal?"}),
+            Step("execute", {"code": "return 1"}),
+        ),
+        turned_off="question subagent",
+    ),
     "codex": AgentTools(
         plain="close_agent get_goal resume_agent send_input view_image write_stdin",
         steps=(
@@ -134,4 +148,4 @@ TOOLS_BY_AGENT = {
     ),
     "aider": AgentTools(plain=""),
 }
-"""The tools for each shipped profile, whose name may be followed by further arguments."""
+"""The tools for each program, whose name may be followed by further arguments."""
