@@ -16,8 +16,16 @@ from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.settings import DEFAULT_SPLIT_BUDGET, EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
-from bot.record.draft import ModelUsage
+from bot.crews.settings import (
+    DEFAULT_DAY_BUDGET,
+    DEFAULT_RUN_BUDGET,
+    DEFAULT_SPLIT_BUDGET,
+    EXTRACTIVE,
+    UNBOUNDED,
+    CrewSettings,
+    ModelSettings,
+    TokenPrice,
+)
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
 
 KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
@@ -67,7 +75,9 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         record=errors.try_parse(_parse_record_folder, variables["ECOS_LLM_RECORD"]),
         replay=errors.try_parse(_parse_replay_folder, variables["ECOS_LLM_REPLAY"]),
     )
-    run_budget, day_budget = (errors.try_parse(_parse_budget, budget, variables[budget]) for budget in BUDGET_VARIABLES)
+    run_limits, day_limits = (
+        errors.try_parse(_parse_named_limits, budget, environment.get(budget, "")) for budget in BUDGET_VARIABLES
+    )
     seconds, timeout = (parse_number(name, 1, MAX_CREW_RUN_SECONDS) for name in (deadline_variable, "ECOS_LLM_TIMEOUT"))
     reads_code = errors.try_parse(parse_reads_code, variables[READS_CODE_VARIABLE])
     if variables["ECOS_LLM_RECORD"] and variables["ECOS_LLM_REPLAY"]:
@@ -77,14 +87,15 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
     resolve_model_route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
     slowdown = max(1, model.timeout / ModelSettings().timeout)
-    split_run = split_deadline = None
+    split_deadline = None
     if not environment.get(deadline_variable, "").strip():
         seconds = min(round(seconds * slowdown), MAX_CREW_RUN_SECONDS)
         split_deadline = Duration(max(1000 * seconds, DEFAULT_SPLIT_BUDGET.millis))
-    if not environment.get(BUDGET_VARIABLES[0], "").strip():
-        run_budget = replace(run_budget, millis=round(run_budget.millis * slowdown))
-        split_millis = max(run_budget.millis, DEFAULT_SPLIT_BUDGET.millis)
-        split_run = replace(DEFAULT_SPLIT_BUDGET if reads_code else run_budget, millis=split_millis)
+    default_run = replace(DEFAULT_RUN_BUDGET, millis=round(DEFAULT_RUN_BUDGET.millis * slowdown))
+    split_millis = max(default_run.millis, DEFAULT_SPLIT_BUDGET.millis)
+    default_split = replace(DEFAULT_SPLIT_BUDGET if reads_code else default_run, millis=split_millis)
+    run_budget = replace(default_run, **run_limits)
+    day_budget = replace(DEFAULT_DAY_BUDGET, **day_limits)
     if model.is_unpriced and min(run_budget.micros, day_budget.micros) < UNBOUNDED:
         raise Misconfigured(
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
@@ -97,7 +108,7 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         run=run_budget,
         day=day_budget,
         deadline=Duration(1000 * seconds),
-        split_run=split_run,
+        split_run=replace(default_split, **run_limits),
         split_deadline=split_deadline,
         environment=tuple((name, environment[name]) for name in INHERITED_VARIABLES if name in environment),
     )
@@ -186,25 +197,22 @@ def _parse_price(text: str) -> TokenPrice | None:
     return TokenPrice(_parse_microdollars(name, prompt), _parse_microdollars(name, answer or prompt))
 
 
-def _parse_budget(name: str, text: str) -> ModelUsage:
-    """Parse a budget such as ``calls=24 tokens=200000 seconds=300 dollars=0.50``.
-
-    Without ``dollars``, the cost is not limited.
-    """
+def _parse_named_limits(name: str, text: str) -> dict[str, int]:
+    """Return the limits that a budget such as ``calls=24 dollars=0.50`` names, by their fields in ``ModelUsage``."""
     parts = dict(part.partition("=")[::2] for part in text.split())
-    unknown = parts.keys() - {"calls", "tokens", "seconds", "dollars"}
-    missing = {"calls", "tokens", "seconds"} - parts.keys()
-    if unknown or missing or len(parts) < len(text.split()):
+    if parts.keys() - {"calls", "tokens", "seconds", "dollars"} or len(parts) < len(text.split()):
         raise Misconfigured(
-            f"{name} is {quote_unless_secret(text)}: "
-            "give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
+            f"{name} is {quote_unless_secret(text)}: give any of calls=… tokens=… seconds=… dollars=…, each once"
         )
-    return ModelUsage(
-        calls=parse_whole_number(f"{name}: calls", parts["calls"], 0, _MAX_BUDGET_NUMBER),
-        tokens=parse_whole_number(f"{name}: tokens", parts["tokens"], 0, _MAX_BUDGET_NUMBER),
-        millis=1000 * parse_whole_number(f"{name}: seconds", parts["seconds"], 0, _MAX_BUDGET_NUMBER),
-        micros=_parse_microdollars(name, parts["dollars"]) if "dollars" in parts else UNBOUNDED,
-    )
+    limits: dict[str, int] = {}
+    for unit, amount in parts.items():
+        if unit == "dollars":
+            limits["micros"] = _parse_microdollars(name, amount)
+        elif unit == "seconds":
+            limits["millis"] = 1000 * parse_whole_number(f"{name}: seconds", amount, 0, _MAX_BUDGET_NUMBER)
+        else:
+            limits[unit] = parse_whole_number(f"{name}: {unit}", amount, 0, _MAX_BUDGET_NUMBER)
+    return limits
 
 
 def _parse_microdollars(name: str, text: str) -> int:

@@ -73,9 +73,11 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(
         "ECOS_LLM_RUN_BUDGET",
         "calls=24 tokens=200000 seconds=300",
-        "limit for one run; dollars=0.50 limits the cost, too. Unless it is set, a split gets more",
+        "limits of one run, such as dollars=0.50; those left out keep their defaults, which are higher for a split",
     ),
-    EnvironmentVariable("ECOS_LLM_DAY_BUDGET", "calls=480 tokens=4000000 seconds=7200", "limit for all runs of a day"),
+    EnvironmentVariable(
+        "ECOS_LLM_DAY_BUDGET", "calls=480 tokens=4000000 seconds=7200", "the same for all runs of a day"
+    ),
     EnvironmentVariable("ECOS_LLM_RECORD", "", "folder in which to record the answers of the model"),
     EnvironmentVariable("ECOS_LLM_REPLAY", "", "folder of recorded answers, used instead of the model"),
     EnvironmentVariable("ECOS_CREW_PYTHON", "", "Python interpreter with CrewAI, if it is not found automatically"),

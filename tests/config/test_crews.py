@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.config.crews import find_crew_python, read_crew_settings
+from bot.config.crews import BUDGET_VARIABLES, find_crew_python, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import UNBOUNDED, CrewSettings, TokenPrice
 from bot.record.draft import ModelUsage
@@ -71,7 +71,9 @@ def test_llm_key_falls_back_to_the_providers_api_key_variable() -> None:
         ({"ECOS_LLM_KEY_FILE": os.devnull}, "is empty: put the provider's key there"),
         ({"ECOS_LLM_PRICE": "cheap"}, "ECOS_LLM_PRICE: 'cheap'"),
         ({"ECOS_LLM_PRICE": "0.0000001"}, "ECOS_LLM_PRICE"),
-        ({"ECOS_LLM_RUN_BUDGET": "calls=1"}, "ECOS_LLM_RUN_BUDGET"),
+        ({"ECOS_LLM_RUN_BUDGET": "calls=1 calls=2"}, "each once"),
+        ({"ECOS_LLM_RUN_BUDGET": "dollars"}, "ECOS_LLM_RUN_BUDGET"),
+        ({"ECOS_LLM": "openai/x", "ECOS_LLM_RUN_BUDGET": "dollars=4"}, "ECOS_LLM_PRICE is not set"),
         ({"ECOS_LLM_RUN_BUDGET": "calls=1 tokens=2 seconds=3 euros=4"}, "ECOS_LLM_RUN_BUDGET"),
         ({"ECOS_LLM_DAY_BUDGET": "calls=-1 tokens=2 seconds=3"}, "ECOS_LLM_DAY_BUDGET"),
         ({"ECOS_CREW_DEADLINE": "0"}, "ECOS_CREW_DEADLINE"),
@@ -87,3 +89,36 @@ def test_invalid_crew_setting_raises_an_error_naming_the_problem(environment: di
         crew_settings(environment)
 
     assert told in str(refused.value)
+
+
+PRICED_MODEL = {"ECOS_LLM": "openai/x", "ECOS_LLM_PRICE": "1/2"}
+
+
+@pytest.mark.parametrize("others", [{}, {"ECOS_LLM_READS_CODE": "true"}, {"ECOS_LLM_TIMEOUT": "600"}])
+@pytest.mark.parametrize(
+    ("budget", "named"),
+    [
+        ("dollars=0.50", {"micros": 500_000}),
+        ("calls=0", {"calls": 0}),
+        ("seconds=7 tokens=8", {"millis": 7_000, "tokens": 8}),
+        ("calls=24 tokens=200000 seconds=300", {"calls": 24, "tokens": 200_000, "millis": 300_000}),
+    ],
+)
+def test_budget_limits_what_it_names_and_keeps_the_other_defaults_also_for_a_split(
+    others: dict[str, str], budget: str, named: dict[str, int]
+) -> None:
+    defaults = crew_settings(PRICED_MODEL | others)
+
+    read = crew_settings(PRICED_MODEL | others | {"ECOS_LLM_RUN_BUDGET": budget, "ECOS_LLM_DAY_BUDGET": budget})
+
+    assert read.run == replace(defaults.run, **named)
+    assert read.split_run == replace(defaults.split_run, **named)
+    assert read.day == replace(defaults.day, **named)
+
+
+def test_documented_default_budgets_are_those_in_force() -> None:
+    documented = {name: read_variables_with_defaults({})[name] for name in BUDGET_VARIABLES}
+
+    read, defaults = crew_settings(documented), crew_settings({})
+
+    assert (read.run, read.day) == (defaults.run, defaults.day)

@@ -39,7 +39,7 @@ def test_port_number_in_range_is_accepted(port: str) -> None:
         ("ECOS_LLM_PRICE", ENDLESS, "is not an amount in dollars: write it as 2.50"),
         ("ECOS_LLM_PRICE", f"1/{ENDLESS}", "is not an amount in dollars: write it as 2.50"),
         ("ECOS_LLM_RUN_BUDGET", f"calls={ENDLESS} tokens=1 seconds=1", "calls is '9"),
-        ("ECOS_LLM_DAY_BUDGET", "calls=1 calls=2 tokens=1 seconds=1", "give calls=… tokens=…"),
+        ("ECOS_LLM_DAY_BUDGET", "calls=1 calls=2 tokens=1 seconds=1", "each once"),
         ("ECOS_GITHUB_API_URL", "http://[x", "give an address such as https://api.github.com"),
         ("ECOS_GITHUB_API_URL", "http://x:99999999", "give an address such as"),
         ("ECOS_GITHUB_API_URL", "http://x:0", "give an address such as"),

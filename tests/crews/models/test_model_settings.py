@@ -78,4 +78,4 @@ def test_split_defaults_to_more_time_and_gets_more_tokens_only_when_reading_code
     assert (blind.deadline, blind.split_deadline) == (180_000, 1_800_000)
     assert (blind.split_run.tokens, blind.split_run.millis) == (blind.run.tokens, 1_800_000)
     assert (reading.run.tokens, reading.split_run.tokens) == (200_000, 1_000_000)
-    assert (bounded.split_run, bounded.split_deadline) == (None, None)
+    assert (bounded.split_run, bounded.split_deadline) == (bounded.run, None)
