@@ -45,7 +45,7 @@ master_issues:{masters}
 checks: observe           # gate holds back a pull request until what it depends on is done
 close_issues: false       # true closes what a merged pull request fixes in words that GitHub misses
 notify_when_free: false   # true comments on an issue when nothing blocks it any more
-propose_updates: false    # true proposes an update when a linked master issue changes
+propose_updates: {propose_updates:<5}    # true proposes an update when a linked master issue changes
 # blocked_label: blocked  # puts this label on blocked items
 # language: fr            # or en; without it, ecos writes English, and a model the plan's language
 
@@ -85,6 +85,7 @@ class InitAnswers:
     adopted: bool = False
     organizations: tuple[str, ...] = ()
     """The owners that are organizations, not personal accounts."""
+    propose_updates: bool = False
 
     def format_trust_line(self) -> str:
         """Format the policy's ``trust`` line, which lets an organization's private repositories name each
@@ -110,6 +111,7 @@ class InitAnswers:
             selection="\n".join(f"  {line}" for line in _format_selection(self.selection)),
             masters="".join(f"\n  - {master}" for master in self.masters) or " []",
             adopted=f"{'' if self.adopted else '# '}adopted: {owners}",
+            propose_updates=str(self.propose_updates).lower(),
         )
 
     def build_policy(self) -> Policy:

@@ -23,11 +23,16 @@ def needs_first_policy(settings: Settings) -> bool:
     return settings.policy is None and not any(map(os.path.lexists, places))
 
 
-def write_first_policy(folder: Path, owner: str, planned: PlannedApp) -> Path:
+def write_first_policy(folder: Path, owner: str, planned: PlannedApp, *, propose_updates: bool) -> Path:
     """Write the policy into the data folder, name it in the settings, and return its path. Raises Misconfigured."""
     # The owner chooses the repositories on GitHub, when installing the App.
     selection = RepositorySelection(forks=True, archived=True)
-    answers = InitAnswers(owners=(owner,), selection=selection, organizations=(owner,) if planned.org else ())
+    answers = InitAnswers(
+        owners=(owner,),
+        selection=selection,
+        organizations=(owner,) if planned.org else (),
+        propose_updates=propose_updates,
+    )
     file = folder / POLICY_FILE_NAME
     try:
         with file.open("x", encoding="utf-8") as stream:

@@ -63,6 +63,11 @@ _MERGE_QUESTION = (
     "For that, the App needs write access to your code, workflows and Actions. Whoever has its key can use that too.\n"
     "Give the App these permissions?"
 )
+_UPDATES_QUESTION = (
+    "When a master issue changes, ecos can propose an update in the master issues that are linked with it.\n"
+    "If you set a model, ecos then sends it their texts by itself, which can cost money.\n"
+    "Propose such updates?"
+)
 _MANIFEST_CODE = re.compile(r"[\w-]{8,100}")
 
 
@@ -79,6 +84,7 @@ class Options:
     replace: bool
     dashboard: str | None = None
     merge: bool | None = None
+    propose_updates: bool | None = None
 
 
 @click.command("setup")
@@ -96,6 +102,12 @@ class Options:
     "--merge/--no-merge",
     default=None,
     help="Give the App the permissions for merging. By default ecos asks, and without a terminal it gives none.",
+)
+@click.option(
+    "--propose-updates/--no-propose-updates",
+    default=None,
+    help="Propose an update when a linked master issue changes. By default ecos asks, and without a terminal "
+    "it proposes none.",
 )
 @click.option("--port", type=click.IntRange(0, 65_535), default=DEFAULT_PORT, show_default=True,
               help="The port of the set-up page on this machine.")  # fmt: skip
@@ -125,6 +137,13 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     dashboard_url, dashboard_settings = _plan_dashboard(options, environment)
     planned = dataclasses.replace(_plan_app(options, settings), dashboard=dashboard_url)
     planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
+    needs_policy = not existing_files and first_policy.needs_first_policy(settings)
+    propose_updates = needs_policy and choose_updates(options.propose_updates)
+    if options.propose_updates is not None and not needs_policy:
+        print_safe_text(
+            "ecos setup does not change the policy that you have: "
+            f"set `propose_updates: {str(options.propose_updates).lower()}` in your ecosystem.yml.\n"
+        )
     if (reason := explain_why_public(planned.owners, options.org)) and not options.public:
         print_safe_text(
             f"The App will be public, since {reason}: a private one can be installed only on its owner's account. "
@@ -134,9 +153,11 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
         print_safe_text("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
     app = asyncio.run(_register_app(planned, options, settings, environment, dashboard_settings))
     new_policy = None
-    if not existing_files and first_policy.needs_first_policy(settings):
+    if needs_policy:
         try:
-            new_policy = first_policy.write_first_policy(settings.data_dir, app.owner, planned)
+            new_policy = first_policy.write_first_policy(
+                settings.data_dir, app.owner, planned, propose_updates=propose_updates
+            )
         except Misconfigured as error:  # The App exists now, so its next steps must still be shown.
             print_safe_text(f"{error}.", err=True)
     _show_next_steps(app, planned, settings, terminal.environment, new_policy=new_policy)
@@ -147,6 +168,13 @@ def choose_merging(option: bool | None) -> bool:
     if option is not None:
         return option
     return has_terminal() and click.confirm(_MERGE_QUESTION, err=True)
+
+
+def choose_updates(option: bool | None) -> bool:
+    """Return whether a person wants updates across master issues, by ``--propose-updates`` or else by an answer."""
+    if option is not None:
+        return option
+    return has_terminal() and click.confirm(_UPDATES_QUESTION, err=True)
 
 
 def _plan_app(options: Options, settings: Settings) -> PlannedApp:
@@ -355,7 +383,7 @@ def _show_next_steps(
         f"{start}: {serve}{'' if planned.hook else ' --poll'}",
         f"{proxy if planned.hook else 'Check all'}: {doctor}",
         _RULESET_ADVICE,
-        "To let agents plan and work, start a runner (docs/github-app.md)",
+        "Track a plan, add a model for drafts, and start a runner for agents (docs/github-app.md)",
     ]
     print_safe_text(
         f"\n{app.name} is registered for {app.owner}. Only you can read these files:\n"

@@ -16,7 +16,7 @@ from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.first_policy import needs_first_policy, write_first_policy
 from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_url, explain_why_public
-from bot.cli.new_app.setup import choose_merging
+from bot.cli.new_app.setup import choose_merging, choose_updates
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
@@ -184,12 +184,35 @@ def test_app_may_write_code_only_if_a_person_chooses_merging(
 def test_first_policy_has_the_label_rule_joint_runs_and_the_choice_of_merging(
     tmp_path: Path, org: str, may_merge: bool
 ) -> None:
-    write_first_policy(tmp_path, "geri", replace(new(org=org), may_merge=may_merge))
+    write_first_policy(tmp_path, "geri", replace(new(org=org), may_merge=may_merge), propose_updates=False)
 
     policy = read_settings(read_settings_file(tmp_path), complete=False).policy
     assert policy is not None
     assert (policy.owners, policy.agent_rules.label, policy.run_together) == (("geri",), "agent-ready", True)
     assert (policy.merge, policy.trust_same_readers) == (may_merge, not org)
+
+
+@pytest.mark.parametrize(
+    ("option", "is_terminal", "typed", "is_on"),
+    [
+        (None, False, "y\n", False),
+        (None, True, "\n", False),
+        (None, True, "y\n", True),
+        (False, True, "y\n", False),
+        (True, False, "", True),
+    ],
+)
+def test_first_policy_proposes_updates_only_if_a_person_chooses_that(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, *, option: bool | None, is_terminal: bool, typed: str, is_on: bool
+) -> None:
+    monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+    monkeypatch.setattr("sys.stdin.isatty", lambda: is_terminal)
+
+    write_first_policy(tmp_path, "geri", new(), propose_updates=choose_updates(option))
+
+    policy = read_settings(read_settings_file(tmp_path), complete=False).policy
+    assert policy is not None
+    assert policy.propose_updates is is_on
 
 
 @pytest.mark.parametrize("existing", ["data/ledger.sqlite", "data/ecosystem.yml", "ecosystem.yml", "named.yml"])
