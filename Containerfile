@@ -1,9 +1,13 @@
-# ecos in a container. docs/reference/running.md#run-it-as-a-service says how to run it.
+# ecos in a container. docs/reference/running.md#in-a-container says how to run it.
+# Its Python is the newest that CrewAI runs on.
 FROM docker.io/library/python:3.13.9-slim-bookworm AS build
 WORKDIR /src
 RUN python -m venv /opt/ecos
-COPY requirements/base.txt requirements/dev.txt requirements/
-RUN /opt/ecos/bin/pip install --no-cache-dir --no-deps --require-hashes --only-binary :all: -r requirements/base.txt
+COPY requirements/base.txt requirements/crew.txt requirements/dev.txt requirements/
+# yes adds CrewAI (1 GB), which a language model needs. crew.txt has all of base.txt.
+ARG CREWS=no
+RUN case "$CREWS" in yes) lock=crew ;; no) lock=base ;; *) echo "CREWS is '$CREWS': give yes or no" >&2; exit 2 ;; esac \
+ && /opt/ecos/bin/pip install --no-cache-dir --no-deps --require-hashes --only-binary :all: -r "requirements/$lock.txt"
 # What builds ecos is locked too, and stays in this stage.
 RUN awk '/^[a-z]/ { wanted = /^flit-core==/ } wanted' requirements/dev.txt > requirements/build.txt \
  && python -m pip install --no-cache-dir --no-deps --require-hashes --only-binary :all: -r requirements/build.txt
@@ -12,6 +16,8 @@ COPY bot bot
 RUN python -m pip wheel --no-deps --no-build-isolation --no-index --wheel-dir dist . \
  && /opt/ecos/bin/pip install --no-deps --no-index dist/*.whl \
  && /opt/ecos/bin/pip uninstall --yes pip
+# By this file, ecos knows to advise a new image, and no pip.
+RUN touch /opt/ecos/built-as-image
 
 FROM docker.io/library/python:3.13.9-slim-bookworm
 RUN useradd --system --uid 10001 --home-dir /data --no-create-home --shell /usr/sbin/nologin ecos \

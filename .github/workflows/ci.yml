@@ -61,7 +61,7 @@ jobs:
   # Built and started as docs/reference/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -76,3 +76,14 @@ jobs:
           curl --fail --silent --show-error --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:8000/livez
           docker stop ecos
           test "$(docker inspect --format '{{.State.ExitCode}}' ecos)" = 0
+      - name: Start the server of compose.yaml, and then its group
+        run: |
+          printf 'ECOS_PRIVATE_KEY="%s"\n' "$(openssl genrsa 2048)" > .env
+          printf '%s\n' ECOS_APP_ID=1 ECOS_WEBHOOK_SECRET=test ECOS_GITHUB_API_URL=http://127.0.0.1:9/api >> .env
+          trap 'docker compose --profile "*" logs' EXIT
+          docker compose up --detach
+          curl --fail --silent --show-error --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:8000/livez
+          docker compose exec -T --env HOME=/tmp --env CREWAI_DISABLE_TELEMETRY=true --workdir /tmp ecos python -c 'import crewai'
+          docker compose down
+          docker compose --profile group up --detach
+          timeout 180 sh -c 'until docker compose --profile group exec -T c ecos group status; do sleep 2; done'

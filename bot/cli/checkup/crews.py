@@ -14,7 +14,7 @@ from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, rep
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.install_check import build_install_command, explain_missing_crewai
+from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
@@ -77,7 +77,7 @@ def _check_interpreter(python: Path) -> Diagnosis:
     )
     if not MIN_CREWAI_VERSION <= _parse_version(version) < FIRST_UNSUPPORTED_CREWAI_VERSION:
         wrong_version = f"{python} has CrewAI {version}, and crews need one {supported_range}"
-        return report_warning(subject, f"{wrong_version}; {consequence}: run `{build_install_command(python)}`")
+        return report_warning(subject, f"{wrong_version}; {consequence}: {advise_installing_crewai(python)}")
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from bot.basics.errors import Outage
-from bot.crews.install_check import build_install_command, explain_missing_crewai
+from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
 from bot.crews.settings import CrewSettings
 from bot.system.child_process import ChildProcess
 
@@ -71,8 +71,9 @@ class SolverProcess:
             answer = await process.stdout.readuntil()
         except (asyncio.IncompleteReadError, asyncio.LimitOverrunError):
             reason = await self._stop_process() or "it ended without an answer"
-            install_command = build_install_command(self._settings.python)
-            advice = f"; run `{install_command}`" if "No module" in reason else ""
+            advice = ""
+            if "No module" in reason:
+                advice = f"; {await asyncio.to_thread(advise_installing_crewai, self._settings.python)}"
             raise Outage(f"the solver failed in {self._settings.python}: {reason}{advice}") from None
         except asyncio.CancelledError:
             await self._stop_process()
