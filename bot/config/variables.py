@@ -7,6 +7,7 @@ from pathlib import Path
 from bot.basics.frozen import dataclass
 from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
+from bot.text.github_tokens import TOKEN_START
 
 USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
@@ -27,7 +28,7 @@ CREDENTIAL_NAME = re.compile(
     r"(?:\w+_)?(?:GH|GITHUB)_(?:\w+_)?(?:TOKEN|PAT|KEY|PASSWORD|SECRET)|ECOS_\w+|SSH_AUTH_SOCK|(?:GIT|SSH)_ASKPASS",
     re.IGNORECASE,
 )
-_GITHUB_TOKEN_PATTERN = re.compile(r"\bgh[pousr]_[A-Za-z0-9]{20}|\bgithub_pat_\w{20}")
+_GITHUB_TOKEN_PATTERN = re.compile(TOKEN_START)
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from urllib.parse import quote, unquote
 
 from bot.text.fingerprints import Fingerprint, compute_secret_fingerprints
+from bot.text.github_tokens import WHOLE_TOKEN_FORMS
 from bot.text.lazy_pattern import compile_lazily
 
 MASK = "***"
@@ -56,8 +57,7 @@ _KNOWN_KEY_PATTERNS = tuple(
     # A pattern that begins with fixed characters is searched many times faster.
     re.compile(rf"{start}(?:(?<![A-Za-z0-9+_-]{start})|(?<=\\[nt]{start})){rest}", re.ASCII)
     for start, rest in (
-        ("gh[pousr]_", r"[A-Za-z0-9]{36,}"),
-        ("github_pat_", r"\w{60,}"),
+        *WHOLE_TOKEN_FORMS,
         ("glpat-", r"[\w-]{20,}"),
         ("ecos_", r"[0-9a-f]{48,}"),
         ("sk-", r"(?:(?:ant|proj|svcacct|admin|or)-[\w-]{32,}|[A-Za-z0-9]{32,})"),

@@ -4,6 +4,9 @@ import json
 
 import pytest
 
+from bot.cli.output.redaction import SecretRedactor
+from bot.config.variables import is_credential
+from bot.crews.settings import SECRET_PLACEHOLDER
 from bot.text.credential_files import is_likely_credential_path, redact_file_for_model
 from bot.text.fingerprints import find_secrets_by_fingerprint
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
@@ -126,3 +129,26 @@ def test_credential_files_are_withheld_but_similarly_named_source_files_are_not(
 @pytest.mark.parametrize("text", [BEGIN, f"key = 'npm_{NOISE}'"])
 def test_file_with_a_key_is_withheld_from_a_model(text):
     assert redact_file_for_model(text) is None
+
+
+JWT = f"eyJhbGciOiJFUzI1NiIsInR5cCI6IkpXVCJ9.eyJ{NOISE}_{NOISE}.a-b_{NOISE}-"
+
+
+@pytest.mark.parametrize("token", [f"ghs_4471_{JWT}", f"ghs_{JWT}", f"ghu_1_{JWT}", f"ghs_1_a-{NOISE}", f"gho_{NOISE}"])
+def test_each_form_of_githubs_tokens_is_found_masked_and_kept_from_agents(token):
+    assert SecretScanner().find(f"It is {token}.") == {token}
+    assert SecretScanner().mask(f"https://x-access-token:{token}@a") == "https://x-access-token:***@a"
+    assert SecretRedactor(())(f"It is {token}.") == f"It is {SECRET_PLACEHOLDER}."
+    assert redact_file_for_model(token) is None
+    assert is_credential("LOGIN", f"me:{token}")
+    assert is_credential("LOGIN", token[:40])
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["ghs_02_Flammable_liquids_and_solids_pictogram.svg", "ghs_APPID_JWT", "ghs_1_a." * 20_000, "ghs_" + "1" * 19],
+    ids=lambda text: text[:12],
+)
+def test_name_that_begins_like_a_token_is_no_secret(text):
+    assert SecretScanner().find(text) == set()
+    assert not is_credential("PICTURE", text)

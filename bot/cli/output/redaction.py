@@ -10,12 +10,14 @@ from bot.config.notify import list_secret_addresses
 from bot.config.values import is_plausible_path
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, USER_TOKEN_VARIABLES
 from bot.crews.settings import SECRET_PLACEHOLDER
+from bot.text.github_tokens import TOKEN_LOOKALIKE
 from bot.text.secrets import SecretScanner
 
 _SECRET_PATTERN = re.compile(
     r"-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\Z)"
     r"|\beyJ[\w-]+\.[\w-]+(?:\.[\w-]*)?"
-    r"|\b(?:gh[a-z]_|github_pat_)\w+|\becos_[0-9a-f]{32,}"
+    rf"|{TOKEN_LOOKALIKE}"
+    r"|\becos_[0-9a-f]{32,}"
     r"|\b(?:sk-|gsk_|xai-|hf_|AIza)[\w-]{8,}"  # keys of models' providers
     r"|(?<=://)[^\s/@]+(?=@)"
     r"|(?<=\b[Bb]earer )[\w.~+/=-]+",
