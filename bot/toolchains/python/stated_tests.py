@@ -12,13 +12,14 @@ from bot.basics.frozen import dataclass
 from bot.toolchains.checks import CheckKind, classify_name
 from bot.toolchains.project_command import Command
 from bot.toolchains.project_folders import is_inside
-from bot.toolchains.python.environments import UNKNOWN, Environment, split_words
+from bot.toolchains.python.environments import UNKNOWN, Environment
+from bot.toolchains.python.hatch import list_hatch_environments
 from bot.toolchains.python.nox import NOX_FILE, read_nox_sessions
 from bot.toolchains.python.requirements import normalize_name, parse_requirement
 from bot.toolchains.python.tox import read_tox_environments
 from bot.toolchains.suites.calls import name_program
 from bot.toolchains.toolchain import ProjectFiles
-from bot.toolchains.unchecked import as_list, as_table, parse_toml
+from bot.toolchains.unchecked import as_table, parse_toml
 
 _PYTHON_FACTOR = re.compile(r"py(?:thon)?[\d.]*|3\.\d+")
 _PROGRAMS = {"pytest": "pytest", "py.test": "pytest", "unittest": "unittest"}
@@ -69,37 +70,24 @@ def _list_test_environments(files: ProjectFiles) -> Iterator[Environment]:
 
     def rank(name: str) -> tuple[bool, bool, int, int]:
         # A name with more factors is a variant, such as `py312-oldest`.
-        version = "".join(re.findall(r"\d", name.partition("-")[0]))[:4]
+        version = "".join(re.findall(r"\d", _list_factors(name)[0]))[:4]
         return name == "py", "cov" in name, len(re.split("[-_]", name)), -int(version or 0)
 
     tox = read_tox_environments(lambda path: files.texts.get(path, ""))
     for environments in (tox, read_nox_sessions(files.texts.get(NOX_FILE, ""))):
         for name in sorted(environments, key=rank):
-            if classify_name("-".join(_name_factor(factor) for factor in name.split("-"))) is CheckKind.TESTS:
+            if classify_name("-".join(_name_factor(factor) for factor in _list_factors(name))) is CheckKind.TESTS:
                 yield environments[name]
-    yield from _list_hatch_environments(files)
+    yield from list_hatch_environments(files)
+
+
+def _list_factors(name: str) -> list[str]:
+    """Return the factors of an environment's name, with that of Python first."""
+    return sorted(name.split("-"), key=lambda factor: not _PYTHON_FACTOR.fullmatch(factor))
 
 
 def _name_factor(factor: str) -> str:
     return "test" if _PYTHON_FACTOR.fullmatch(factor) else factor
-
-
-def _list_hatch_environments(files: ProjectFiles) -> Iterator[Environment]:
-    tables = as_table(parse_toml(files.texts.get("pyproject.toml", "")), "tool", "hatch", "envs")
-    tables = as_table(parse_toml(files.texts.get("hatch.toml", "")), "envs") or tables
-    for name in filter(tables.__contains__, ("hatch-test", "test", "tests", "default")):
-        own = {**({} if name == "hatch-test" else as_table(tables, "default")), **as_table(tables, name)}
-        texts = {key: tuple(map(str, as_list(value))) for key, value in own.items()}
-        scripts = as_table(own, "scripts")
-        script = scripts.get("test") or scripts.get("run") or ("pytest" if name == "hatch-test" else "")
-        lines = (re.sub(r"\{args:?([^{}]*)\}", r"\1", str(line)) for line in as_list(script) or [script])
-        yield Environment(
-            commands=tuple(map(split_words, lines)),
-            requirements=(*texts.get("dependencies", ()), *texts.get("extra-dependencies", ())),
-            extras=texts.get("features", ()),
-            groups=texts.get("dependency-groups", ()),
-            variables={key: str(value) for key, value in as_table(own, "env-vars").items()},
-        )
 
 
 def _describe_tests(files: ProjectFiles, environment: Environment, program: str, arguments: Command) -> StatedTests:

@@ -7,18 +7,16 @@ from itertools import combinations, islice
 
 from bot.basics.frozen import replace
 from bot.toolchains.python.environments import UNKNOWN, Environment, add_possible_rewrite, split_words
+from bot.toolchains.python.tox_factors import MACHINE_FACTORS, MAX_NAMES, Variant, decide_condition, list_variants
 from bot.toolchains.suites.settings import parse_ini
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 TOX_FILES = ("tox.ini", "setup.cfg", "pyproject.toml", "tox.toml")
 """The files with settings, in the order in which tox tries them."""
-_MAX_NAMES = 200
 _MAX_LENGTH = 10_000
 _MAX_DEPTH = 6
 """The limits that end the reading of settings which refer to themselves."""
 _COMMAND_KEYS = ("commands_pre", "commands", "commands_post")
-_MACHINE_FACTORS = ("linux", "darwin", "win32", "cygwin", "x86_64", "amd64", "arm64", "aarch64")
-"""The factors that tox adds to each environment on a machine of that kind."""
 _CONDITION = re.compile(r"([\w.!{},-]+(?:, [\w.!{},-]+)*):(?:\s+|$)")
 _SUBSTITUTION = re.compile(r"\{([^{}]*)\}")
 _KNOWN_VALUES = {
@@ -58,8 +56,8 @@ def _read_ini(text: str) -> dict[str, Environment]:
         if title.startswith("testenv:")
         for name in _expand_names(title.removeprefix("testenv:"))
     }
-    names = [*_expand_names(get_text(core, "env_list") or get_text(core, "envlist")), *titles][:_MAX_NAMES]
-    named = [factor for factor in _MACHINE_FACTORS if factor in text]
+    names = [*_expand_names(get_text(core, "env_list") or get_text(core, "envlist")), *titles][:MAX_NAMES]
+    named = [factor for factor in MACHINE_FACTORS if factor in text]
     machines = [*combinations(named, 1), *combinations(named, 2)]
     return {
         name: _read_ini_environment(sections, name, titles.get(name, ""), machines)
@@ -81,7 +79,7 @@ def _expand_names(text: str) -> list[str]:
                 yield from expand(f"{name[: group.start()]}{value}{name[group.end() :]}")
 
     written = re.findall(r"(?:\{[^{}]*\}|[^\s,{}])+", re.sub("#.*", "", text))
-    return [*islice((name for item in written for name in expand(item[:200])), _MAX_NAMES)]
+    return [*islice((name for item in written for name in expand(item[:200])), MAX_NAMES)]
 
 
 def _read_ini_environment(sections: Table, name: str, title: str, machines: Iterable[Sequence[str]]) -> Environment:
@@ -103,7 +101,7 @@ def _read_for_factors(sections: Table, title: str, factors: Collection[str]) -> 
     def list_lines(*keys: str) -> list[str]:
         own = [key for key in keys if key in as_table(sections, title)]
         text = "\n".join(read_setting(title or "testenv", key) for key in own or keys)
-        return [line.strip() for line in _substitute(text, read_setting).splitlines() if line.strip()]
+        return [line.strip() for line in _substitute(text, read_setting, {}).splitlines() if line.strip()]
 
     lines = [line.lstrip("-! ") for key in _COMMAND_KEYS for line in list_lines(key)]
     if list_lines("base") not in ([], ["testenv"]):  # What it inherits from there is not read.
@@ -133,7 +131,7 @@ def _select_lines(text: str, factors: Collection[str]) -> Iterator[str]:
             yield line[condition.end() :]
 
 
-def _substitute(text: str, read_setting: Callable[[str, str], str]) -> str:
+def _substitute(text: str, read_setting: Callable[[str, str], str], factors_by_label: Mapping[str, str]) -> str:
     """Put in what tox would, if it is started without arguments and variables."""
 
     def get_value(match: re.Match[str]) -> str:
@@ -142,6 +140,9 @@ def _substitute(text: str, read_setting: Callable[[str, str], str]) -> str:
         kind, _, rest = match[1].partition(":")
         if kind == "posargs":
             return rest
+        if kind == "factor":
+            label, has_default, default = rest.partition(":")
+            return factors_by_label.get(label, default if has_default else UNKNOWN)
         if kind in ("env", "tty"):
             return rest.partition(":")[2] if ":" in rest or kind == "tty" else UNKNOWN
         return _KNOWN_VALUES.get(match[1], UNKNOWN)
@@ -156,23 +157,30 @@ def _split_requirements(lines: Sequence[str]) -> tuple[str, ...]:
 
 
 def _read_toml(settings: Table) -> dict[str, Environment]:
-    listed = (name for name in as_list(settings.get("env_list")) if isinstance(name, str))
-    names = [*listed, *as_table(settings, "env")][:_MAX_NAMES]
-    return {name: _read_toml_environment(settings, name) for name in (*names, "py")}
+    variants = list_variants(settings)
+    variants.setdefault("py", Variant("py"))
+    return {name: _read_toml_environment(settings, variants, name) for name in variants}
 
 
-def _read_toml_environment(settings: Table, name: str) -> Environment:
-    own = _merge_with_base(settings, name)
+def _read_toml_environment(settings: Table, variants: Mapping[str, Variant], name: str) -> Environment:
+    own = _merge_with_bases(settings, variants[name])
+
+    def list_items(value: object) -> list[object]:
+        """Return the items of a list, with the value of each table such as ``{replace = "posargs"}`` in its place."""
+        items = as_list(value) or [value]
+        for _ in range(_MAX_DEPTH):
+            replaced = (inner for item in items for inner in _replace_item(settings, variants, name, item))
+            items = [*islice(replaced, MAX_NAMES)]
+        return items
 
     def list_texts(value: object) -> tuple[str, ...]:
-        return tuple(
-            _substitute(item, lambda *_: UNKNOWN) for item in _list_items(settings, value) if isinstance(item, str)
-        )
+        texts = (item for item in list_items(value) if isinstance(item, str))
+        return tuple(_substitute(text, lambda *_: UNKNOWN, variants[name].factors_by_label) for text in texts)
 
-    commands = (list_texts(command) for key in _COMMAND_KEYS for command in _list_items(settings, own.get(key)))
+    commands = (list_texts(command) for key in _COMMAND_KEYS for command in list_items(own.get(key)))
     variables = {key: list_texts([value]) for key, value in as_table(own, "set_env").items()}
     known = [*filter(None, (tuple(filter(None, words)) for words in commands))]
-    # Conditions, such as one on the platform, are not evaluated.
+    # Conditions on the platform or on variables are not evaluated.
     conditional = re.findall(r"--[\w-]+", str([own.get(key) for key in _COMMAND_KEYS]))
     return Environment(
         commands=add_possible_rewrite(known, conditional),
@@ -184,25 +192,25 @@ def _read_toml_environment(settings: Table, name: str) -> Environment:
     )
 
 
-def _merge_with_base(settings: Table, name: str) -> Mapping[str, object]:
-    return {**as_table(settings, "env_run_base"), **as_table(settings, "env", name)}
+def _merge_with_bases(settings: Table, variant: Variant) -> Table:
+    """Return the settings of an environment. Of its bases, the first one that has a key decides."""
+    merged = as_table(settings, "env", variant.name)
+    for base in as_list(merged.get("base", [f"env_base.{variant.template}", "env_run_base"])):
+        path = str(base).removeprefix("tool.tox.").split(".", 1)
+        merged = {**as_table(settings, "env", str(base)), **as_table(settings, *path), **merged}
+    return merged
 
 
-def _list_items(settings: Table, value: object) -> list[object]:
-    """Return the items of a list, with the value of each table such as ``{replace = "posargs"}`` in its place."""
-    items = as_list(value) or [value]
-    for _ in range(_MAX_DEPTH):
-        items = [*islice((inner for item in items for inner in _replace_item(settings, item)), _MAX_NAMES)]
-    return items
-
-
-def _replace_item(settings: Table, item: object) -> list[object]:
+def _replace_item(settings: Table, variants: Mapping[str, Variant], name: str, item: object) -> list[object]:
     if not isinstance(item, dict):
         return [item]
     if path := [key for key in map(str, as_list(item.get("of"))) if key not in ("tool", "tox")]:
         value = as_table(settings, *path[:-1]).get(path[-1])
     elif item.get("replace") == "ref":
-        value = _merge_with_base(settings, get_text(item, "env")).get(get_text(item, "key"))
+        other = get_text(item, "env")
+        value = _merge_with_bases(settings, variants.get(other, Variant(other))).get(get_text(item, "key"))
+    elif (holds := decide_condition(get_text(item, "condition"), name)) is not None:
+        value = item.get("then" if holds else "else", [])
     else:
         value = item.get("default", [] if item.get("replace") == "posargs" else UNKNOWN)
     return value if isinstance(value, list) else [value]

@@ -19,6 +19,8 @@ _ENTRIES_BY_HOOK = {
     **{name: name for name in ("eslint", "stylelint", "markdownlint", "markdownlint-cli2", "shellcheck")},
 }
 """The hooks of other repositories that rewrite no file unless their arguments say so. ecos cannot read any other."""
+_USUAL_STAGE = "pre-commit"
+_STAGE_OPTION = "--hook-stage"
 _REVISION = re.compile(r"[\w.+/@-]{1,64}")
 _FILE_OPTIONS = ("-f", "--file", "--makefile", "--justfile")
 _FOLDER_OPTIONS = ("-C", "--directory", "--working-directory")
@@ -78,8 +80,8 @@ def _get_step_text(step: object, key: str) -> str:
 def follow_pre_commit(call: Call, files: CommitFiles) -> Iterator[Step]:
     path = call.locate(PRE_COMMIT_FILE)
     yield UsedFiles(path, FileRole.COMMAND)
-    for hook in _list_hooks(files.read_text(path)):
-        if get_text(hook, "id") in call.words or call.list_operands() == ["run"]:
+    for hook in _list_hooks(files.read_text(path), _get_stage(call)):
+        if get_text(hook, "id") in call.words or call.list_operands((_STAGE_OPTION,)) == ["run"]:
             entry = get_text(hook, "entry") or _ENTRIES_BY_HOOK.get(get_text(hook, "id"), "")
             # Like uvx, pre-commit installs such a hook apart from the project's packages.
             start = "uvx" if "entry" not in hook or "additional_dependencies" in hook else ""
@@ -88,20 +90,31 @@ def follow_pre_commit(call: Call, files: CommitFiles) -> Iterator[Step]:
 
 def list_hook_versions(call: Call, files: CommitFiles) -> list[tuple[str, str]]:
     """Return the id and the ``rev`` of each hook that ``call`` of pre-commit names, unless it is a local one."""
-    hooks = _list_hooks(files.read_text(call.locate(PRE_COMMIT_FILE)))
+    hooks = _list_hooks(files.read_text(call.locate(PRE_COMMIT_FILE)), _get_stage(call))
     versions = ((get_text(hook, "id"), get_text(hook, "rev")) for hook in hooks)
     return [(name, rev) for name, rev in versions if name in call.words and _REVISION.fullmatch(rev)]
 
 
-def _list_hooks(text: str) -> list[Table]:
-    """Return the hooks of pre-commit that run before a commit and whose command ecos knows, with their ``rev``."""
-    hooks = [
+def _get_stage(call: Call) -> str:
+    return "".join(call.list_values((_STAGE_OPTION,))[-1:]) or _USUAL_STAGE
+
+
+def _list_hooks(text: str, stage: str = _USUAL_STAGE) -> list[Table]:
+    """Return the hooks of pre-commit that run in ``stage`` and whose command ecos knows, with their ``rev``."""
+    settings = parse_yaml(text)
+    default_stages = as_list(settings.get("default_stages", [stage]))
+    return [
         {**hook, "rev": source.get("rev")}
-        for source in map(as_table, as_list(parse_yaml(text).get("repos")))
+        for source in map(as_table, as_list(settings.get("repos")))
         for hook in map(as_table, as_list(source.get("hooks")))
         if source.get("repo") == "local" or get_text(hook, "id") in _ENTRIES_BY_HOOK
+        if _rename_stage(stage) in map(_rename_stage, as_list(hook.get("stages")) or default_stages)
     ]
-    return [hook for hook in hooks if {"commit", "pre-commit"} & {*map(str, as_list(hook.get("stages", ["commit"])))}]
+
+
+def _rename_stage(stage: object) -> object:
+    """Return today's name of a stage."""
+    return f"pre-{stage}" if stage in ("commit", "merge-commit", "push") else stage
 
 
 def follow_make(call: Call, files: CommitFiles) -> Iterator[Step]:

@@ -310,3 +310,135 @@ def test_flake8_keeps_its_plugins_of_tox_and_leaves_out_the_venv():
     tests = list_tests(SHOP | write_lint("flake8 --select E,W ."), programs="uv tox")
 
     assert tests[1:] == ["tox exec -e lint -- flake8 --select E,W . --extend-exclude=.venv"]
+
+
+HATCH_PLUGINS = "pytest pytest-mock pytest-randomly pytest-rerunfailures pytest-xdist"
+HATCH_TEMPLATES = """\
+[envs.default]
+dependencies = ["unused"]
+extra-dependencies = ["unused"]
+[envs.base]
+detached = true
+features = ["fast"]
+dependencies = ["pytest"]
+scripts.inner = "- pytest {args:{root}{/}tests}"
+"""
+
+
+@pytest.mark.parametrize(
+    ("settings", "installed", "arguments"),
+    [
+        ('[envs.hatch-test]\nextra-dependencies = ["six"]', f". {HATCH_PLUGINS} six", "-p no:randomly tests"),
+        ('[envs.types]\ndependencies = ["mypy"]', f". {HATCH_PLUGINS}", "-p no:randomly tests"),
+        (
+            '[envs.hatch-test]\ndependencies = ["pytest"]\nextra-args = ["-m", "not a"]\ndefault-args = ["src"]',
+            ". pytest",
+            "-m not a -p no:randomly src",
+        ),
+        (
+            "[envs.hatch-test]\nrandomize = true\nparallel = true\nretries = 2\ndefault-args = []",
+            f". {HATCH_PLUGINS}",
+            "-n logical --reruns 2",
+        ),
+        (
+            '[envs.hatch-test]\nextra-args = ["-x"]\nscripts.run = "pytest -s {args:src}"',
+            f". {HATCH_PLUGINS}",
+            "-s tests",
+        ),
+        (f"{HATCH_TEMPLATES}[envs.hatch-test]", f". {HATCH_PLUGINS}", "-p no:randomly tests"),
+        (f'{HATCH_TEMPLATES}[envs.hatch-test]\ntemplate = "base"', f".[fast] {HATCH_PLUGINS}", "-p no:randomly tests"),
+        (
+            f'{HATCH_TEMPLATES}[envs.test]\ntemplate = "base"\nscripts.test = "inner -x && echo done"',
+            ".[fast] pytest",
+            "./tests -x",
+        ),
+        ('[envs.test]\ndependencies = ["pytest", "six"]', ". pytest six", ""),
+        ('[envs.test]\ntemplate = "test"\nscripts.test = ["test", "test"]', ". pytest", ""),
+    ],
+)
+@pytest.mark.parametrize("path", ["hatch.toml", "pyproject.toml"])
+def test_tests_get_the_packages_and_arguments_that_hatch_gives_them(path, settings, installed, arguments):
+    project = PROJECT.partition("[dependency-groups]")[0]
+    text = settings if path == "hatch.toml" else project + settings.replace("[envs.", "[tool.hatch.envs.")
+
+    commands = propose(SHOP | {"pyproject.toml": project} | {path: text})
+
+    assert " ".join(commands.setup[-1].words) == f"uv pip install -e {installed}"
+    assert [" ".join(command.words) for command in commands.test] == [f"{PYTHON}pytest -q {arguments}".strip()]
+
+
+def test_project_that_declares_pytest_and_uses_hatch_for_other_work_gets_no_plugins():
+    texts = SHOP | {"hatch.toml": '[envs.types]\ndependencies = ["mypy"]'}
+
+    assert list_setup(texts)[-1] == "uv pip install -e . --group qa pytest"
+
+
+def write_condition(condition):
+    return f'{{replace = "if", condition = "{condition}", then = ["yes"], else = ["no"], extend = true}}'
+
+
+@pytest.mark.parametrize(
+    ("settings", "installed"),
+    [
+        ('factors = ["3.12", "3.13"]\ndeps = ["six"]', "six"),
+        ('factors = ["3.12", "3.13"]\ndeps = ["six"]\n[env."web-3.13"]\ndeps = ["own"]', "own"),
+        ('factors = ["3.13"]', "usual"),
+        ('factors = ["3.13"]\n[env."web-3.13"]\nbase = ["a", "env_run_base"]\n[env.a]\ndeps = ["six"]', "six"),
+        ('factors = [{prefix = "py3", start = 9, stop = 13}, ["a"]]\ndeps = ["{factor:1}-{factor:0}"]', "a-py313"),
+        ('factors = [{prefix = "py3", start = 12}, {v = ["4.2", "5"]}]\ndeps = ["a=={factor:v}"]', "a==4.2"),
+        ('factors = [{py = {values = ["3.13"]}}]\ndeps = ["a-{factor:py}", "{factor:none:b}"]', "a-3.13 b"),
+        ('factors = [["py313"], ["a"]]\ndeps = [' + write_condition("factor.a and not factor['b']") + "]", "yes"),
+        ('factors = ["py313"]\ndeps = [' + write_condition("factor.a or env_name != 'web-py313'") + "]", "no"),
+        ('factors = ["py313"]\ndeps = ["six", ' + write_condition("not factor.win32") + "]", "six"),
+        ('factors = [{prefix = "py3", start = 0, stop = 9999999999}, 1, {a = 1}]\ndeps = ["six"]', "usual"),
+    ],
+)
+@pytest.mark.parametrize("path", ["tox.toml", "pyproject.toml"])
+def test_tests_get_the_packages_of_an_environment_that_tox_generates(path, settings, installed):
+    text = f'[env_run_base]\ndeps = ["usual"]\ncommands = [["pytest"]]\n[env_base.web]\n{settings}'
+    text = text if path == "tox.toml" else PROJECT + text.replace("[env", "[tool.tox.env")
+
+    assert (
+        " ".join(propose(SHOP | {path: text}).setup[-1].words) == f"uv pip install -e . --group qa {installed} pytest"
+    )
+
+
+def test_tox_list_may_be_a_product_of_factors():
+    listed = 'env_list = [{product = [["py312", "py313"], {v = ["1"]}], exclude = ["py313-1"]}]\n'
+    text = listed + '[env_run_base]\ndeps = ["a-{factor:0}=={factor:v}"]\ncommands = [["pytest"]]'
+
+    assert "a-py312==1" in propose(SHOP | {"tox.toml": text}).setup[-1].words
+
+
+@pytest.mark.parametrize(("option", "expected"), [("--quiet", ["tox -e lint-a"]), ("--fix", [])])
+def test_linter_that_tox_generates_is_proposed_unless_it_rewrites_files(option, expected):
+    text = f'[env_base.lint]\nfactors = ["a"]\ncommands = [["ruff", "check", "{option}"]]'
+
+    assert list_tests({"tox.toml": text}, programs="tox") == expected
+
+
+@pytest.mark.parametrize(
+    ("default_stages", "stages", "is_proposed"),
+    [
+        ("[pre-push]", None, False),
+        ("[push, manual]", "[]", False),
+        ("[]", None, False),
+        ("[pre-commit]", "[push]", False),
+        ("[commit, push]", None, True),
+        ("[pre-push]", "[commit]", True),
+        ("[manual]", "[pre-commit]", True),
+        (None, "[]", True),
+    ],
+)
+def test_hook_is_proposed_only_if_it_runs_before_a_commit(default_stages, stages, is_proposed):
+    ((path, text),) = write_hooks(f"{{id: mypy, stages: {stages}}}" if stages else "{id: mypy}").items()
+    text += f"\ndefault_stages: {default_stages}" if default_stages else ""
+
+    assert list_tests({path: text}) == (["pre-commit run --all-files mypy"] if is_proposed else [])
+
+
+@pytest.mark.parametrize(("stage", "expected"), [("push", []), ("manual", ["make lint"])])
+def test_task_that_names_a_stage_is_judged_by_the_hooks_of_that_stage(stage, expected):
+    hooks = write_hooks("{id: ruff, args: [--fix], stages: [pre-push]}", "{id: ruff, stages: [manual]}")
+
+    assert list_tests(hooks | {"Makefile": f"lint:\n\tpre-commit run --hook-stage={stage} -a ruff\n"}) == expected
