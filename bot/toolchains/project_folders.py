@@ -51,3 +51,12 @@ def enter_folder(files: ProjectFiles, folder: str) -> ProjectFiles:
         },
         paths=paths,
     )
+
+
+def list_parents(path: str) -> list[str]:
+    """List the folders above ``path``, from the nearest to the root, whose path is empty."""
+    parents = []
+    while path:
+        path = path.rpartition("/")[0]
+        parents.append(path)
+    return parents

@@ -5,7 +5,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from bot.toolchains.project_command import ProjectCommand
-from bot.toolchains.project_folders import DOCUMENT_FOLDERS, is_inside, is_project_folder
+from bot.toolchains.project_folders import DOCUMENT_FOLDERS, is_inside, is_project_folder, list_parents
 
 SET_UP = "its set-up commands"
 """The key among a library's settings that has the commands which the user has accepted for it."""
@@ -41,14 +41,9 @@ def select_source_files(paths: Collection[str], folders: Iterable[str], texts: M
 
     ``texts`` has the files that were read so far. Each may include others, so ask until there is no new one.
     """
-    parents = {parent for folder in folders for parent in list_parents(folder)}
+    parents = {parent for folder in folders for parent in (folder, *list_parents(folder))}
     included = {get_file_name(name) for text in texts.values() for name in list_includes(text)}
     return {path for path in paths if posixpath.basename(path) in included or _may_name_source(path, parents)}
-
-
-def list_parents(folder: str) -> list[str]:
-    """List ``folder`` and each folder above it, up to the root."""
-    return [folder, *list_parents(posixpath.dirname(folder))] if folder.strip("/") else [""]
 
 
 def _may_name_source(path: str, parents: Collection[str]) -> bool:

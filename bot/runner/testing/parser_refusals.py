@@ -10,9 +10,9 @@ from bot.runner.testing.newer_python import NewerPython, NewerPythonFinder
 from bot.system.limited_process import LimitedProcess
 from bot.toolchains.file_checks.contents import ContentCheck, History, Refusal
 from bot.toolchains.file_checks.dialects import do_neighbours_fail
-from bot.toolchains.file_checks.file_tree import iter_parents
 from bot.toolchains.file_checks.python_versions import STATING_FILES, find_stated_minor_version
 from bot.toolchains.file_checks.text_file import FileLanguage, decode_file, get_language, get_suffix
+from bot.toolchains.project_folders import list_parents
 
 _MAX_NEIGHBOURS = 20
 
@@ -54,7 +54,7 @@ class RefusalJudge:
 
     async def _read_stated_version(self, path: str, content: bytes) -> int:
         """Return the N of the Python 3.N for which the file ``path`` is written, or 0 if nothing says so."""
-        texts = [await self._read_statements(folder) for folder in (*iter_parents(path), "")]
+        texts = [await self._read_statements(folder) for folder in list_parents(path)]
         return await self._process.call(find_stated_minor_version, _decode(path, content), texts)
 
     async def _read_statements(self, folder: str) -> list[str]:

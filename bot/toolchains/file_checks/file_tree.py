@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from functools import cached_property
 
 from bot.toolchains.file_checks.text_file import MARKDOWN_SUFFIXES
+from bot.toolchains.project_folders import list_parents
 
 INDEX_NAMES = ("README", "_index")
 _PAGE_ENDINGS = (".md", ".mdx", ".markdown", ".rst", ".html", ".ipynb")
@@ -26,7 +27,7 @@ class FileTree:
     @cached_property
     def folders(self) -> set[str]:
         parents = {path.rpartition("/")[0] for path in self.is_opaque_by_path}
-        return {".", *parents, *(folder for parent in parents for folder in iter_parents(parent))}
+        return {".", *parents, *(folder for parent in parents for folder in list_parents(parent)[:-1])}
 
     @cached_property
     def has_site(self) -> bool:
@@ -74,7 +75,7 @@ class FileTree:
         files = self.is_opaque_by_path.items()
         alike = [path for path, is_opaque in files if path.lower().endswith(f".{suffix}") and not is_opaque]
         found = [path for path in alike if path.rpartition("/")[0] == folder]
-        for parent in iter_parents(f"{folder}/"):
+        for parent in list_parents(f"{folder}/")[:-1]:
             if not found and len(below := [path for path in alike if path.startswith(f"{parent}/")]) > 1:
                 found = below
         return found[:: len(found) // max_count + 1]
@@ -88,9 +89,3 @@ def fold_name(name: str) -> str:
 def join_link(path: str, link: str) -> str:
     """Return the path from the root that ``link`` in the file ``path`` names."""
     return posixpath.normpath(posixpath.join(path.rpartition("/")[0], link).lstrip("/"))
-
-
-def iter_parents(path: str) -> Iterator[str]:
-    """Yield the folders above ``path``, the nearest first, and without the root."""
-    while path := path.rpartition("/")[0]:
-        yield path

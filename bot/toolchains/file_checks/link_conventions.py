@@ -6,9 +6,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, cached_property
 
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix
-from bot.toolchains.file_checks.file_tree import FileTree, fold_name, iter_parents, join_link
+from bot.toolchains.file_checks.file_tree import FileTree, fold_name, join_link
 from bot.toolchains.file_checks.link_targets import Link
 from bot.toolchains.file_checks.text_file import get_suffix, is_markdown
+from bot.toolchains.project_folders import list_parents
 
 _SAMPLE_PAGES = 100
 """About so many pages are read near the changed ones, and as many again from the whole repository."""
@@ -106,7 +107,7 @@ class LinkConventions:
 
     def _search_vault(self, start: str) -> str | None:
         """Return the nearest folder, from ``start`` upwards, that a tool for notes has marked as its own."""
-        folders = (start, *iter_parents(start), "")
+        folders = (start, *list_parents(start))
         return next((folder for folder in folders if self._has_mark(folder, _VAULT_MARKS)), None)
 
     def _has_mark(self, folder: str, marks: Iterable[str]) -> bool:
@@ -115,7 +116,7 @@ class LinkConventions:
         return any(path in tree.folders or path in tree.is_opaque_by_path for path in paths for tree in trees)
 
     def _leads_from_site_root(self, tree: FileTree, page: str, target: str, min_count: int) -> bool:
-        roots = (root for root in (*iter_parents(page), "")[1:] if _leads_from(root, tree, target))
+        roots = (root for root in list_parents(page)[1:] if _leads_from(root, tree, target))
         return any(
             self._has_mark(root, _SITE_ROOT_MARKS) or self._count_links_from_root(root) >= min_count for root in roots
         )
@@ -217,7 +218,7 @@ def _leads_on_any_site(tree: FileTree, page: str, target: str) -> bool:
     if tree.has_page(destination):
         return True
     if target.startswith("/"):
-        roots = (posixpath.join(folder, root) for folder in (*iter_parents(page), "") for root in _SITE_ROOTS)
+        roots = (posixpath.join(folder, root) for folder in list_parents(page) for root in _SITE_ROOTS)
         return any(tree.has_page(posixpath.join(root, destination)) for root in roots)
     # A site may serve ``a.md`` as the folder ``a/``.
     may_start_in_page = is_page_style(target) or (not is_markdown(target) and tree.has_site)

@@ -10,8 +10,8 @@ from bot.toolchains.node.downloads import DEFAULT_REGISTRY
 from bot.toolchains.node.package_json import MANIFEST, SECTIONS, parse_json, read_members, read_workspace_members
 from bot.toolchains.node.pnpm_settings import SETTINGS_FILE
 from bot.toolchains.node.specifiers import is_range
-from bot.toolchains.project_folders import enter_folder
-from bot.toolchains.source_files import SET_UP, iter_lines, list_parents
+from bot.toolchains.project_folders import enter_folder, list_parents
+from bot.toolchains.source_files import SET_UP, iter_lines
 from bot.toolchains.sources import ALL_PACKAGES, Source, list_index_sources
 from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage, StandIn
 from bot.toolchains.unchecked import Table, as_table, get_text, parse_toml, parse_yaml
@@ -49,7 +49,7 @@ def list_named_sources(stand_in: StandIn) -> list[Source]:
     sources: list[Source] = []
     for path in sorted(settings, key=lambda path: (path != SET_UP, -path.count("/"), path)):
         sources += _iter_file_sources(path, settings[path], owner)
-    for folder in list_parents(stand_in.pin.folder):
+    for folder in (stand_in.pin.folder, *list_parents(stand_in.pin.folder)):
         for member, manifest in read_all_members(enter_folder(stand_in.library.files, folder)).items():
             path = posixpath.join(folder, member, MANIFEST)
             sources += (Source(path, get_text(manifest, "name")), *_iter_redirections(path, manifest))

@@ -5,9 +5,10 @@ import posixpath
 import re
 from collections.abc import Collection, Iterator
 
+from bot.toolchains.project_folders import list_parents
 from bot.toolchains.python.pins import list_passed_requirements, select_manifests
 from bot.toolchains.python.requirements import NAME_PATTERN, normalize_folder, normalize_name, read_package_name
-from bot.toolchains.source_files import SET_UP, get_file_name, iter_lines, list_includes, list_installs, list_parents
+from bot.toolchains.source_files import SET_UP, get_file_name, iter_lines, list_includes, list_installs
 from bot.toolchains.sources import ALL_PACKAGES, Source, list_addresses, list_index_sources
 from bot.toolchains.toolchain import StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
@@ -197,7 +198,7 @@ def _identify_package(stand_in: StandIn, folder: str, location: str, known: Coll
     if named := re.search(rf"[#&]egg=({NAME_PATTERN})|{_WHEEL_NAME}", location):
         return normalize_name(named[1] or named[2])
     path = re.sub(r"^file:(?!/)", "", location.partition("[")[0].replace("\\", "/"))
-    for start in (folder, *list_parents(stand_in.pin.folder)):
+    for start in (folder, stand_in.pin.folder, *list_parents(stand_in.pin.folder)):
         manifests = select_manifests(stand_in.library.files, normalize_folder(posixpath.join(start, path)))
         if name := read_package_name(manifests):
             return name
