@@ -57,7 +57,11 @@ BREAKS = (
     Break("mark in JSON", FileFault.GAINED_BYTE_ORDER_MARK, r"\.json$", rb"\A\{", _add_mark),
     Break("mark in a script", FileFault.GAINED_BYTE_ORDER_MARK, r"\.sh$", rb"\A#!", _add_mark),
     Break(
-        "lost mark", FileFault.LOST_BYTE_ORDER_MARK, r"\.ps1$", rb"(?s)\A\xef\xbb\xbf.*[\xc2-\xf4]", lambda ps: ps[3:]
+        "lost mark",
+        FileFault.LOST_BYTE_ORDER_MARK,
+        r"\.ps1$",
+        rb"""(?s)\A\xef\xbb\xbf.*\n[^#\n]*= *["'][^"'\n]*[\xc2-\xf4]""",
+        lambda ps: ps[3:],
     ),
     Break("cut JSON", FileFault.DOES_NOT_PARSE, r"^[^.]+\.json$", rb'\A\{\s*"', lambda text: text.rstrip()[:-1]),
     Break("garbled", FileFault.GARBLED, _PAGE, "é".encode(), lambda page: page.decode("latin-1").encode()),

@@ -147,15 +147,18 @@ class _Inspection:
         tree = await self._trees.read()
         links = LinkCheck(tree.before, tree.after)
         pages = [*changed_pages, *(await self._find_linking_pages(tree, links) if has_deletions else ())]
-        if not pages:
-            return
-        try:
-            self._check_deadline()
-            conventions = await self._learn_conventions(tree, pages)
-        except LimitExceeded:
-            self.unchecked.update(page.path for page in pages)
-            return
+        conventions = None
         async for batch in self._read_batches(pages):
+            try:
+                if conventions is None:
+                    self._check_deadline()
+                    # Learning takes the parser, and most changes have no link that needs it.
+                    if not await asyncio.to_thread(_has_doubtful_links, links, batch):
+                        continue
+                    conventions = await self._learn_conventions(tree, pages)
+            except LimitExceeded:
+                self.unchecked.update(page.path for page in pages)
+                return
             for file, page, targets in await asyncio.to_thread(self._find_suspects, links, conventions, batch):
                 try:
                     self._check_deadline()
@@ -202,8 +205,7 @@ class _Inspection:
         """Return the files that seem to have new dead links, each with its new version and their targets."""
         suspects = []
         for file, old_content, content in batch:
-            new = decode_file(file.path, content)
-            old = new if file[:2] == file[2:] else decode_file(file.old_path, old_content)
+            old, new = _decode_versions(file, old_content, content)
             self._deadline_of_search = min(self._clock() + MAX_SECONDS_PER_FILE, self._deadline)
             try:
                 self._check_search_time()
@@ -252,6 +254,19 @@ class _Inspection:
     def _leave_unchecked(self, file: _Versions) -> None:
         if file.new_id:
             self.unchecked.add(file.path)
+
+
+def _decode_versions(file: _Versions, old_content: bytes, content: bytes) -> tuple[TextFile | None, TextFile | None]:
+    new = decode_file(file.path, content)
+    return (new if file[:2] == file[2:] else decode_file(file.old_path, old_content)), new
+
+
+def _has_doubtful_links(links: LinkCheck, batch: Iterable[_Contents]) -> bool:
+    versions = (_decode_versions(*contents) for contents in batch)
+    try:
+        return any(new and links.find_doubtful_links(old, new) for old, new in versions)
+    except BeyondLimits:
+        return True
 
 
 async def _read_former_paths(git: Git, before: str, commit: str, changes: Collection[FileChange]) -> dict[str, str]:

@@ -6,6 +6,7 @@ from collections import Counter
 
 from bot.record.proof import BrokenFile, FileFault
 from bot.toolchains.file_checks.code_blocks import hide_code_blocks
+from bot.toolchains.file_checks.powershell_comments import is_ascii_apart_from_comments
 from bot.toolchains.file_checks.text_file import UTF8, FileLanguage, TextFile, get_language, get_suffix
 
 _CONFLICT_MARKER = re.compile(r"^(?:<{7,8}|>{7,8})(?: (?!SEARCH$|REPLACE$).*)?$", re.MULTILINE)
@@ -37,7 +38,7 @@ def find_bom_fault(old_content: bytes, content: bytes, new: TextFile) -> BrokenF
     is_powershell = get_suffix(new.path) in _POWERSHELL_SUFFIXES
     if had_mark:
         # Without the mark, Windows PowerShell reads a script in the system's code page.
-        is_misread = is_powershell and not new.text.isascii()
+        is_misread = is_powershell and not is_ascii_apart_from_comments(new.text)
         return BrokenFile(new.path, FileFault.LOST_BYTE_ORDER_MARK, 1) if is_misread else None
     is_script = new.text.startswith("#!") and not new.text.startswith("#![")  # Rust's attributes begin like that.
     # No system starts a script that has the mark. Other new files may be meant for a reader that accepts it.

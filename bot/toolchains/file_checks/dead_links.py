@@ -43,21 +43,25 @@ class LinkCheck:
         # The Turkish capital İ has become an i and a dot.
         return {max(re.split(r"i\u0307|[^a-z0-9]", stem), key=len) for stem in self._gone_stems}
 
+    def find_doubtful_links(self, old: TextFile | None, new: TextFile) -> dict[str, Link]:
+        """Return the links in ``new`` that only the conventions can judge, by their target. Raises BeyondLimits."""
+        if old == new and not any(word in new.text.lower() for word in self.gone_words):
+            return {}
+        links = list_links(new.text)
+        if old == new and (stems := self._gone_stems) is not None:
+            links = {target: link for target, link in links.items() if _get_stem(link.path) in stems}
+        return {
+            target: link
+            for target, link in links.items()
+            if link.is_wiki or not self._after.has_path(join_link(new.path, link.path))
+        }
+
     def find_dead_targets(self, old: TextFile | None, new: TextFile, conventions: LinkConventions) -> set[str]:
         """Return the targets in ``new`` that lead nowhere, and were not dead in ``old``. Raises BeyondLimits.
 
         They may stand in code or comments.
         """
-        if old == new and not any(word in new.text.lower() for word in self.gone_words):
-            return set()
-        links = list_links(new.text)
-        if old == new and (stems := self._gone_stems) is not None:
-            links = {target: link for target, link in links.items() if _get_stem(link.path) in stems}
-        missing = {
-            target: link
-            for target, link in links.items()
-            if link.is_wiki or not self._after.has_path(join_link(new.path, link.path))
-        }
+        missing = self.find_doubtful_links(old, new)
         if not missing:
             return set()
         old_path = old.path if old else new.path

@@ -1,6 +1,6 @@
 """Finds what looks like the target of a relative link or a wiki link in Markdown, also in code and comments.
 
-That is far quicker than parsing. ``real_links.py`` parses the few files in which such a target leads nowhere.
+That is far quicker than parsing. ``real_links.py`` parses a sample, and the few files with a target that leads nowhere.
 """
 
 import html

@@ -1,4 +1,4 @@
-"""Parses Markdown to tell real links from what only looks like one, in code, comments or unused definitions.
+"""Tells real links from what only looks like one, in code, comments, formulas or unused definitions.
 
 The parser may hang on a hostile file, so call this module in a process that has limits.
 """
@@ -6,20 +6,29 @@ The parser may hang on a hostile file, so call this module in a process that has
 import re
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
-from functools import cache
-
-from markdown_it import MarkdownIt
+from itertools import islice
+from typing import NamedTuple
 
 from bot.basics.front_matter import find_front_matter
-from bot.toolchains.file_checks.code_blocks import hide_all_but_prose
 from bot.toolchains.file_checks.link_targets import TARGET, WIKI_LINK, Link, format_wiki_target, list_links
+from bot.toolchains.file_checks.prose import MARK, find_shown_marks
 from bot.toolchains.file_checks.text_file import BeyondLimits, TextFile, decode_file
 
 _MAX_SAMPLED_LINKS = 100
-_MARK = "ecos-link-"
-_HIDDEN_HTML = re.compile(r"<!--.*?(?:-->|\Z)|<(script|style|textarea)\b.*?(?:</\1|\Z)", re.DOTALL | re.IGNORECASE)
-_HTML_TAG = re.compile(r"<[a-zA-Z][^<>]*>")
-_HTML_ADDRESS = re.compile(r"""\s(?:href|src)=\s*["']?([^\s"'>]+)""", re.IGNORECASE)
+_MAX_PARSED_CHARS = 1_000_000
+"""How much of a sample is parsed. Beyond that, the longest pages lose their ends."""
+_SIGNS_OF_NO_PROSE = ("`", "~~~", "<", "$", "%%", "    ", "\t", "\\[", "]:")
+"""A page needs one of these to have code, a comment, a formula or a definition."""
+
+
+class _Place(NamedTuple):
+    """Where a page seems to have a link."""
+
+    start: int
+    end: int
+    target: str
+    form: str
+    """What replaces the text from ``start`` to ``end``, with ``{}`` for the mark."""
 
 
 def locate_real_links(page: TextFile, targets: Collection[str]) -> list[tuple[str, int]]:
@@ -27,44 +36,66 @@ def locate_real_links(page: TextFile, targets: Collection[str]) -> list[tuple[st
 
     The line of a link by reference is that of its definition.
     """
-    places = (*_iter_markdown_places(page.text, targets), *_iter_wiki_places(page, targets))
-    return sorted(dict.fromkeys(places), key=lambda place: place[1])
+    front_matter = find_front_matter(page.text)
+    body_start = front_matter.text_offset + len(front_matter.text) if front_matter else 0
+    places = sorted(_iter_places(page.text, body_start, targets))
+    # Tools for notes follow the wiki links in front matter too.
+    shown = [place for place in places if place.start < body_start and _is_shown_in_its_line(page.text, place)]
+    shown += _select_shown(page.text, body_start, [place for place in places if place.start >= body_start])
+    real = []
+    line, position = 1, 0
+    for place in shown:
+        line += page.text.count("\n", position, place.start)
+        position = place.start
+        real.append((place.target, line))
+    return list(dict.fromkeys(real))
 
 
 def list_links_of_pages(contents_by_path: Mapping[str, bytes]) -> dict[str, list[Link]]:
-    """Return the first links in the prose of each page. That is nearly as exact as parsing, and far quicker."""
-    links = {}
+    """Return the first real links of each page."""
+    links: dict[str, list[Link]] = {}
+    unsure: list[tuple[TextFile, dict[str, Link]]] = []
     for path, content in contents_by_path.items():
         if page := decode_file(path, content):
             with suppress(BeyondLimits):
-                links[path] = [*dict.fromkeys(list_links(hide_all_but_prose(page)).values())][:_MAX_SAMPLED_LINKS]
+                found = dict(islice(list_links(page.text).items(), _MAX_SAMPLED_LINKS))
+                links[path] = [*dict.fromkeys(found.values())]
+                if found and any(sign in page.text for sign in _SIGNS_OF_NO_PROSE):
+                    unsure.append((page, found))
+    room_chars = _MAX_PARSED_CHARS
+    for done_count, (page, found) in enumerate(sorted(unsure, key=lambda row: len(row[0].text))):
+        start = page._replace(text=page.text[: room_chars // (len(unsure) - done_count)])
+        room_chars -= len(start.text)
+        links[page.path] = [*dict.fromkeys(found[target] for target, _ in locate_real_links(start, found))]
     return links
 
 
-def _iter_wiki_places(page: TextFile, targets: Collection[str]) -> Iterator[tuple[str, int]]:
-    """Yield the wiki links, which the parser does not know. Tools for notes follow those in front matter too."""
-    if any(target.startswith("[[") for target in targets):
-        for number, line in enumerate(hide_all_but_prose(page).split("\n"), 1):
-            found = map(format_wiki_target, WIKI_LINK.finditer(line))
-            yield from ((target, number) for target in found if target in targets)
+def _iter_places(text: str, body_start: int, targets: Collection[str]) -> Iterator[_Place]:
+    for match in TARGET.finditer(text, body_start):
+        if match[1] in targets and not WIKI_LINK.match(match[1]) and not _is_footnote(match) and not _is_formula(match):
+            yield _Place(*match.span(1), target=match[1], form='"{}"' if match[0][0] == "=" else "{}")
+    for match in WIKI_LINK.finditer(text):
+        if (target := format_wiki_target(match)) in targets:
+            # To the parser, a wiki link is text. The blank keeps a footnote from becoming a definition.
+            yield _Place(match.start(1), match.start(1), target=target, form="{} ")
 
 
-def _iter_markdown_places(text: str, targets: Collection[str]) -> Iterator[tuple[str, int]]:
-    # The parser knows no lines inside of a paragraph. So each place gets a target of its own.
-    places: dict[str, tuple[str, int]] = {}
-    front_matter = find_front_matter(text)
-    position = front_matter.text_offset + len(front_matter.text) if front_matter else 0
-    line = text.count("\n", 0, position) + 1
+def _select_shown(text: str, position: int, places: list[_Place]) -> list[_Place]:
+    """Return those ``places`` that are links in the Markdown which begins at ``position``."""
+    if not places:
+        return []
     pieces = []
-    for match in TARGET.finditer(text, position):
-        if match[1] in targets and not _is_footnote(match) and not _is_formula(match):
-            line += text.count("\n", position, match.start(1))
-            mark = f"{_MARK}{len(places)}"
-            places[mark] = match[1], line
-            pieces += [text[position : match.start(1)], f'"{mark}"' if match[0][0] == "=" else mark]
-            position = match.end(1)
-    addresses = set(_iter_addresses("".join([*pieces, text[position:]]))) if places else set()
-    return (place for mark, place in places.items() if mark in addresses)
+    for number, place in enumerate(places):
+        pieces += [text[position : place.start], place.form.format(f"{MARK}{number}")]
+        position = max(position, place.end)
+    shown = find_shown_marks("".join([*pieces, text[position:]]))
+    return [place for number, place in enumerate(places) if number in shown]
+
+
+def _is_shown_in_its_line(text: str, place: _Place) -> bool:
+    before = text[text.rfind("\n", 0, place.start) + 1 : place.start].lstrip()
+    after = text[place.end : text.find("\n", place.end)]
+    return bool(find_shown_marks(before + place.form.format(f"{MARK}0") + after))
 
 
 def _is_footnote(match: re.Match[str]) -> bool:
@@ -73,31 +104,6 @@ def _is_footnote(match: re.Match[str]) -> bool:
 
 
 def _is_formula(match: re.Match[str]) -> bool:
-    """Return whether ``match`` is a part of a formula such as ``$E[f](x)$``, which the parser does not know."""
+    """Return whether ``match`` is in a formula with blanks, such as ``$ E[f](x) $``, which only some tools know."""
     start_of_line = match.string[max(match.start() - 200, 0) : match.start()].rpartition("\n")[2]
     return "$" in start_of_line and {".", "/"}.isdisjoint(match[1])
-
-
-@cache
-def _build_parser() -> MarkdownIt:
-    return MarkdownIt("commonmark").enable("table").disable("inline")
-
-
-def _iter_addresses(text: str) -> Iterator[object]:
-    parser = _build_parser()
-    definitions: dict[str, object] = {}
-    blocks = parser.parse(text, definitions)
-    has_marked_definition = _MARK in repr(definitions)
-    for block in blocks:
-        if block.type == "html_block":
-            yield from _iter_html_addresses(block.content)
-        elif block.type == "inline" and (_MARK in block.content or (has_marked_definition and "[" in block.content)):
-            for token in parser.inline.parse(block.content, parser, definitions, []):
-                if token.type == "html_inline":
-                    yield from _iter_html_addresses(token.content)
-                yield token.attrs.get("href") or token.attrs.get("src")
-
-
-def _iter_html_addresses(html: str) -> Iterator[str]:
-    for tag in _HTML_TAG.findall(_HIDDEN_HTML.sub("", html)):
-        yield from _HTML_ADDRESS.findall(tag)

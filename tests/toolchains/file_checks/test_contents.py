@@ -152,6 +152,8 @@ def test_key_that_was_doubled_elsewhere_excuses_no_other() -> None:
     [
         ("a.md", "```\na\n```\n<<<<<<< HEAD\n```\nb\n=======\nc\n>>>>>>> main\n```\n", 4),
         ("a.md", "```\nnot closed\n>>>>>>> 1a2b3c4 (Add a)\n", 3),
+        ("a.md", "- ```\n<<<<<<< HEAD\n  ```\n", 2),
+        ("a.md", "    ```\n<<<<<<< HEAD\n\n```\na\n```\n", 2),
         ("a.md", "`<pre>`\n<<<<<<<\n`</pre>`\n", 2),
         ("a.rst", "A\n~~~\n<<<<<<< HEAD\nB\n~~~\n", 3),
         ("a.json", '{\r\n<<<<<<< HEAD\r\n"a": 1\r\n=======\r\n>>>>>>> main\r\n}', 2),
@@ -243,3 +245,29 @@ def test_only_new_garbling_is_a_fault(old: str, new: str, expected: list[str]) -
 )
 def test_correct_text_is_not_garbled(text: str) -> None:
     assert list_faults("a.txt", "", text) == []
+
+
+@pytest.mark.parametrize(
+    ("script", "is_harmless"),
+    [
+        ("# Un été\nGet-Date # déjà", True),
+        ("'it''s' ; \"a`\"$($b.Count) ${c}\" `\n  -d\n<#\n  Un été\n#>\n@'\nit's\n'@\n# ✅ done\n--% a", True),
+        ("# été\n'été'", False),
+        ("'a\n# été\n'", False),
+        ('"a`"\n# été\n"', False),
+        ('@"\n"\n# été\n"@', False),
+        ('"$(Get-Item " # été")"', False),
+        ("Get-Item a#été", False),
+        ("Get-Item a` #été", False),
+        ("${a #été} = 1", False),
+        ("cmd --% a # été", False),
+        ("<# a #> été", False),
+        ("<# été", False),
+        ("#Requires -Modules Été", False),
+        ("<#\n.SYNOPSIS\nUn été\n#>", False),
+        ("# .SYNOPSIS\n  # Un été", False),
+        ("# 夏\nGet-Date", False),
+    ],
+)
+def test_script_may_lose_its_byte_order_mark_if_only_plain_comments_need_it(script: str, is_harmless: bool) -> None:
+    assert list_faults("a.ps1", f"\ufeff{script}", script) == ([] if is_harmless else ["1 lost-byte-order-mark"])

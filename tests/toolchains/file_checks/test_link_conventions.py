@@ -63,6 +63,7 @@ def test_link_may_have_a_bare_name_if_those_of_the_base_have(evidence):
         "![[crust.png|200]] ![a](crust.png) [a](Rye%20bread.md) [[../bread/Rye bread]] [[/files/crust.png]]",
         "<code>[[No]]</code> [[baking]]\n\n[baking]: <../bread/Rye bread.md>",
         "$x[[i]]$ %% [[Later]] %% [[2]][note]\n\n$$\na[[1]]\n$$\n\n    [[source]]",
+        "---\nabout: Write `[[No]]`\n---\n",
         "| a |\n|---|\n| [[Rye bread\\|rye]] |",
         "`[[No]]` \\[[No]] [[1]](https://example.org) [[{{title}}]] [[toc]] <!-- [[No]] -->\n```\n[[No]]\n```",
     ],
@@ -81,6 +82,7 @@ def test_link_in_a_vault_finds_its_note_by_name(text):
         ("[crop:: [[Rye]]] costs $5 or $6", "[[Rye]]"),
         ("# Crops\n\n\t- [[Rye]]", "[[Rye]]"),
         ("- Crops\n\n    [[Rye]]", "[[Rye]]"),
+        ('---\nrelated:\n    - "[[Rye]]"\n---\n', "[[Rye]]"),
         ("[^1]: [[Rye]]", "[[Rye]]"),
         ('---\nrelated: "[[Rye]]"\n---\n', "[[Rye]]"),
     ],
@@ -179,3 +181,45 @@ def test_search_ends_when_its_time_is_over():
 
     with pytest.raises(BeyondLimits):
         list_dead_targets(SITE, {"new.md": "[a](no.md)"}, check_time)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_link"),
+    [
+        ("It grew by 5%% a year.\n\nLINK\n\nOr by 6%%", True),
+        ("The shell's id is $$.\n\nLINK\n\n$$\na\n$$", True),
+        ("| a | b |\n|---|---|\n| a | $$ |\n| LINK | $$ |", True),
+        ("- $$\n- LINK\n- $$", True),
+        ("`%%` LINK `%%` and \\$$ LINK \\$$", True),
+        ('Set $A, see LINK, and set "$B".', True),
+        ("\\` LINK \\`", True),
+        ("`a``b` LINK `c`", True),
+        ("1. a\n\n   b\n\n    LINK", True),
+        ("# Crops\n\t- a\n\t\t- LINK", True),
+        ("".join(f"{'  ' * depth}- a\n" for depth in range(15)) + f"{'  ' * 15}- LINK", True),
+        ("`<!--` a\n\nLINK\n\n-->", True),
+        ("`a\nLINK`", False),
+        ("```\nLINK", False),
+        ("- ~~~\n  LINK\n  ~~~", False),
+        ("> a\n>\n>     LINK", False),
+        ("# Title\n    LINK", False),
+        ("- a\n\n      LINK", False),
+        ("<pre>\n\nLINK\n</pre>", False),
+        ("a %% b\nLINK %% c", False),
+        ("%% a\n\nLINK\n\n- b\n%%", False),
+        ("$$\na\n\nLINK\n$$", False),
+    ],
+    ids=lambda value: str(value)[:20],
+)
+@pytest.mark.parametrize(("link", "target"), [("[[No]]", "[[No]]"), ("[a](no.md)", "no.md")])
+def test_wiki_links_and_ordinary_ones_are_hidden_by_the_same_code_comments_and_formulas(text, is_link, link, target):
+    page = text.replace("LINK", link)
+
+    assert list_dead_targets(VAULT, {"vault/new.md": page}) == ([target] if is_link else [])
+    assert bool(list_links_of_pages({"a.md": page.encode()})["a.md"]) is is_link
+
+
+def test_of_long_pages_the_sample_has_the_first_links():
+    pages = {"long.md": b"[a](a.md) `b`\n\n" + b"a" * 2_000_000 + b" [c](c.md)", "short.md": b"`a` [b](b.md)"}
+
+    assert list_links_of_pages(pages) == {"long.md": [("a.md", False)], "short.md": [("b.md", False)]}
