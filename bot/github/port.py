@@ -42,6 +42,8 @@ class Call:
 
     The client then caches nothing, and the status may be 304.
     """
+    is_lasting: bool = False
+    """Whether its answer cannot change, like the files of an old commit. The leader's workers then share it."""
 
     @property
     def is_write(self) -> bool:

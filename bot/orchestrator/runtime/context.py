@@ -27,6 +27,7 @@ from bot.orchestrator.runtime.call_queue import CallQueue
 from bot.orchestrator.runtime.delays import WorkDelays
 from bot.orchestrator.runtime.freshness import FreshnessTracker
 from bot.orchestrator.runtime.github_contact import GitHubContact
+from bot.orchestrator.runtime.lasting_answers import LastingAnswers
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.orchestrator.runtime.payload_cache import PayloadCache
@@ -174,6 +175,7 @@ class WorkerContext:
         self.active_since = self.now
         self.locks = StateKeyLocks(self.scheduler)
         self.call_queue = CallQueue(self._pacer, self.scheduler, lambda: self.now)
+        self._lasting_answers = LastingAnswers()
 
     def load_past_writes(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
@@ -389,8 +391,12 @@ class WorkerContext:
         """Send ``call`` to GitHub as soon as the pacer allows it. ``background`` makes the pacer treat it as
         background work.
         """
+        if answer := self._lasting_answers.find_answer(call, self.now):
+            return answer
         await self.call_queue.wait_for_turn(call, background)
-        return await self.send_now(call)
+        outcome = await self.send_now(call)
+        self._lasting_answers.remember(call, outcome, self.now)
+        return outcome
 
     def count_affordable_reads(self, wanted: int) -> float:
         """Return how many of ``wanted`` reads a minute GitHub's limits allow a steady background task now."""

@@ -20,7 +20,7 @@ async def fetch_retired_keys(
     if not of_workflows:
         return set()
     commits = sorted({check.commit for check in of_workflows})
-    earlier = {commit: await fetch_workflows(commit, remote) for commit in commits}
+    earlier = {commit: await fetch_workflows(commit, remote, is_lasting=True) for commit in commits}
     # A run may have had a file that only the base had then.
     known = [check for check in of_workflows if check.workflow_path in earlier[check.commit]]
     if not known:

@@ -9,9 +9,9 @@ Workflows = Mapping[str, str]
 """The id of each workflow file's content, by its path."""
 
 
-async def fetch_workflows(ref: str | None, remote: RemoteRepository) -> Workflows:
+async def fetch_workflows(ref: str | None, remote: RemoteRepository, *, is_lasting: bool = False) -> Workflows:
     """Fetch the workflows at ``ref``, or without one those of the default branch."""
-    entries = await remote.fetch_folder(_WORKFLOW_FOLDER, ref)
+    entries = await remote.fetch_folder(_WORKFLOW_FOLDER, ref, is_lasting=is_lasting)
     return {path: blob for path, blob in entries.items() if path.endswith((".yml", ".yaml"))}
 
 

@@ -205,12 +205,13 @@ class RemoteRepository:
         call = git_objects.build_blob_call(self.installation, self.name, blob)
         return git_objects.read_blob(await self.send(dataclasses.replace(call, etag=None)))
 
-    async def fetch_folder(self, path: str, ref: str | None) -> dict[str, str]:
+    async def fetch_folder(self, path: str, ref: str | None, *, is_lasting: bool = False) -> dict[str, str]:
         """Fetch the id of the content of each entry in a folder at ``ref``, by path. A missing folder is empty.
 
-        Without ``ref``, the default branch is read.
+        Without ``ref``, the default branch is read. ``is_lasting`` says that ``ref`` is a commit that GitHub knows.
         """
         call = contents.build_contents_call(self.installation, self.name, path, ref)
+        call = dataclasses.replace(call, is_lasting=is_lasting)
         entries = reader.parse_if_present(await self.send(call), list[_FolderEntry], "a folder")
         return {entry.path: entry.sha for entry in entries or ()}
 
