@@ -87,6 +87,8 @@ async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: Re
         if not pauses:
             parts.report(RunnerEvent(event="notice", detail=_explain_unlisted_push(repository, unlisted[-1])))
             return True
+        if len(pauses) == len(_LISTING_PAUSES_SECONDS):
+            parts.report(RunnerEvent(event="notice", detail=_announce_wait_for_push(repository, unlisted[-1])))
         await asyncio.sleep(pauses.pop(0))
 
 
@@ -94,6 +96,13 @@ async def _was_pushed(parts: RunnerParts, repo: RepoName, git: Git, commit: Unme
     """Return whether GitHub has ``commit``, also if its branch is gone. Otherwise this machine has made it."""
     branches = await git("for-each-ref", "--count=1", f"--contains={commit.sha}", ORIGIN_REF_PREFIX)
     return bool(branches.strip()) or await fetch_commit_accounts(parts.pulls.github, repo, commit.sha) is not None
+
+
+def _announce_wait_for_push(repository: str, commit: UnmergedCommit) -> str:
+    return (
+        f"Local files wait until GitHub lists who pushed the commit {commit.sha[:7]} of {repository}. "
+        f"The runner asks again for up to {sum(_LISTING_PAUSES_SECONDS)} seconds."
+    )
 
 
 def _explain_unlisted_push(repository: str, commit: UnmergedCommit) -> str:

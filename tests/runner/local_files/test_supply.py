@@ -60,7 +60,14 @@ async def test_commit_that_github_has_counts_as_anothers_until_it_lists_the_oper
     monkeypatch.setattr(supply, "_LISTING_PAUSES_SECONDS", (0,))
     clone = SimpleNamespace(git=run_git, read_refs=AsyncMock(return_value={}))
     workspaces = SimpleNamespace(get_clone=lambda _: clone)
-    parts = SimpleNamespace(workspaces=workspaces, pulls=SimpleNamespace(github=None), report=lambda _: None)
+    listings_before_wait = []
+
+    def report(event):
+        if "asks again for up to" in event.detail:
+            listings_before_wait.append(supply._fetch_pushes.await_count)
+
+    parts = SimpleNamespace(workspaces=workspaces, pulls=SimpleNamespace(github=None), report=report)
     remote = SimpleNamespace(base_branch="main", default_branch="main")
 
     assert await supply._has_commits_of_others(parts, "acme/api", remote, "head") is is_withheld
+    assert listings_before_wait == ([1] if len(listings) > 1 else []), "it says once that it begins to wait"
