@@ -42,8 +42,10 @@ def is_left_out(item: IssueId, state: State) -> bool:
 def _find_early_end(item: IssueId, state: State) -> ReasonKind | None:
     """Return why ``item`` has ended although it is open on GitHub, or None."""
     # To close a large plan takes minutes, in which no agent may go on with it.
-    if (drop := DROPS.of(state).get(item)) and (drop.plan or drop.is_reverted):
-        return ReasonKind.REVERTED if drop.is_reverted else ReasonKind.NOT_PLANNED
+    if is_reverted(item, state):
+        return ReasonKind.REVERTED
+    if (drop := DROPS.of(state).get(item)) and drop.plan:
+        return ReasonKind.NOT_PLANNED
     return _find_reason_left_out(item, state)
 
 

@@ -4,9 +4,9 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.orchestrator.say.merge_sequence import list_contributing_items
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.drops import DROPS, is_reverted
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.landings import LANDINGS
-from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.model import State
 from bot.work.endings import is_done, is_open
 from bot.work.graph import find_reachable
@@ -30,23 +30,13 @@ def is_merged(pull: IssueId, state: State) -> bool:
 def is_work_reverted(item: IssueId, work: WorkModel) -> bool:
     """Return whether merged reverts have taken all merged work of ``item``, and none of its work is open."""
     state = work.state
-    if not REVERT_ISSUES.of(state) or (is_open(item, state) and not has_own_work_items(item, work)):
+    if not DROPS.of(state) or (is_open(item, state) and not has_own_work_items(item, work)):
         return False
     parts = find_work(item, work)
     merged = {part for part in parts if is_merged(part, state)}
     if not merged or any(is_open(part, state) for part in parts - merged - {item}):
         return False
-    return merged <= find_reverted_pulls(state)
-
-
-def find_reverted_pulls(state: State) -> set[IssueId]:
-    """Find the pull requests whose work a revert has taken out of their branch."""
-    return {
-        IssueId(issue.repo, number)
-        for issue, row in REVERT_ISSUES.of(state).items()
-        if row.is_merged or is_revert_done(issue, state)
-        for number in row.task.list_pull_numbers()
-    }
+    return all(is_reverted(pull, state) for pull in merged)
 
 
 def is_revert_done(issue: IssueId, state: State) -> bool:

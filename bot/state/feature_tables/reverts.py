@@ -15,7 +15,7 @@ class RevertIssue:
     task: RevertTask
     by: Actor
     is_merged: bool = False
-    """Whether the work is out of its branch."""
+    """Whether ecos has decided on its merge. Only ``is_reverted`` says whether a pull request is taken back."""
 
 
 REVERT_ISSUES = FeatureTable("revert-issues", IssueId, RevertIssue, whole=True)

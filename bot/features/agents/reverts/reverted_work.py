@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable, Sequence
 from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.features.agents.reverts.facts import StayingPull, StayReason
 from bot.orchestrator.say.merged_work import find_work, is_merged, is_revert_done
+from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
@@ -25,14 +26,11 @@ def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
     """Map each pull request that an issue has taken back, or is taking back, to that fact."""
     earlier = {}
     for issue, row in sorted(REVERT_ISSUES.of(state).items()):
-        if row.is_merged or is_revert_done(issue, state):
-            reason = StayReason.REVERTED
-        elif is_open(issue, state):
-            reason = StayReason.BEING_REVERTED
-        else:
+        if not (row.is_merged or is_open(issue, state) or is_revert_done(issue, state)):
             continue
         for number in row.task.list_pull_numbers():
             pull = IssueId(issue.repo, number)
+            reason = StayReason.REVERTED if is_reverted(pull, state) else StayReason.BEING_REVERTED
             earlier[pull] = StayingPull(pull, reason, issue)
     return earlier
 
@@ -47,21 +45,21 @@ def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkMode
     return sorted(issue for issue in issues if issue in state.items and state.items[issue].kind is ItemKind.ISSUE)
 
 
-def select_undone_issues(issues: Iterable[IssueId], reverted: Collection[IssueId], work: WorkModel) -> list[IssueId]:
-    """Select those of ``issues`` that have no other work than the ``reverted`` pull requests, be it merged or open."""
+def select_undone_issues(issues: Iterable[IssueId], leaving: Collection[IssueId], work: WorkModel) -> list[IssueId]:
+    """Select those of ``issues`` that have no merged or open work, once the ``leaving`` pull requests are reverted."""
     state = work.state
     parts_by_issue = {issue: find_work(issue, work) for issue in issues if issue in state.items}
 
     def has_other_pull(parts: set[IssueId]) -> bool:
-        pulls = (part for part in parts if is_pull_request(part, work) and part not in reverted)
-        return any(is_merged(pull, state) or is_open(pull, state) for pull in pulls)
+        pulls = (part for part in parts if is_pull_request(part, work) and part not in leaving)
+        return any(is_merged(pull, state) or is_open(pull, state) for pull in pulls if not is_reverted(pull, state))
 
     candidates = {issue for issue, parts in parts_by_issue.items() if not has_other_pull(parts)}
     return sorted(
         issue
         for issue in candidates
         if not is_dropped(issue, state)
-        if not any(is_open(part, state) for part in parts_by_issue[issue].difference(candidates, reverted))
+        if not any(is_open(part, state) for part in parts_by_issue[issue].difference(candidates, leaving))
     )
 
 

@@ -12,7 +12,7 @@ from bot.features.agents.reverts.facts import (
 )
 from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.reverts.reverted_work import select_undone_issues
-from bot.orchestrator.say.merged_work import find_reverted_pulls, is_revert_done
+from bot.orchestrator.say.merged_work import is_revert_done
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
@@ -79,6 +79,12 @@ class RevertWatcher(FeatureWorker):
     def _list_undone_issues(self, done: IssueId) -> tuple[IssueId, ...]:
         """List the issues of the revert ``done`` that have no work left, not even where its requester could not see."""
         state = self._context.state
-        reverted = find_reverted_pulls(state)
+        # Several reverts may be merged before the first is decided.
+        leaving = {
+            IssueId(issue.repo, number)
+            for issue, row in REVERT_ISSUES.of(state).items()
+            if not row.is_merged and is_revert_done(issue, state)
+            for number in row.task.list_pull_numbers()
+        }
         issues = REVERT_ISSUES.of(state)[done].task.issues
-        return tuple(select_undone_issues(issues, reverted, build_work_for_readers(state, None)))
+        return tuple(select_undone_issues(issues, leaving, build_work_for_readers(state, None)))

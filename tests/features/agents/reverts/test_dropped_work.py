@@ -3,8 +3,12 @@
 import pytest
 
 from bot.basics.vocabulary import RepoName
+from bot.features.agents.reverts.facts import StayReason
+from bot.features.agents.reverts.reverted_work import map_earlier_reverts
 from bot.features.agents.reverts.tools.arguments import ListRevert
+from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.record.clients import AgentAttemptEnding
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api.runs import End, Enroll, Next
@@ -31,6 +35,25 @@ def revert_and_merge(harness, item):
     issue = request_revert(harness, item)
     harness.merge_revert(issue)
     return issue
+
+
+def test_all_views_call_a_pull_request_reverted_from_the_same_moment_and_none_offers_a_second_revert(monkeypatch):
+    harness = RevertHarness()
+    pull = harness.get_item_id(THIRD)
+    issue = request_revert(harness, THIRD)
+
+    def ask_views():
+        work = build_work_for_readers(harness.state, None)
+        stays_as_reverted = map_earlier_reverts(harness.state)[pull].reason is StayReason.REVERTED
+        return {is_dropped(pull, harness.state), is_work_reverted(pull, work), stays_as_reverted}
+
+    with monkeypatch.context() as patch:  # The revert is merged, and ecos has yet to decide on that.
+        patch.setattr(RevertWatcher, "_iter_news", lambda _: iter(()))
+        harness.merge_revert(issue)
+        assert ask_views() == {False}
+    harness.create_issue("anna", "WAZAA", "Something that wakes the watcher")
+    harness.settle()
+    assert ask_views() == {True}
 
 
 def test_work_is_done_again_once_its_revert_is_taken_back_and_dropped_again_after_the_next():
