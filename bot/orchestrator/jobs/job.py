@@ -66,6 +66,7 @@ class Job:
     """Whether it is about the owner's machine, so that not even a profile of the same name elsewhere will do."""
     is_review: bool = False
     """Whether the reviewer of the taker's profile does the job."""
+    compares_copies: bool = False
     code: tuple[CodeOrigin, ...] = ()
     commands: TestedCommands | None = None
     readiness: Readiness = Readiness.READY
@@ -119,6 +120,8 @@ class Taker:
     is_script: bool = False
     unknown_bases: frozenset[RepoId] = frozenset()
     """The repositories for which the policy names a base, if it is too old to ask for that."""
+    restores_deleted_copies: bool = False
+    """Whether it is so old that it takes a copy which its owner has deleted or moved for a missing one."""
 
     @property
     def key(self) -> tuple[str, str, bool]:

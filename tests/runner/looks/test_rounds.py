@@ -30,7 +30,7 @@ async def say(lab, item, words):
 
 
 async def run_script(machine):
-    request = Next(machine.parts.profile.name, "laptop", is_script=True, can_join=True, makes_copies=True)
+    request = Next(machine.parts.profile.name, "laptop", is_script=True, makes_copies=True)
     await AgentRunner(machine.parts, request, once=True).run()
     await machine.lab.stage.rest()
 

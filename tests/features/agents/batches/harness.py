@@ -50,7 +50,8 @@ class LookHarness(RunHarness):
         return self.list_reply_texts(self.plan)[-1].replace("\\", "")
 
     def _answer_look(self):
-        job = self.ask(TakeJob(runner="laptop", profiles=(OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,)),))).job
+        profile = OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,), knows_bases=True)
+        job = self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
         order = convert(job.order.content, LookInput)
         source = order.question.copy and replace(order.question.copy, commit=COMMIT)
         self.ask(ReportJob(lease=job.lease, result=to_plain(LookReport(source=source))))

@@ -85,7 +85,8 @@ class KnownRunners:
             return
         runner = describe_runner(caller, request)
         if not request.wait:  # A new runner says what it can do only after its first answer.
-            runner = replace(runner, can_join=True, can_repair_persons_pulls=True)
+            knows_bases = request.knows_bases or not request.can_join
+            runner = replace(runner, can_join=True, can_repair_persons_pulls=True, knows_bases=knows_bases)
         fallbacks = tuple(
             replace(other, can_join=runner.can_join, can_repair_persons_pulls=runner.can_repair_persons_pulls)
             for other in fallbacks

@@ -42,7 +42,7 @@ from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.turns.live_facts import Runner
-from bot.features.agents.runs.turns.start import involves_configured_base
+from bot.features.agents.runs.turns.start import needs_knowledge_of_bases
 from bot.features.agents.runs.watcher import build_vanished_end_call
 from bot.features.agents.split.filing_pace import Filing, estimate_filing
 from bot.features.agents.tools.backlog import RankedBacklog
@@ -176,7 +176,7 @@ class AttemptStarter:
         if (booking := self._find_slot_booking(caller)) is None:
             return False
         work = caller.build_work_model()
-        if not params.knows_bases and involves_configured_base(booking.item, work):
+        if not params.knows_bases and needs_knowledge_of_bases(booking.item, work):
             return True
         return self._backlog.stale_work.is_stale(booking.item, work)
 

@@ -11,14 +11,22 @@ from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_ob
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.record.looks import COPY_PROFILE
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.reverts import find_revert_task
+from bot.state.feature_tables.run_requests import find_script
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.status import WorkModel
 
 
-def involves_configured_base(issue: IssueId, work: WorkModel) -> bool:
-    """Return whether the policy names a base for the repository of ``issue``, or for that of one of its blockers."""
+def needs_knowledge_of_bases(issue: IssueId, work: WorkModel) -> bool:
+    """Return whether a runner that knows no bases would do ``issue`` wrongly.
+
+    It would if the policy names a base for the issue's repository or a blocker's. Such a runner also brings back
+    the files of a copy that their owner has deleted or moved.
+    """
+    if find_script(issue, work.state) == COPY_PROFILE:
+        return True
     items = (issue, *(dependency.item for dependency in work.find_own_and_inherited_dependencies(issue)))
     return any(find_configured_base(work.state, item.repo) for item in items)
 
@@ -55,7 +63,7 @@ class StartChecker:
             return obstacle
         if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
             return TurnCause.OLD_RUNNER
-        if not self.runner.knows_bases and self._needs_knowledge_of_bases(issue):
+        if not self.runner.knows_bases and self._needs_newer_runner(issue):
             return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
@@ -64,7 +72,7 @@ class StartChecker:
             return TurnCause.MERGING
         return TurnCause.ELSEWHERE if pull and pull.repo != issue.repo else None
 
-    def _needs_knowledge_of_bases(self, issue: IssueId) -> bool:
+    def _needs_newer_runner(self, issue: IssueId) -> bool:
         """Return whether a runner that knows no bases would do ``issue`` wrongly. It knows no reverts either."""
         is_revert_for_agent = not self.runner.is_script and find_revert_task(issue, self._work.state) is not None
-        return is_revert_for_agent or involves_configured_base(issue, self._work)
+        return is_revert_for_agent or needs_knowledge_of_bases(issue, self._work)

@@ -61,6 +61,7 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         stays=request.stays,
         is_script=profile.is_script,
         unknown_bases=frozenset(() if profile.knows_bases else map_configured_bases(caller.state)),
+        restores_deleted_copies=not profile.knows_bases,
     )
 
 
