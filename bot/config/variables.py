@@ -18,6 +18,7 @@ PRACTICE_COMMAND = "ecos sandbox --up"
 PLANNER_VARIABLE = "ECOS_PLANNER"
 AGENT_VARIABLE = "ECOS_AGENT"
 REVIEWER_VARIABLE = "ECOS_REVIEWER"
+BUBBLEWRAP_VARIABLE = "ECOS_BUBBLEWRAP"
 NO_AGENT = "none"
 """The value of ``ECOS_AGENT`` with which ``ecos up`` starts no agent."""
 PRIVATE_KEY_VARIABLE = "ECOS_PRIVATE_KEY"
@@ -58,6 +59,7 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(AGENT_VARIABLE, "", "profile of the agent that `ecos up` starts, or none"),
     EnvironmentVariable(PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"),
     EnvironmentVariable(REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"),
+    EnvironmentVariable(BUBBLEWRAP_VARIABLE, "no", "yes puts each profile without a wrapper into bubblewrap"),
     EnvironmentVariable(NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"),
     EnvironmentVariable(KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"),
     EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),

@@ -73,10 +73,10 @@ class RunnerParts:
         root = self.folder.root
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
-        commands = (job.build_agent_command(), *(job.wrap_command(first.words) for first in first_commands))
-        for command in filter(None, commands):
+        job.resolve_agent_command()
+        for command in first_commands:
             with suppress(launch.ProgramNotInWorkspace):
-                job.resolve_program(command)
+                job.resolve_program(job.wrap_command(command.words))
 
     def gather_secrets(self, job: RunnerJob | None = None) -> SecretScanner:
         """Return the secrets that must not leave this machine. The tokens of ecos are also recognised by

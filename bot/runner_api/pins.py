@@ -79,6 +79,10 @@ class FailedCommand(Struct, frozen=True):
     """The branch that the policy names as the base, if the cause is that GitHub lacks it."""
     sibling: RepositoryName = ""
     """The sibling that lacks ``missing_base``, if it is not the repository itself."""
+    hidden_program: CommandText = ""
+    """The program that the machine has and bubblewrap hides, if that is the cause."""
+    lacks_bubblewrap: bool = False
+    """Whether the cause is that bubblewrap does not start."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

@@ -166,7 +166,7 @@ def test_sandbox_wrappers_mount_each_sibling_copy(tmp_path):
     assert job.build_agent_command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
     assert replace(job, siblings=()).build_agent_command() == ("box", "agent")
     boxed = replace(job, profile=AgentLaunchProfile("mine", ("agent",), bubblewrap=SharedPaths()))
-    assert f"--bind {api} {api}" in " ".join(boxed.build_agent_command())
+    assert str(api) in boxed.build_fence_request(agent=True).write
 
 
 def test_profile_siblings_can_be_set_per_repository_and_must_include_the_owner(tmp_path):

@@ -5,9 +5,12 @@ from fnmatch import filter as filter_names
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
-from bot.cli.checkup.diagnosis import Diagnosis, report_warning
+from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, report_wrong
+from bot.config.variables import AGENT_VARIABLE
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
+from bot.runner.agents.fence.bubblewrap import find_start_problem
+from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
@@ -20,6 +23,23 @@ def check_pauses(state: State, now: Instant) -> Iterator[Diagnosis]:
         budget = build_budget(name, state, now)
         if budget.pause and find_agent_by_name(name, state):
             yield report_warning("profiles", explain_pause(budget.pause, budget))
+
+
+def check_bubblewrap(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
+    """Try whether bubblewrap starts, if a profile uses it, and warn of each program in a profile that it hides."""
+    try:
+        profiles = [profile for profile in load_profiles(None, environment).values() if profile.bubblewrap]
+    except Misconfigured:
+        return  # `check_profiles` reports it.
+    if not profiles:
+        return
+    if problem := find_start_problem(environment):
+        yield report_wrong("bubblewrap", f"nothing runs without it, and it does not start: {problem}")
+        return
+    yield report_ok("bubblewrap", "it starts")
+    for profile in profiles:
+        if not profile.is_shipped or profile.name == environment.get(AGENT_VARIABLE):
+            yield from (report_warning("bubblewrap", text) for text in explain_hidden_programs(profile, environment))
 
 
 def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Diagnosis]:

@@ -23,8 +23,10 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
-from bot.config.installation import IN_AGENT_RUN_VARIABLE
+from bot.config.installation import IN_AGENT_RUN_VARIABLE, add_installation_to_environment
+from bot.config.settings_file import merge_settings_file
 from bot.config.variables import (
+    BUBBLEWRAP_VARIABLE,
     DEMO_CONFIG_VARIABLE,
     KEEP_AWAKE_VARIABLE,
     NO_AGENT,
@@ -58,7 +60,7 @@ _MODEL_PREFIXES = ("ECOS_LLM", "ECOS_CREW_")
 """How the variables of a model begin. They count too, as in the demo."""
 _COST_WARNING = (
     "Your agent splits, works and reviews here, and any model that it uses costs real money. The limits and saved "
-    "choices of your real installation do not apply."
+    "choices of your real installation do not apply, except for bubblewrap."
 )
 _NO_AGENT_NOTE = (
     "No agent works here, but scripts and `ecos split --copy REPOSITORY:PATH` do. For an agent, start again with "
@@ -103,8 +105,15 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         else:
             print_safe_text(f"{_NO_AGENT_NOTE}\n{KILO_ADVICE}.")
             agent = NO_AGENT
+        variables[BUBBLEWRAP_VARIABLE] = "no" if agent == PROFILE else _read_bubblewrap_choice(terminal.environment)
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones or agent == NO_AGENT else example["sentence"])
+
+
+def _read_bubblewrap_choice(environment: Mapping[str, str]) -> str:
+    """Return what the user's real installation has chosen, since their agent is as real here."""
+    settings = merge_settings_file(add_installation_to_environment(environment))
+    return settings.get(BUBBLEWRAP_VARIABLE, "").strip() or "no"
 
 
 def _is_script(name: str, terminal: Terminal) -> bool:

@@ -31,13 +31,13 @@ def find_installed_agents(environment: Mapping[str, str]) -> list[str]:
 
 def _is_installed(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> bool:
     try:
-        _check_program(profile, environment)
+        check_agent_program(profile, environment)
     except Misconfigured:
         return False
     return True
 
 
-def _check_program(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
+def check_agent_program(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
     """Raise Misconfigured if the program that ``profile`` starts cannot be found."""
     null_path = Path(os.devnull)
     job = LaunchJob(
@@ -49,7 +49,7 @@ def _check_program(profile: AgentLaunchProfile, environment: Mapping[str, str]) 
         log=null_path,
         environment=environment,
     )
-    job.resolve_program(job.build_agent_command())
+    job.resolve_agent_command()
 
 
 def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
@@ -66,7 +66,7 @@ def parse_agent_choice(answer: str, environment: Mapping[str, str]) -> str:
                 "As the agent, choose a coding agent, or none"
             )
         check_git_version()
-        _check_program(profile, environment)
+        check_agent_program(profile, environment)
     return name
 
 

@@ -71,7 +71,9 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
 
 
 def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
-    print_safe_text("Outside a container, the agent runs as you, and can read all your files and credentials.")
+    print_safe_text(
+        "Without a wrapper such as bubblewrap, the agent runs as you, and can read all your files and credentials."
+    )
     question = f"Which agent should ecos start ({', '.join(candidates)} or {NO_AGENT})?"
     return prompt_until_valid(
         question, candidates[0], partial(parse_agent_choice, environment=terminal.load_settings())

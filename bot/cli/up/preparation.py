@@ -61,9 +61,12 @@ def prepare_start(
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     accepted: list[str] = []
     if agent or (may_ask and is_first_time):
+        from bot.cli.up.bubblewrap import offer_bubblewrap  # noqa: PLC0415
         from bot.cli.up.first_run import prepare_agent, prepare_reviewer  # noqa: PLC0415
 
         name, accepted = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
+        if may_ask:
+            _save_and_apply_settings(terminal, offer_bubblewrap(name, terminal.load_settings()))
         if may_ask and is_first_time and not terminal.load_settings().get("ECOS_LLM"):
             _save_model(terminal, _ask_for_model(terminal.load_settings(), name))
         _save_planner(terminal, name, may_ask=may_ask)

@@ -2,13 +2,14 @@
 
 import hashlib
 import os
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, ProgramHidden
+from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.places import find_command, list_programs
 from bot.toolchains.missing_programs import read_missing_program
@@ -17,8 +18,12 @@ _FOLDERS_OF_PROGRAMS = ("bin", ".bin", "Scripts")
 
 
 def find_missing_program(job: LaunchJob, output: str) -> str:
-    """Return the program that a failed command of ``job`` lacks according to its ``output``, or "" if it lacks none."""
+    """Return the program that a failed command of ``job`` lacks according to its ``output``, or "" if it lacks none.
+
+    Raises ProgramHidden, since installing that one would not help.
+    """
     program = read_missing_program(output)
+    job.refuse_hidden_program(program)
     if not program or job.profile.has_wrapper:  # A wrapper has programs of its own.
         return program
     return "" if find_command(program, os.get_exec_path(job.build_environment(agent=False))) else program
@@ -26,7 +31,36 @@ def find_missing_program(job: LaunchJob, output: str) -> str:
 
 def name_missing_program(job: LaunchJob, error: CannotStart) -> str:
     """Return the program for whose lack a command cannot start, without its folder, since GitHub may show it."""
+    return "" if isinstance(error, ProgramHidden) else _name_program(job, error)
+
+
+def explain_bubblewrap_fault(job: LaunchJob, error: CannotStart) -> str:
+    """Return the clause that follows "cannot start" if bubblewrap is the cause. GitHub may show it."""
+    if isinstance(error, ProgramHidden):
+        return f", since bubblewrap hides the program `{_name_program(job, error)}`, which `bubblewrap.read` can list"
+    return ", since bubblewrap does not start" if isinstance(error, BubblewrapFailed) else ""
+
+
+def _name_program(job: LaunchJob, error: CannotStart) -> str:
     return job.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
+
+
+def explain_hidden_programs(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Iterator[str]:
+    """Yield a message for each program that bubblewrap hides, and that the agent, a set-up or a test begins with."""
+    nowhere = Path(os.devnull)
+    job = LaunchJob(profile, "", nowhere, nowhere, nowhere, nowhere, environment)
+    all_steps = (
+        RepositorySteps(profile.setup, profile.test),
+        *profile.repositories.values(),
+        *profile.accepted.values(),
+    )
+    commands = (command for steps in all_steps for command in (*(steps.setup or ()), *(steps.test or ())))
+    names = dict.fromkeys((command.words[0], False) for command in commands)
+    for name, is_agent in (*((name, True) for name in profile.command[:1]), *names):
+        try:
+            job.refuse_hidden_program("".join(job.expand_command((name,))), agent=is_agent)
+        except ProgramHidden as error:
+            yield str(error)
 
 
 def digest_installed_programs(environment: Mapping[str, str], profile: AgentLaunchProfile) -> str:

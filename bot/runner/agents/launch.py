@@ -3,7 +3,6 @@
 import hashlib
 import os
 import re
-import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import pairwise
@@ -12,6 +11,9 @@ from pathlib import Path
 from bot.basics.errors import Misconfigured
 from bot.config.values import quote_for_error
 from bot.runner.agents import environment
+from bot.runner.agents.fence import bubblewrap
+from bot.runner.agents.fence.disk import LocalDisk
+from bot.runner.agents.fence.mounts import Fence, FenceRequest, find_path_to_list, plan_fence
 from bot.runner.agents.local_sources import list_local_secrets
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -30,13 +32,6 @@ from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 from bot.toolchains.project_command import Command, ProjectCommand
 from bot.toolchains.table import add_link_to_setup
 from bot.toolchains.toolchain import Link
-
-_SANDBOX_SYSTEM_PATHS = (
-    *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
-    *("/run/systemd/resolve", "/mnt/wsl/resolv.conf"),
-)
-"""The system paths that are readable inside bubblewrap. The last two are where /etc/resolv.conf may point."""
-
 
 AGENT_FILES_FOLDER = "files"
 FAILED_OUTPUT_NAME = "failed-tests.txt"
@@ -57,6 +52,17 @@ class CannotStart(Misconfigured):
 
 class ProgramNotInWorkspace(CannotStart):
     """A set-up or test command names a program file of the repository, and the workspace lacks that file."""
+
+
+class ProgramHidden(CannotStart):
+    """This machine has the program, but bubblewrap does not show it."""
+
+
+class BubblewrapFailed(CannotStart):
+    """bubblewrap itself does not start."""
+
+    def __init__(self, profile_name: str, problem: str) -> None:
+        super().__init__(f"the profile {profile_name} runs nothing without bubblewrap, which does not start: {problem}")
 
 
 def gather_secrets(
@@ -205,17 +211,20 @@ class LaunchJob:
         return self.wrap_command((*self.profile.command, *self.profile.arguments), agent=True)
 
     def wrap_command(self, command: Command, *, agent: bool = False) -> Command:
-        """Put the profile's wrapper or bubblewrap before ``command``, and expand the placeholders in both."""
-        shared_paths = self.profile.bubblewrap
-        wrapper = (
-            tuple(self._build_bubblewrap_arguments(shared_paths))
-            if shared_paths
-            else self._mount_borrowed_paths(self.profile.wrapper)
-        )
+        """Put the profile's wrapper or bubblewrap before ``command``, and expand the placeholders in both.
+
+        bubblewrap gets its many options only from :meth:`resolve_program`, so that no log shows them.
+        """
+        wrapper = (bubblewrap.PROGRAM,) if self.profile.bubblewrap else self._mount_borrowed_paths(self.profile.wrapper)
         if self.subfolder and self.profile.wrapper:
             # A wrapper starts in the workspace's root, which a container may have under another path.
             command = ("sh", "-c", 'cd "./$0" && exec "$@"', self.subfolder, *command)
         return self.expand_command((*wrapper, *command), agent=agent)
+
+    def resolve_agent_command(self) -> Command:
+        """Return the whole command that starts the agent, or none for a built-in script. Raises CannotStart."""
+        command = self.build_agent_command()
+        return command and self.resolve_program(command, agent=True)
 
     def describe_test_commands(self) -> list[str]:
         """Return each test command as a line for people, with its placeholders filled in."""
@@ -256,10 +265,12 @@ class LaunchJob:
                 words += (*option, self._expand_placeholders(word, repeated_value))
         return tuple(words)
 
-    def resolve_program(self, command: Command) -> Command:
+    def resolve_program(self, command: Command, *, agent: bool = False) -> Command:
         """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
         folders = os.get_exec_path(self.build_environment(agent=False))
+        if self.profile.bubblewrap and name == bubblewrap.PROGRAM:
+            return self._resolve_in_bubblewrap(command[1:], folders, agent=agent)
         program = self._locate_program(name, folders)
         arguments = command[1:]
         if is_powershell_script(program):
@@ -382,32 +393,68 @@ class LaunchJob:
         prefix, rest = (home, word[1:]) if word.startswith(("~/", "~\\")) else ("", word)
         return prefix + PLACEHOLDER_PATTERN.sub(lambda match: str(values.get(match[1], match[0])), rest)
 
-    def _build_bubblewrap_arguments(self, shared_paths: SharedPaths) -> Iterator[str]:
-        """Yield the words of the ``bwrap`` command that sandboxes a program.
-
-        The sandbox keeps the network, because the agent needs to reach its model and ecos.
-        """
-        ecos_paths = sys.base_prefix, sys.prefix, str(Path(__file__).parents[2])
-        home_folder = Path(self._expand_placeholders("~/"))
-        installation_paths = [path for path in ecos_paths if not home_folder.is_relative_to(path)]
-        yield from ("bwrap", "--unshare-all", "--share-net", "--die-with-parent")
-        yield from ("--cap-drop", "ALL", "--proc", "/proc", "--dev", "/dev")
-        yield from ("--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp", "--dir", "~/")  # noqa: S108 the sandbox's own /tmp
-        for option, paths in (
-            (
-                "--ro-bind-try",
-                dict.fromkeys(
-                    (
-                        *_SANDBOX_SYSTEM_PATHS,
-                        *installation_paths,
-                        *shared_paths.read,
-                        *map(str, (self.clone, *self.borrowed)),
-                    )
-                ),
+    def build_fence_request(self, *, agent: bool) -> FenceRequest:
+        """Return what a program needs inside bubblewrap. No variable that a repository has stated counts."""
+        profile = self.profile
+        listed = profile.bubblewrap or SharedPaths()
+        own_variables = {name: self._expand_placeholders(text) for name, text in profile.environment.items()}
+        variables = {**self.environment, **own_variables}
+        request = replace(
+            bubblewrap.build_base_request(self.environment),
+            search_path=tuple(os.get_exec_path(environment.select_base_variables(variables))),
+            read=(*self.expand_command(listed.read), *map(str, (self.clone, *self.borrowed))),
+            write=(
+                *self.expand_command(listed.write),
+                *map(str, (self.workspace, self.agent_files_folder, *self.siblings)),
             ),
-            ("--bind-try", shared_paths.write),
-            ("--bind", ("{workspace}", "{files}", *map(str, self.siblings))),
-        ):
-            for path in paths:
-                yield from (option, path, path)
-        yield from ("--chdir", str(self.working_folder), "--")
+        )
+        if not agent:
+            return request
+        words = self.expand_command((*profile.command, *profile.arguments), agent=True)
+        named_files = (word for word in words if word.startswith("/") and os.path.isfile(word))  # noqa: PTH113
+        of_agent = replace(request, variables=variables)
+        return replace(
+            request,
+            command_files=tuple(named_files),
+            agent_read=tuple(self._locate_agent_paths(profile.agent_paths.read, of_agent)),
+            agent_write=tuple(self._locate_agent_paths(profile.agent_paths.write, of_agent)),
+        )
+
+    def _locate_agent_paths(self, paths: Iterable[str], request: FenceRequest) -> Iterator[str]:
+        for path in paths:
+            if path.startswith("~/"):
+                yield request.locate(path.removeprefix("~/"))
+            elif not path.startswith("$"):
+                yield self._expand_placeholders(path)
+            elif (value := request.variables.get(path.removeprefix("$"), "")).startswith("/"):
+                yield value
+
+    def refuse_hidden_program(self, name: str, *, agent: bool = False) -> None:
+        """Raise ProgramHidden if this machine has the program ``name``, but bubblewrap does not show it."""
+        if self.profile.bubblewrap and name and not is_relative_program(name):
+            request = self.build_fence_request(agent=agent)
+            self._refuse_hidden_program(name, plan_fence(request, LocalDisk()), request)
+
+    def _refuse_hidden_program(self, name: str, fence: Fence, request: FenceRequest) -> None:
+        programs = filter(None, (find_command(name, [folder]) for folder in request.search_path))
+        paths = [find_path_to_list(program, fence, request, LocalDisk()) for program in programs]
+        if paths and all(paths):
+            path = re.sub(f"^{re.escape(request.home)}/", "~/", str(paths[0]))
+            raise ProgramHidden(
+                f"bubblewrap hides the program {name}, which this machine has. To show it, give the profile "
+                f"{self.profile.name} `bubblewrap: {{read: [{path}]}}`, which lets agents and tests read all of that",
+                name,
+            )
+
+    def _resolve_in_bubblewrap(self, command: Command, folders: Sequence[str], *, agent: bool) -> Command:
+        """Return the whole command that starts ``command`` inside bubblewrap. Raises CannotStart."""
+        request = self.build_fence_request(agent=agent)
+        program = find_command(bubblewrap.PROGRAM, request.search_path)
+        if program is None:
+            raise BubblewrapFailed(self.profile.name, bubblewrap.NOT_INSTALLED)
+        name = command[0]
+        self._locate_program(name, folders)
+        fence = plan_fence(request, LocalDisk())
+        if not is_relative_program(name):
+            self._refuse_hidden_program(name, fence, request)
+        return program, *bubblewrap.iter_arguments(fence, request.home, str(self.working_folder)), *command

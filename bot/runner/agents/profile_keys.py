@@ -64,6 +64,9 @@ class SharedPaths:
     read: tuple[str, ...] = ()
     write: tuple[str, ...] = ()
 
+    def __add__(self, other: "SharedPaths") -> "SharedPaths":
+        return SharedPaths((*self.read, *other.read), (*self.write, *other.write))
+
 
 def validate_key(key: str, entry: Entry, valid_keys: tuple[str, ...]) -> str:
     """Return ``key`` if it is one of ``valid_keys``, and otherwise raise a Mistake with a hint."""
@@ -275,12 +278,22 @@ def _parse_bubblewrap(entry: Entry) -> SharedPaths | None:
     """Parse the ``bubblewrap`` key, which is a flag or the paths to share. Return ``None`` if it is turned off."""
     if isinstance(entry.value, str):
         return SharedPaths() if entry.parse_boolean() else None
+    return _parse_shared_paths(entry, _parse_absolute_path)
+
+
+def _parse_shared_paths(entry: Entry, parse_path: Callable[[Entry], str]) -> SharedPaths:
     paths_by_access = {}
-    for key, paths in entry.iter_mapping("{read: [~/.local/bin], write: [~/.claude]}"):
+    for key, paths in entry.iter_mapping("{read: [~/tools], write: [~/.npm]}"):
         paths_by_access[validate_key(key, paths, ("read", "write"))] = tuple(
-            map(_parse_absolute_path, paths.iter_list("[~/.npm]"))
+            map(parse_path, paths.iter_list("[~/.npm]"))
         )
     return SharedPaths(**paths_by_access)
+
+
+def _parse_agent_path(entry: Entry) -> str:
+    """Parse a path, or ``$NAME`` for the path in a variable."""
+    path = _parse_argument(entry)
+    return path if re.fullmatch(r"\$\w+", path) else _parse_absolute_path(entry)
 
 
 def _parse_absolute_path(entry: Entry) -> str:
@@ -328,6 +341,7 @@ PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     ],
     "environment": _parse_environment,
     "bubblewrap": _parse_bubblewrap,
+    "agent_paths": lambda entry: _parse_shared_paths(entry, _parse_agent_path),
     "wrapper": _parse_non_repository_command,
     "cleanup": _parse_non_repository_command,
     "reviewer": _parse_profile_name,

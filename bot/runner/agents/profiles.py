@@ -13,8 +13,8 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_document
-from bot.config.values import quote_for_error
-from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
+from bot.config.values import parse_yes_or_no, quote_for_error
+from bot.config.variables import AGENT_VARIABLE, BUBBLEWRAP_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.github.writes.marker import hash_text
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
@@ -68,6 +68,10 @@ class AgentLaunchProfile:
     variables: tuple[str, ...] = ()
     environment: Mapping[str, str] = field(default_factory=dict)
     bubblewrap: SharedPaths | None = None
+    declines_bubblewrap: bool = False
+    """Whether the profile says ``bubblewrap: false``, and so is exempt from the set-up's choice."""
+    agent_paths: SharedPaths = field(default_factory=SharedPaths)
+    """The agent's own settings and sign-in, which no other program gets inside bubblewrap."""
     wrapper: Command = ()
     cleanup: Command = ()
     reviewer: str | None = None
@@ -236,6 +240,8 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
     if (demo_folder := environment.get(DEMO_CONFIG_VARIABLE)) and Path(demo_folder, "profiles.yml").exists():
         profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
     profiles = _add_chosen_reviewer(profiles, environment)
+    if is_bubblewrap_chosen(environment):
+        profiles = {name: _put_into_bubblewrap(profile) for name, profile in profiles.items()}
     accepted = load_accepted_tests(environment)
     unproven = locate_unproven_commands(environment)
     profiles = {
@@ -250,6 +256,16 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         name: replace(profile, fallback_profiles=tuple(_resolve_fallbacks(profile, profiles)))
         for name, profile in profiles.items()
     }
+
+
+def is_bubblewrap_chosen(environment: Mapping[str, str]) -> bool:
+    """Return whether the set-up has chosen bubblewrap for all profiles. Raises Misconfigured."""
+    return parse_yes_or_no(BUBBLEWRAP_VARIABLE, environment.get(BUBBLEWRAP_VARIABLE, "").strip() or "no")
+
+
+def _put_into_bubblewrap(profile: AgentLaunchProfile) -> AgentLaunchProfile:
+    is_decided = profile.has_wrapper or profile.declines_bubblewrap
+    return profile if is_decided else replace(profile, bubblewrap=SharedPaths())
 
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
@@ -468,6 +484,10 @@ def _parse_profile(
             parsed_value = PARSERS_BY_KEY[validate_key(key, value, (*PARSERS_BY_KEY, "extends"))](value)
             if key == "variables":
                 parsed_value = (*profile.variables, *parsed_value)
+            elif key == "agent_paths":
+                parsed_value = profile.agent_paths + parsed_value
+            elif key == "bubblewrap":
+                profile = replace(profile, declines_bubblewrap=parsed_value is None)
             elif isinstance(parsed_value, dict):
                 parsed_value = {**getattr(profile, key), **parsed_value}
             profile = replace(profile, **{key: parsed_value})
@@ -479,4 +499,12 @@ def _parse_profile(
         raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")
     if profile.wrapper and profile.bubblewrap:
         raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
+    if profile.agent_paths == SharedPaths():
+        return replace(profile, agent_paths=_find_paths_of_program(profile.command, earlier_profiles))
     return profile
+
+
+def _find_paths_of_program(command: Command, profiles: Mapping[str, AgentLaunchProfile]) -> SharedPaths:
+    """Return the ``agent_paths`` of the first of ``profiles`` that starts the same program as ``command``."""
+    names = tuple(Path(program).name for program in command[:1])
+    return next((other.agent_paths for other in profiles.values() if other.command[:1] == names), SharedPaths())

@@ -1,5 +1,6 @@
 # The profiles that come with ecos. docs/reference/profiles.md says which of them were run.
 # No agent may wait for a person, or end its turn to be woken later. unattended.py sees to that for Kilo and OpenCode.
+# agent_paths has no history of sessions, which shows other clones. Only a sign-in that renews itself is writable.
 claude:
   # On Windows, its shell may be the tool PowerShell. acceptEdits covers only the workspace and the added folders.
   command: [claude, -p, --output-format, stream-json, --verbose, --permission-mode, acceptEdits,
@@ -9,6 +10,10 @@ claude:
   variables: [ANTHROPIC_API_KEY, ANTHROPIC_AUTH_TOKEN, ANTHROPIC_BASE_URL, ANTHROPIC_MODEL,
               CLAUDE_CODE_OAUTH_TOKEN, CLAUDE_CODE_GIT_BASH_PATH, CLAUDE_CONFIG_DIR]
   silence: 15m # it is silent while one of its commands runs
+  agent_paths:
+    read: [~/.claude/settings.json, ~/.claude/CLAUDE.md, ~/.claude/rules, ~/.claude/agents, ~/.claude/commands,
+           ~/.claude/skills, ~/.claude/hooks, ~/.claude/plugins]
+    write: [~/.claude/.credentials.json]
 
 codex:
   command: [codex, exec, --json, --sandbox, workspace-write,
@@ -23,6 +28,9 @@ codex:
             -c, features.unbounded_connection_retries=false, "-"]
   output: codex
   variables: [CODEX_API_KEY, CODEX_HOME, OPENAI_API_KEY, OPENAI_BASE_URL]
+  agent_paths:
+    read: [~/.codex/*.toml, ~/.codex/*.md, ~/.codex/hooks.json, ~/.codex/rules, ~/.codex/prompts, ~/.agents/skills]
+    write: [~/.codex/auth.json]
 
 gemini:
   command: [gemini, --output-format, stream-json, --approval-mode, yolo]
@@ -30,46 +38,65 @@ gemini:
   variables: [GEMINI_API_KEY, GOOGLE_API_KEY, GOOGLE_CLOUD_PROJECT, GOOGLE_CLOUD_LOCATION, GOOGLE_GENAI_USE_VERTEXAI,
               GOOGLE_GEMINI_BASE_URL, GEMINI_MODEL]
   environment: {GEMINI_CLI_TRUST_WORKSPACE: "true"} # or it refuses to start in a new folder
+  agent_paths:
+    read: [~/.gemini/settings.json, ~/.gemini/.env, ~/.gemini/GEMINI.md, ~/.gemini/commands, ~/.gemini/extensions,
+           ~/.gemini/skills, ~/.gemini/policies]
+    write: [~/.gemini/oauth_creds.json]
 
 copilot:
   # Its built-in server would let it use GitHub with the user's sign-in.
   command: [copilot, --allow-all-tools, --no-ask-user, --disable-builtin-mcps,
             --add-dir, "{files}", --add-dir, "{sibling}", -p, "Do the task in the file {prompt_file}"]
   output: copilot
+  agent_paths: # Its sign-in is a token for GitHub, and so stays hidden.
+    read: [~/.copilot/settings.json, ~/.copilot/copilot-instructions.md, ~/.copilot/agents, ~/.copilot/skills]
 
 cursor:
   # By its own message, --force also trusts the workspace. Some versions refuse --trust.
   command: [cursor-agent, -p, --force, --output-format, stream-json, "Do the task in the file {prompt_file}"]
   output: claude # its last event has the same form
   variables: [CURSOR_API_KEY]
+  agent_paths:
+    read: [~/.cursor/cli-config.json, ~/.cursor/rules, ~/.config/cursor/auth.json]
 
 kilo:
   command: [kilo, acp]
   acp: true
   variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENROUTER_API_KEY, KILO_API_KEY, KILO_CONFIG, KILO_TELEMETRY_LEVEL]
+  agent_paths: # auth.json can name an address from which it loads settings, so that is read-only too.
+    read: [~/.config/kilo/*, ~/.local/share/kilo/auth.json, $KILO_CONFIG]
 
 opencode:
   command: [opencode, acp]
   acp: true
   variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENROUTER_API_KEY, OPENCODE_API_KEY, OPENCODE_CONFIG]
+  agent_paths:
+    read: [~/.config/opencode/*, ~/.local/share/opencode/auth.json, $OPENCODE_CONFIG]
 
 goose:
   command: [goose, acp]
   acp: true
   variables: [ANTHROPIC_API_KEY, OPENAI_API_KEY, OPENAI_HOST, OPENROUTER_API_KEY,
               GOOSE_PROVIDER, GOOSE_MODEL, GOOSE_DISABLE_KEYRING, GOOSE_TELEMETRY_OFF]
+  agent_paths:
+    read: [~/.config/goose/*]
 
 qwen:
   # Its plan mode tells the model to interview the user. The results of a subagent and of a monitor come in a later turn.
   command: [qwen, --acp, "--exclude-tools=ask_user_question,enter_plan_mode,loop_wakeup,cron_create,agent,monitor"]
   acp: true
   variables: [OPENAI_API_KEY, OPENAI_BASE_URL, OPENAI_MODEL]
+  agent_paths:
+    read: [~/.qwen/settings.json, ~/.qwen/.env, ~/.qwen/QWEN.md, ~/.qwen/commands, ~/.qwen/skills]
+    write: [~/.qwen/oauth_creds.json]
 
 aider:
   # With --yes-always alone, it would edit .gitignore, and fetch each address that an issue names.
   command: [aider, --yes-always, --no-gitignore, --no-detect-urls, --no-pretty, --no-check-update, --read, AGENTS.md,
             --chat-history-file, "{files}/chat.md", --input-history-file, "{files}/input", --message-file, "{prompt_file}"]
   variables: [AIDER_MODEL, ANTHROPIC_API_KEY, OPENAI_API_BASE, OPENAI_API_KEY]
+  agent_paths:
+    read: [~/.aider.conf.yml, ~/.aider.model.*, ~/.aider/oauth-keys.env]
 
 mini:
   command: [mini, --yolo, --exit-immediately, --cost-limit, "{dollars}", --output, "{files}/mini.json",
@@ -77,6 +104,8 @@ mini:
   output: mini
   variables: [MSWEA_MODEL_NAME, ANTHROPIC_API_KEY, OPENAI_API_BASE, OPENAI_API_KEY]
   environment: {MSWEA_CONFIGURED: "true"} # or it asks for a model
+  agent_paths:
+    read: [~/.config/mini-swe-agent/*]
 
 # It makes the copies of `ecos split --copy`, inside the runner.
 ecos-copy:

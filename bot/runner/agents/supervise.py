@@ -16,8 +16,16 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.activity import show_agent, show_command
+from bot.runner.agents.fence.bubblewrap import explain_failed_start
 from bot.runner.agents.gh_config import write_gh_config
-from bot.runner.agents.launch import FAILED_OUTPUT_NAME, CannotStart, LaunchJob, ProgramNotInWorkspace, format_command
+from bot.runner.agents.launch import (
+    FAILED_OUTPUT_NAME,
+    BubblewrapFailed,
+    CannotStart,
+    LaunchJob,
+    ProgramNotInWorkspace,
+    format_command,
+)
 from bot.runner.agents.log import ProgramLog, record_log_sources, strip_control_characters
 from bot.runner.agents.loops.watch import LoopWatch
 from bot.runner.agents.output import (
@@ -38,6 +46,7 @@ from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private_file, make_private_folder
 from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
+from bot.toolchains.missing_programs import read_missing_program
 from bot.toolchains.project_command import Command, ProjectCommand
 
 if TYPE_CHECKING:
@@ -250,9 +259,8 @@ class _SupervisedProgram:
         self._is_agent = reader is not None
         self._reader = reader or OutputReader(job.agent_files_folder)
         self._variables = job.build_environment(agent=self._is_agent)
-        self.process = ProcessTree(
-            job.resolve_program(command), self._variables, job.working_folder, errors=PIPE, mark=job.id
-        )
+        whole_command = job.resolve_program(command, agent=self._is_agent)
+        self.process = ProcessTree(whole_command, self._variables, job.working_folder, errors=PIPE, mark=job.id)
         self._last_error_lines = deque[str](maxlen=30)
         self._has_printed = False
         self._silent_tool = ""
@@ -425,18 +433,27 @@ class _SupervisedProgram:
         if not exit_code and not self.session:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
         errors = extract_final_error(self._last_error_lines)
-        is_wrapper_error = "bwrap: " in errors if profile.bubblewrap else exit_code in (125, 126, 127)
-        if profile.has_wrapper and is_wrapper_error and not (self._has_printed or self.is_cleanup):
-            raise CannotStart(
-                f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
-                "says why. Check that the program exists inside the wrapper"
-            )
+        if profile.has_wrapper and not (self._has_printed or self.is_cleanup):
+            self._raise_wrapper_error(errors)
         if self._is_agent and reader.is_cause_on_stderr() and (cause := classify_error(errors)):
             return cause, _EXIT_DESCRIPTIONS[cause]
         # Only now: an agent may use the same code when it succeeds and when it cannot sign in.
         if succeeded and not self.session:
             return "exited", _EXIT_DESCRIPTIONS["exited"]
         return "crashed", f"exited with code {exit_code}"
+
+    def _raise_wrapper_error(self, errors: str) -> None:
+        """Raise CannotStart if the wrapper is why a program has failed that printed nothing but ``errors``."""
+        profile = self._job.profile
+        if profile.bubblewrap and "bwrap: " in errors and "bwrap: execvp " not in errors:
+            raise BubblewrapFailed(profile.name, self._job.secrets.mask(explain_failed_start(errors)))
+        if self._is_agent:
+            self._job.refuse_hidden_program(read_missing_program(errors), agent=True)
+        if "bwrap: " in errors if profile.bubblewrap else self.process.returncode in (125, 126, 127):
+            raise CannotStart(
+                f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
+                "says why. Check that the program exists inside the wrapper"
+            )
 
     async def _read_stream(
         self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], Awaitable[None]]

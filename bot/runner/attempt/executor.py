@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 from contextlib import closing, suppress
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
@@ -157,6 +158,13 @@ class AttemptExecutor:
         except SiblingBaseMissing as error:
             fetch = FailedCommand("git fetch", missing_base=error.branch[:MAX_COMMAND_CHARS], sibling=error.repository)
             return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(error), failed_command=fetch)
+        except launch.ProgramHidden as error:
+            name = self._parts.gather_secrets(self.job).mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
+            start = FailedCommand("bwrap", hidden_program=name)
+            return AttemptResult(AgentAttemptEnding.NO_PROGRAM, str(error), failed_command=start)
+        except launch.BubblewrapFailed as error:
+            start = FailedCommand("bwrap", lacks_bubblewrap=True)
+            return AttemptResult(AgentAttemptEnding.NO_PROGRAM, str(error), failed_command=start)
         except tuple(_ENDINGS_BY_EXCEPTION) as error:
             ending = next(_ENDINGS_BY_EXCEPTION[kind] for kind in _ENDINGS_BY_EXCEPTION if isinstance(error, kind))
             return AttemptResult(ending, str(error))

@@ -7,6 +7,8 @@ from pathlib import Path
 
 import httpx
 
+from bot.runner.agents.fence.disk import LocalDisk
+from bot.runner.agents.fence.mounts import plan_fence
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.gateway.agent_settings import AgentSettings, read_gateway_address
 from bot.system.network.proxies import LOOPBACK_HOSTS, parse_proxy_address
@@ -53,8 +55,10 @@ def _is_operators_file(job: LaunchJob, path: Path) -> bool:
     foreign_folders = (job.workspace, job.clone, job.folder, *job.siblings, *job.borrowed)
     if any(path.resolve().is_relative_to(folder.resolve()) for folder in foreign_folders):
         return False
-    shared = job.profile.bubblewrap
-    return shared is None or any(map(path.is_relative_to, job.expand_command((*shared.read, *shared.write))))
+    if not job.profile.bubblewrap:
+        return True
+    disk = LocalDisk()
+    return plan_fence(job.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
 
 
 def _parse_address(address: str) -> httpx.URL | None:

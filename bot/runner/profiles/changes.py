@@ -85,7 +85,7 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
 
     Their values are left out, since they may be secret.
     """
-    keys = (key.name for key in fields(AgentLaunchProfile) if key.name != "file")
+    keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in ("file", "declines_bubblewrap"))
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]

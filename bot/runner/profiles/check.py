@@ -11,6 +11,7 @@ from typing import Literal
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch
+from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.blame import probe
@@ -67,13 +68,16 @@ async def check_agent(
     job = probe.prepare_probe(job)
     progress = ProgramProgress()
     try:
-        program = job.resolve_program(job.build_agent_command())[0]
+        program = job.resolve_agent_command()[0]
         if profile.script:
             return [ProfileDiagnosis("program", "ok", program)]
         outcome = await probe.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
         return [ProfileDiagnosis("program", "failed", str(error))]
     diagnoses = [ProfileDiagnosis("program", "ok", program)]
+    diagnoses += (
+        ProfileDiagnosis("program", "warning", text) for text in explain_hidden_programs(profile, environment)
+    )
     last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
     if outcome.ended.silent_tool:  # Only a model that has answered calls a tool.
         silence = ProfileDiagnosis("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.runner.agents.installed_programs import find_missing_program, name_missing_program
+from bot.runner.agents.installed_programs import explain_bubblewrap_fault, find_missing_program, name_missing_program
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
@@ -30,12 +30,18 @@ async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
     is_unproven = job.is_unproven(command)
     run = CommandRun(command, job.format_for_people(command), has_passed=False, is_unproven=is_unproven)
     try:
-        ended = await run_test_command(job, command)
+        return await _start_command(job, run)
     except CannotStart as error:
         if not is_unproven:
             raise
-        run = replace(run, detail="the test command cannot start", output=job.secrets.mask(str(error)))
+        detail = "the test command cannot start" + explain_bubblewrap_fault(job, error)
+        run = replace(run, detail=detail, output=job.secrets.mask(str(error)))
         return _add_missing_program(run, name_missing_program(job, error))
+
+
+async def _start_command(job: LaunchJob, run: CommandRun) -> CommandRun:
+    """Run the command of ``run``, and return ``run`` with its result. Raises CannotStart and OSError."""
+    ended = await run_test_command(job, run.command)
     run = replace(
         run,
         has_passed=ended.ending.kind == "exited",

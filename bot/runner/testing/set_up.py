@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 
-from bot.runner.agents.installed_programs import name_missing_program
+from bot.runner.agents.installed_programs import explain_bubblewrap_fault, name_missing_program
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.set_up import run_set_up_command
@@ -65,6 +65,6 @@ async def _try_unproven_command(
     except CannotStart as error:
         output = job.secrets.mask(str(error))
         label = job.format_for_people(command)
-        detail = "the set-up command cannot start"
+        detail = "the set-up command cannot start" + explain_bubblewrap_fault(job, error)
         program = name_missing_program(job, error)
         return SetUpFailure(command, label, detail, output, printed=output, missing_program=program)

@@ -135,6 +135,14 @@ class SetUpFault:
     """The name of the branch that the policy names as the base, if the cause is that GitHub lacks it."""
     sibling: TextId | None = None
     """The name of the sibling that lacks ``missing_base``, if it is not the repository itself."""
+    hidden_program: TextId | None = None
+    """The name of the program that the machine has and bubblewrap hides, if that is the cause."""
+    lacks_bubblewrap: bool = False
+    """Whether the cause is that bubblewrap does not start."""
+
+    @property
+    def concerns_bubblewrap(self) -> bool:
+        return self.lacks_bubblewrap or self.hidden_program is not None
 
 
 @dataclass(frozen=True, slots=True)
@@ -338,6 +346,8 @@ class RunnerBackoff:
     """When the runner tries again."""
     since: Instant = Instant(0)
     """For a failure of the base branch, when the first of the consecutive failures was seen."""
+    concerns_bubblewrap: bool = False
+    """Whether bubblewrap has hidden a program, or has not started."""
 
     def is_in_force(self, now: Instant) -> bool:
         """Return whether the runner must still hold back at ``now``.

@@ -7,7 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchJob, list_secret_values
+from bot.runner.agents.fence import bubblewrap
+from bot.runner.agents.fence.bubblewrap import iter_arguments
+from bot.runner.agents.fence.mounts import Fence
+from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, list_secret_values
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
 from bot.runner.agents.progress import ProgramProgress
@@ -94,12 +97,46 @@ def test_agent_tests_and_reviewer_all_start_in_the_authors_wrapper(profile, wrap
 
 def test_bubblewrap_lets_a_program_write_only_to_its_own_folders_and_not_to_the_clone():
     job = build_job(bubblewrap=SharedPaths(read=("/read",), write=("/write",)))
-    words = job.wrap_command(("make",))
 
-    writable = {Path(words[position + 1]) for position, word in enumerate(words) if word.startswith("--bind")}
+    request = job.build_fence_request(agent=False)
 
-    assert writable == {Path("/write"), job.workspace, job.agent_files_folder}
-    assert {"--unshare-all", "--die-with-parent", "--cap-drop", "/read"} <= set(words)
+    assert {*map(Path, request.write)} == {Path("/write"), job.workspace, job.agent_files_folder}
+    assert {*map(Path, request.read)} == {Path("/read"), job.clone}
+    assert {"--unshare-all", "--die-with-parent", "--cap-drop"} <= {*iter_arguments(Fence({}, {}), "/", "/")}
+
+
+def test_only_the_agent_gets_its_own_paths_and_the_operators_variables_move_them():
+    paths = SharedPaths(read=("~/.config/a/*", "~/.codex/b", "$A_CONFIG", "$UNSET"), write=("~/.a/auth",))
+    variables = {"HOME": "/home/ada", "XDG_CONFIG_HOME": "/xdg", "A_CONFIG": "/a.json"}
+    job = build_job(variables, bubblewrap=SharedPaths(), agent_paths=paths)
+    job = replace(job, profile=replace(job.profile, environment={"CODEX_HOME": "/c"}))
+
+    of_agent, of_tests = (job.build_fence_request(agent=is_agent) for is_agent in (True, False))
+
+    assert (of_agent.agent_read, of_agent.agent_write) == (("/xdg/a/*", "/c/b", "/a.json"), ("/home/ada/.a/auth",))
+    assert (of_tests.agent_read, of_tests.agent_write) == ((), ())
+
+
+def test_variables_that_a_repository_states_mount_nothing():
+    job = build_job({"HOME": "/home/ada"}, bubblewrap=SharedPaths())
+    command = ProjectCommand(("make",), variables=(("PATH", "/home/ada/notes"), ("HOME", "/"), ("RUSTUP_HOME", "/x")))
+
+    assert job.prepare_for(command).build_fence_request(agent=False) == job.build_fence_request(agent=False)
+
+
+def test_profile_with_another_home_folder_still_keeps_the_real_one_hidden():
+    job = build_job({"HOME": "/home/ada"}, bubblewrap=SharedPaths())
+    job = replace(job, profile=replace(job.profile, environment={"HOME": "{files}"}))
+
+    assert job.build_fence_request(agent=True).home == "/home/ada"
+
+
+def test_nothing_starts_if_bubblewrap_is_gone(monkeypatch):
+    monkeypatch.setattr(bubblewrap, "PROGRAM", "bwrap-that-is-gone")
+    job = build_job(bubblewrap=SharedPaths())
+
+    with pytest.raises(BubblewrapFailed, match=r"runs nothing without bubblewrap.*Install"):
+        job.resolve_agent_command()
 
 
 def steps(program):

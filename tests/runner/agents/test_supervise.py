@@ -342,7 +342,7 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         readable, writable = json.loads(ending.output.splitlines()[-1])
         assert readable == ["~/tools/a", "~/cache/a", "../clone/a", "a"]
         assert writable == ["~/cache/a", "a"]
-    with pytest.raises(CannotStart, match="exists inside the wrapper"):
+    with pytest.raises(CannotStart, match="needs the program missing, which was not found"):
         await run_agent(build_agent_job(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress())
 
 

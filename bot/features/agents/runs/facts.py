@@ -306,7 +306,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
         day=max(account.day, now // DAY),
         today=get_usage_today(account, now) + use,
         running=tuple(other for other in account.running if other != booking),
-        backoffs=update_backoffs(account, booking, fact.ending, now),
+        backoffs=update_backoffs(account, booking, fact.ending, now, fact.set_up_fault),
         opened=account.opened + bool(is_opened),
     )
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)

@@ -7,7 +7,7 @@ from bot.basics.backoff import compute_backoff
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AgentAttemptEnding
-from bot.state.feature_tables.attempts import AttemptBooking, ProfileAccount, ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import AttemptBooking, ProfileAccount, ProfilePause, RunnerBackoff, SetUpFault
 
 INITIAL_BACKOFF = Duration(60_000)
 MAX_BACKOFF = Duration(30 * 60_000)
@@ -53,7 +53,11 @@ def update_pause(
 
 
 def update_backoffs(
-    account: ProfileAccount, booking: AttemptBooking, ending: AgentAttemptEnding, now: Instant
+    account: ProfileAccount,
+    booking: AttemptBooking,
+    ending: AgentAttemptEnding,
+    now: Instant,
+    fault: SetUpFault | None = None,
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after the attempt of ``booking`` has ended."""
     own_backoffs = [
@@ -77,6 +81,7 @@ def update_backoffs(
         faults=faults + 1,
         until=compute_next_try(faults, now),
         since=since,
+        concerns_bubblewrap=fault is not None and fault.concerns_bubblewrap,
     )
     return (*other_backoffs, new_backoff)[-MAX_BACKOFFS_PER_PROFILE:]
 

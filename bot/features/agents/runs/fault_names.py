@@ -1,4 +1,4 @@
-"""Names the local file or the base branch for whose lack a repository waits."""
+"""Names the local file, the base branch or the hidden program for whose lack work waits."""
 
 from typing import TypedDict
 
@@ -13,6 +13,8 @@ class FaultNames(TypedDict):
     missing_base: str
     sibling: str
     """The sibling that lacks ``missing_base``. All who read the repository may read its siblings."""
+    hidden_program: str
+    lacks_bubblewrap: bool
 
 
 def read_fault_names(fault: SetUpFault | None, audience: Audience) -> FaultNames:
@@ -21,4 +23,6 @@ def read_fault_names(fault: SetUpFault | None, audience: Audience) -> FaultNames
         local_file=(fault and fault.local_file and audience.words(fault.local_file)) or "",
         missing_base=(fault and fault.missing_base and audience.words(fault.missing_base)) or "",
         sibling=(fault and fault.sibling and audience.words(fault.sibling)) or "",
+        hidden_program=(fault and fault.hidden_program and audience.words(fault.hidden_program)) or "",
+        lacks_bubblewrap=bool(fault and fault.lacks_bubblewrap),
     )

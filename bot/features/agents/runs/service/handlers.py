@@ -438,6 +438,11 @@ class RunService:
         if failed is None:
             return call, []
         command = self._calls.build_text(failed.command, call.item)
+        if failed.lacks_bubblewrap:
+            return replace(call, set_up_fault=SetUpFault(command.id, lacks_bubblewrap=True)), [command]
+        if failed.hidden_program:
+            program = self._calls.build_text(failed.hidden_program, call.item)
+            return replace(call, set_up_fault=SetUpFault(command.id, hidden_program=program.id)), [command, program]
         if failed.local_file:
             path = self._calls.build_text(failed.local_file, call.item)
             return replace(call, set_up_fault=SetUpFault(command.id, local_file=path.id)), [command, path]

@@ -1,0 +1,43 @@
+"""``ecos up`` offers bubblewrap, and keeps to the answer."""
+
+import shutil
+
+import pytest
+
+from tests.end_to_end.up.laptop import AGENT
+from tests.runner.agents.jobs import skip_without_bubblewrap
+
+pytestmark = pytest.mark.anyio
+QUESTION = "Run them only inside bubblewrap?"
+
+
+@pytest.mark.long
+async def test_ecos_up_offers_bubblewrap_only_to_a_person_and_then_runs_nothing_without_it(laptop):
+    skip_without_bubblewrap()
+    del laptop.environment["ECOS_BUBBLEWRAP"]
+    key = laptop.folder / "home/key"
+    key.touch()
+    laptop.install(AGENT, f"test -e '{key}' || echo hidden > seen.txt")
+    program = laptop.folder / "bin/bwrap"
+
+    laptop.install("bwrap", "echo 'bwrap: No permissions to create new namespace' >&2; exit 1")
+    async with laptop.up("--agent", AGENT, answers=["", ""]) as up:
+        await up.says("No permissions to create new namespace")
+        await up.says("Dashboard: ")
+    assert QUESTION not in up.output
+
+    program.unlink()
+    program.symlink_to(shutil.which("bwrap"))
+    async with laptop.up("--yes", "--agent", AGENT) as up:
+        await up.says("Dashboard: ")
+    assert QUESTION not in up.output
+
+    laptop.open_labelled("core", "Fix the frost warning")
+    async with laptop.up("--agent", AGENT, answers=[""]) as up:
+        await up.says(QUESTION)
+        await up.says("opened noor/core#")  # The agent changes a file only if it cannot see the key.
+
+    program.unlink()
+    code, output = await laptop.run("run", "check", AGENT)
+    assert code != 0
+    assert "runs nothing without bubblewrap" in " ".join(output.split())

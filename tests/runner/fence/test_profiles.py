@@ -1,0 +1,51 @@
+"""Which profiles run inside bubblewrap, and which paths their agents get."""
+
+import pytest
+
+from bot.basics.errors import Misconfigured
+from bot.runner.agents.profiles import load_profiles
+
+TEXT = """
+kilo: {reviewer: codex, fallback: qwen, agent_paths: {read: [~/key]}}
+listed: {command: [a], bubblewrap: {read: [~/tools]}}
+boxed: {command: [a], wrapper: [box]}
+free: {command: [a], bubblewrap: false}
+script: {command: [a], script: true}
+own: {command: [/opt/bin/goose, acp]}
+"""
+
+
+def load(tmp_path, **environment):
+    (tmp_path / "profiles.yml").write_text(TEXT, "utf-8")
+    return load_profiles(tmp_path / "profiles.yml", environment)
+
+
+def test_choice_of_the_set_up_covers_every_profile_that_has_not_decided_otherwise(tmp_path):
+    profiles = load(tmp_path, ECOS_BUBBLEWRAP="yes")
+
+    assert {name for name, profile in profiles.items() if not profile.bubblewrap} == {"boxed", "free"}
+    assert profiles["kilo"].reviewer_profile.bubblewrap
+    assert profiles["kilo"].fallback_profiles[0].bubblewrap
+    assert profiles["listed"].bubblewrap.read == ("~/tools",)
+    assert [name for name, profile in load(tmp_path).items() if profile.bubblewrap] == ["listed"]
+
+
+def test_misspelled_choice_is_refused_and_not_taken_for_no(tmp_path):
+    with pytest.raises(Misconfigured, match="ECOS_BUBBLEWRAP"):
+        load(tmp_path, ECOS_BUBBLEWRAP="yse")
+
+
+def test_each_agent_has_its_own_paths_which_a_profile_adds_to(tmp_path):
+    profiles, shipped = load(tmp_path, ECOS_BUBBLEWRAP="yes"), load_profiles(None, {})
+
+    assert profiles["kilo"].agent_paths.read == (*shipped["kilo"].agent_paths.read, "~/key")
+    assert profiles["kilo"].reviewer_profile.agent_paths == shipped["codex"].agent_paths
+    assert profiles["own"].agent_paths == shipped["goose"].agent_paths
+
+
+def test_shipped_agents_name_their_settings_and_may_write_only_a_sign_in():
+    agents = [profile for profile in load_profiles(None, {}).values() if not profile.script]
+
+    assert all(profile.agent_paths.read for profile in agents)
+    writable = {path.rpartition("/")[2] for profile in agents for path in profile.agent_paths.write}
+    assert writable == {".credentials.json", "auth.json", "oauth_creds.json"}
