@@ -139,11 +139,6 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
     planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
     needs_policy = not existing_files and first_policy.needs_first_policy(settings)
     propose_updates = needs_policy and choose_updates(options.propose_updates)
-    if options.propose_updates is not None and not needs_policy:
-        print_safe_text(
-            "ecos setup does not change the policy that you have: "
-            f"set `propose_updates: {str(options.propose_updates).lower()}` in your ecosystem.yml.\n"
-        )
     if (reason := explain_why_public(planned.owners, options.org)) and not options.public:
         print_safe_text(
             f"The App will be public, since {reason}: a private one can be installed only on its owner's account. "
@@ -160,7 +155,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
             )
         except Misconfigured as error:  # The App exists now, so its next steps must still be shown.
             print_safe_text(f"{error}.", err=True)
-    _show_next_steps(app, planned, settings, terminal.environment, new_policy=new_policy)
+    policy_steps = [*_list_policy_steps(planned, settings, new_policy, propose_updates=options.propose_updates)]
+    _show_next_steps(app, planned, settings, terminal.environment, policy_steps)
 
 
 def choose_merging(option: bool | None) -> bool:
@@ -361,7 +357,7 @@ async def _handle_pasted_line(site: SetupSite, line: str) -> None:
 
 
 def _show_next_steps(
-    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str], *, new_policy: Path | None
+    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str], policy_steps: list[str]
 ) -> None:
     folder = settings.data_dir
     overriding = _list_overriding_variables(exported, folder)
@@ -372,7 +368,7 @@ def _show_next_steps(
             f"what it sets comes before {get_settings_path(folder)}"
         )
     steps.append(f"Install it on your repositories: {app.install_url}")
-    steps += _list_policy_steps(planned, settings, new_policy)
+    steps += policy_steps
     if planned.hook and not app.webhook_secret:
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
     data_dir_setting = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
@@ -395,7 +391,9 @@ def _show_next_steps(
     show_result({**app_fields, **paths, "next": steps}, numbered)
 
 
-def _list_policy_steps(planned: PlannedApp, settings: Settings, new_policy: Path | None) -> Iterator[str]:
+def _list_policy_steps(
+    planned: PlannedApp, settings: Settings, new_policy: Path | None, *, propose_updates: bool | None
+) -> Iterator[str]:
     if new_policy:
         yield f"Read {new_policy}, which says what ecos and agents may do"
         return
@@ -406,6 +404,8 @@ def _list_policy_steps(planned: PlannedApp, settings: Settings, new_policy: Path
         )
     if planned.may_merge and not (settings.policy and settings.policy.merge):
         yield "To turn merging on, add `merge: true` to your ecosystem.yml"
+    if propose_updates is not None and not (settings.policy and settings.policy.propose_updates == propose_updates):
+        yield f"Set `propose_updates: {str(propose_updates).lower()}` in your ecosystem.yml"
 
 
 def _list_overriding_variables(exported: Mapping[str, str], folder: Path) -> list[str]:

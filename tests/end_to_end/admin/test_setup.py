@@ -49,7 +49,7 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
         policy.write_text("owners: [gerivdb]")
         given = {"ECOS_ECOSYSTEM": str(policy)}
         dashboard = f"http://127.0.0.1:{find_free_ports(1)[0]}"
-        options = ("--org", "gerivdb", "--dashboard", dashboard, "--merge", "--propose-updates")
+        options = ("--org", "gerivdb", "--dashboard", dashboard, "--merge", "--no-propose-updates")
         async with run_setup(life, *options, **given) as (process, page):
             assert "outside collaborators cannot" in (await browser.get(page)).text
             done = await browser.get(await create_app_on_github(browser, page))
@@ -64,7 +64,7 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
         assert (app.permissions["contents"], app.permissions["workflows"]) == ("write", "write")
         assert policy.read_text() == "owners: [gerivdb]"
         assert "add `merge: true`" in out.decode()
-        assert "set `propose_updates: true`" in out.decode()
+        assert "Set `propose_updates: false`" in out.decode()
 
         key = (folder / "app.pem").read_text()
         for shown in (out.decode(), done.text):
