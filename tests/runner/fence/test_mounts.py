@@ -260,6 +260,7 @@ def test_file_that_the_agents_command_names_is_shown_unless_it_is_private():
 def test_link_that_an_agent_left_in_its_workspace_mounts_nothing():
     lines = ("/srv/api/bin -> ~/private", "/srv/api/tool -> ~/private/a", "-~/private/a*")
     check_view("/srv/api/bin", *lines, write=("/srv/api",), command_files=("/srv/api/tool",))
+    check_view("", *lines, write=("/srv/api",), agent_read=("/srv/api/*",))
 
 
 def test_listed_paths_are_shown_whole_and_keep_their_access():
