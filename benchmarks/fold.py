@@ -14,12 +14,12 @@ from pathlib import Path
 from typing import Any
 
 import apsw
-from immutables import Map
 
 from benchmarks.harness import machine, peers
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.log.history import Change, LogSlot, Vote
 from bot.log.ledger import Ledger

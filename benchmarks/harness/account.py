@@ -7,9 +7,8 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from immutables import Map
-
 from benchmarks.harness.skipping_clock import SkippingClock
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, RepoName, Visibility
 from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.runs.lab import TOKEN

@@ -2,11 +2,10 @@
 
 from dataclasses import dataclass, replace
 
-from immutables import Map
-
 from bot.api.arguments import ItemRow
 from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.basics.errors import UserMistake
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.config.values import quote_for_error
 from bot.messaging.access import RepositoryAccess

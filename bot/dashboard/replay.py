@@ -10,8 +10,7 @@ import sys
 from collections.abc import Collection
 from pathlib import Path
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.features.feature_list import register_features
 from bot.features.plans.rollup.data import PlanSummary

@@ -4,8 +4,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, ValuesView
 from itertools import compress
 from typing import Any
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.record.link import Link
 from bot.state.model import State

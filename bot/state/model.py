@@ -9,9 +9,8 @@ from dataclasses import field, fields
 from types import MappingProxyType
 from typing import Any
 
-from immutables import Map
-
 from bot.basics.frozen import dataclass
+from bot.basics.persistent_map import Map
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import (
     DraftId,

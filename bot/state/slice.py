@@ -8,8 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import cache, partial
 from operator import attrgetter
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Index, IssueId
 from bot.record.action import Aspect
 from bot.record.link import Link, Origin

@@ -9,10 +9,9 @@ from hashlib import sha256
 from types import GenericAlias, MappingProxyType
 from typing import Any, TypeAlias
 
-from immutables import Map
-
 from bot.basics.errors import BrokenInvariant
 from bot.basics.frozen import dataclass
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, StateHash, Term
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore

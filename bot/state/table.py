@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from enum import Enum
 from typing import Any, Final, Generic, Self, TypeAlias, TypeVar
 
-from immutables import Map
+from bot.basics.persistent_map import Map
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")

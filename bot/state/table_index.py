@@ -3,8 +3,7 @@
 from collections.abc import Callable, Hashable, Mapping
 from typing import Generic, TypeVar
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId
 from bot.state.model import State
 from bot.state.table import Value

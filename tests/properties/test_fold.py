@@ -6,8 +6,8 @@ from itertools import permutations
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import CommentId, Index, Instant, Permission, UserId
 from bot.features.plans.native.facts import MirrorEnded
 from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAspect, make_action_id

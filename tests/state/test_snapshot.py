@@ -10,9 +10,9 @@ from random import Random
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from immutables import Map
 
 from bot.basics.errors import BrokenInvariant
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Index
 from bot.record import codec
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead

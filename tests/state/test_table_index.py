@@ -1,6 +1,6 @@
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember, list_pull_members
 from bot.state.model import State

@@ -5,8 +5,8 @@ of key.
 from collections.abc import Iterator
 
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import CommentId, Index
 from bot.orchestrator.feature import Feature
 from bot.record.fact import ItemRemoved, RepositoryRemoved

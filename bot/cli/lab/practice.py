@@ -10,9 +10,9 @@ from secrets import token_hex
 from tempfile import TemporaryDirectory
 
 from anyio.from_thread import start_blocking_portal
-from immutables import Map
 
 from bot.basics.errors import Misconfigured
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.client.running_demo import Demo, announce_demo, build_demo_environment
 from bot.cli.init.options import Options

@@ -14,9 +14,9 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import click
-from immutables import Map
 
 from bot.basics.errors import Misconfigured, UserMistake
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Permission
 from bot.cli.lab import sandbox_folder as files
 from bot.cli.lab.stories import AUDITED_STORY, build_story_error, read_story, resolve_story_path

@@ -11,8 +11,8 @@ from pathlib import PurePath
 from typing import Any
 
 import click
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes

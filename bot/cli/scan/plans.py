@@ -12,9 +12,8 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
-from immutables import Map
-
 from bot.basics.errors import UserMistake
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.cli.scan.scanner import Scanner
 from bot.github import listing, reader

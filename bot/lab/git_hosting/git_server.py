@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 
-from immutables import Map
 from starlette.requests import Request
 from starlette.responses import Response
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import RepoId, RepoName, UserId
 from bot.lab.git_hosting.push_rules import PushRules, refuse_push
 from bot.lab.git_hosting.repositories import HEADS, OLDEST_GIT, TAGS, Repositories

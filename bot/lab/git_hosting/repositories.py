@@ -10,8 +10,7 @@ from dataclasses import dataclass, field
 from io import BytesIO
 from pathlib import Path
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.tree import Entry, Mode, Tree, extract_files

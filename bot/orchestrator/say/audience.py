@@ -9,8 +9,7 @@ from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from typing import Any, Generic, TypeVar
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.orchestrator.inputs.name_lookup import is_in_ecosystem
 from bot.orchestrator.inputs.upstream import is_upstream

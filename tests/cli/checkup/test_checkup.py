@@ -7,8 +7,8 @@ from email.utils import format_datetime
 from typing import Any
 
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import AttemptId, DeliveryId, Index, Instant
 from bot.cli.checkup import registration
 from bot.cli.checkup.deliveries import MAX_DELIVERIES_SHOWN, check_known_missing_deliveries

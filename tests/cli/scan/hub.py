@@ -7,8 +7,8 @@ from typing import Any
 
 import httpx
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import DAY, CommentId, Instant, IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.story import Story, parse_story

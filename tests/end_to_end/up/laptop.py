@@ -15,8 +15,8 @@ from pathlib import Path
 
 import httpx
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.git_hosting.git_server import GitServer, serve_git
 from bot.lab.runs import agent

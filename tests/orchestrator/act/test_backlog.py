@@ -6,8 +6,8 @@ The requests are counted from the sandbox's journal, not by the pacer.
 from dataclasses import replace
 
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts

@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import CommentId, Instant
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.github_lookups import GitHubLookups

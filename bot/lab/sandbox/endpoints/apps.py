@@ -5,8 +5,7 @@ import hashlib
 from dataclasses import replace
 from typing import Any, cast
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import InstallationId, Instant, RepoId, UserId
 from bot.lab.sandbox.call import Call, Outcome, check_running
 from bot.lab.sandbox.caller import AsInstallation

@@ -1,7 +1,6 @@
 """The commits of the default branch, and comparisons of two commits."""
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.lab.sandbox.call import Call, Outcome
 from bot.lab.sandbox.model.commits import ancestry, found, parting, sha_of, sort_oldest_first
 from bot.lab.sandbox.model.history import BranchMove

@@ -6,8 +6,7 @@ from dataclasses import dataclass, replace
 from graphlib import TopologicalSorter
 from typing import Literal
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.lab.sandbox.model.git import Signature
 from bot.lab.sandbox.model.records import Commit, Ref, Repository, Stamp

@@ -1,8 +1,7 @@
 """What GitHub remembers of past changes: issue events, the last edit of each text, and the pushes."""
 
-from immutables import Map
-
 from bot.basics.frozen import dataclass
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, IssueId, RepoId, UserId
 from bot.lab.sandbox.model.records import Stamp
 

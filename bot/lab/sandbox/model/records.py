@@ -4,9 +4,8 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Literal
 
-from immutables import Map
-
 from bot.basics.frozen import dataclass
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import (
     CommentId,
     DeliveryId,

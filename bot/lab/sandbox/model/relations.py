@@ -6,8 +6,7 @@ It keeps both directions consistent. Its callers check limits and rights.
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId
 
 Issues = tuple[IssueId, ...]

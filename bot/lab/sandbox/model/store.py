@@ -5,9 +5,8 @@ The store only keeps and finds records: it checks no rights and sends nothing.
 
 from collections.abc import Iterator
 
-from immutables import Map
-
 from bot.basics.frozen import dataclass, field, replace
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import CommentId, DeliveryId, InstallationId, IssueId, Permission, RepoId, RepoName, UserId
 from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Queued, Required, WorkflowRun
 from bot.lab.sandbox.model.git import Git

@@ -5,9 +5,8 @@ from collections import defaultdict
 from collections.abc import Mapping
 from enum import StrEnum
 
-from immutables import Map
-
 from bot.basics.frozen import dataclass
+from bot.basics.persistent_map import Map
 
 
 class Mode(StrEnum):

@@ -2,8 +2,7 @@
 
 from dataclasses import replace
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested

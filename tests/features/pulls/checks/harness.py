@@ -3,8 +3,7 @@
 from dataclasses import replace
 from functools import cache
 
-from immutables import Map
-
+from bot.basics.persistent_map import Map
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World

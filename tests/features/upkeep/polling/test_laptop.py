@@ -10,11 +10,11 @@ from typing import Any
 
 import httpx
 import pytest
-from immutables import Map
 from structlog.testing import capture_logs
 
 from bot.app.lifecycle import run_replica
 from bot.app.wiring import ReplicaAdapters
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import HOUR, Instant, RepoName
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.config.folder import get_sleeps_path

@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 import pytest
-from immutables import Map
 
+from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import HOUR
 from bot.cli.client.service import explain_why_nobody_is_served
 from bot.github.port import NoToken
