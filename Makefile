@@ -1,4 +1,4 @@
-# Everything a newcomer runs. Needs Python 3.11, 3.12 or 3.13, make and git; all else goes to .venv and .venv-crew.
+# Everything a newcomer runs. Needs Python 3.11 to 3.15, make and git; all else goes to .venv and .venv-crew.
 # The installers and the rarer targets are in make/.
 
 VENV := .venv

@@ -2,17 +2,17 @@
 
 .PHONY: chosen-python lock
 
-# The first of these that is 3.11–3.13 and can make environments; PYTHON=… is taken at its word or refused.
+# The first of these that is 3.11–3.15 and can make environments; PYTHON=… is taken at its word or refused.
 $(BIN)/python:
-	@suits='import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 13))'; \
-	for python in $(or $(PYTHON),$(PREFERRED_PYTHON) python3 python3.13 python3.12 python3.11); do \
+	@suits='import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 15))'; \
+	for python in $(or $(PYTHON),$(PREFERRED_PYTHON) python3 python3.13 python3.12 python3.11 python3.14 python3.15 python); do \
 	  if "$$python" -c "$$suits" >/dev/null 2>&1; then \
 	    echo "Making $(VENV) with $$("$$python" --version) ($$python)"; \
 	    exec "$$python" -m venv --clear $(VENV); \
 	  fi; \
 	  echo "$$python will not do: $$("$$python" --version 2>&1 | head -n 1)" >&2; \
 	done; \
-	echo "ecos needs Python 3.11, 3.12 or 3.13 with its venv module (Debian: python3-venv);" \
+	echo "ecos needs Python 3.11 to 3.15 with its venv module (Debian: python3-venv);" \
 	  "name one with PYTHON=/path/to/python3.12 make setup" >&2; \
 	exit 1
 
@@ -29,8 +29,9 @@ PRINT_LOCK_ENTRY = awk '/^[a-z]/ { wanted = /^$(1)==/ } wanted'
 UV := $(VENV)/uv/bin/uv
 
 # pip would take minutes for what uv does in seconds. CrewAI depends on uv, so its lock has the version and the hashes.
+# The entry loses its marker, since uv is also needed with a Python that is too new for CrewAI.
 $(UV): requirements/crew.txt | $(BIN)/python
-	@$(call PRINT_LOCK_ENTRY,uv) $< > $(VENV)/uv.txt
+	@$(call PRINT_LOCK_ENTRY,uv) $< | sed 's/;.* //' > $(VENV)/uv.txt
 	@$(BIN)/python -m pip install --no-cache-dir --upgrade --target $(VENV)/uv $(LOCKED) -r $(VENV)/uv.txt
 	@touch $@
 
@@ -62,19 +63,26 @@ $(VENV)/.demo: requirements/base.txt $(METADATA) | $(UV)
 	@$(INSTALL_ECOS)
 
 # What crews run in: CrewAI asks for older libraries than ecos needs to, and four times as many.
+# If the Python of .venv is too new for CrewAI, uv looks for an older one on the machine.
 $(CREW)/.locked: requirements/crew.txt | $(UV)
+	@if $(BIN)/python -c 'import sys; sys.exit(sys.version_info >= (3, 14))'; then python=$(BIN)/python; \
+	else python=$$($(UV) python find --no-project --system '>=3.11,<3.14' 2>/dev/null) || { \
+	  echo "CrewAI needs Python 3.11 to 3.13, and the machine has none. Run: $(UV) python install 3.13 && make setup" >&2; \
+	  exit 1; }; \
+	fi; "$$python" -m venv --clear --without-pip $(CREW)
 	@echo "Installing $$(grep -c == $<) locked packages for crews"
-	@$(BIN)/python -m venv --clear --without-pip $(CREW)
 	$(INSTALL)
 
 # One resolution of everything first, so that the three files agree on every version.
+# The override takes out the entry of the extra `crew` that is meant to fail with a newer Python.
 UV_COMPILE = "$$tools/bin/uv" pip compile pyproject.toml --quiet --universal --python-version 3.11 --no-build \
-  --no-emit-index-url --no-annotate --system-certs
+  --no-emit-index-url --no-annotate --system-certs --override "$$tools/crewai.txt"
 UV_LOCK = $(UV_COMPILE) --generate-hashes --constraint "$$tools/all.txt" --custom-compile-command 'make lock'
 
 lock: | $(BIN)/python ## choose the newest allowed versions again and write requirements/
 	@set -e; tools=$$(mktemp -d); trap 'rm -rf "$$tools"' EXIT; mkdir -p requirements; \
 	$(BIN)/python -m venv "$$tools"; "$$tools/bin/pip" install --quiet 'uv>=0.13,<0.14'; \
+	grep -o 'crewai>=[^"]*' pyproject.toml > "$$tools/crewai.txt"; \
 	$(UV_COMPILE) --extra crew --extra bus --group dev --output-file "$$tools/all.txt" >/dev/null; \
 	$(UV_LOCK) --upgrade --extra bus --output-file requirements/base.txt >/dev/null; \
 	$(UV_LOCK) --upgrade --extra bus --group dev --output-file requirements/dev.txt >/dev/null; \

@@ -20,14 +20,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.12", "3.13"]
+        python: ["3.11", "3.12", "3.13", "3.14", "3.15"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: ${{ matrix.python }}
+          # The last is the default. CrewAI takes the first if that one is too new for it.
+          python-version: |
+            3.13
+            ${{ matrix.python }}
       - run: make setup PYTHON=python
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
@@ -51,12 +54,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       # The runners come with git, Node and npm. The lock has the version of uv.
       - run: python -m pip install "$(grep -o '^uv==[0-9.]*' requirements/crew.txt)"
         shell: bash
       - run: python tests/systems/run.py
-      - run: python tests/systems/run.py --package '.[crew]' -k crewai
+      - run: python tests/systems/run.py --python 3.13 --package '.[crew]' -k crewai
 
   # Built and started as docs/reference/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:

@@ -24,8 +24,9 @@ WANTED = "'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'"
 
 def test_suggested_libraries_match_the_crew_extra_in_pyproject():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
+    *installable, _refusal = project["project"]["optional-dependencies"]["crew"]
 
-    assert [*CREW_REQUIREMENTS] == project["project"]["optional-dependencies"]["crew"]
+    assert [*CREW_REQUIREMENTS] == [requirement.partition(";")[0] for requirement in installable]
 
 
 def make_installation(folder: Path, marker: str, minor: int) -> Installation:

@@ -1,12 +1,15 @@
 """Unpacks the code of an earlier release from git, so that a test can run it as a process."""
 
 import io
+import platform
 import subprocess
 import sys
 import tarfile
+import tomllib
 from pathlib import Path
 
 import pytest
+from packaging.specifiers import SpecifierSet
 
 from tests.end_to_end.process import ROOT
 
@@ -32,8 +35,11 @@ def read_released_file(commit: str, path: str) -> str:
 def unpack_release(commit: str, folder: Path) -> dict[str, str]:
     """Unpack a release into ``folder``, and return the variables with which ``RELEASED`` finds its code.
 
-    The test is skipped if the checkout lacks ``commit``.
+    The test is skipped if the checkout lacks ``commit``, or if the release does not support this Python.
     """
+    supported = tomllib.loads(read_released_file(commit, "pyproject.toml"))["project"]["requires-python"]
+    if platform.python_version() not in SpecifierSet(supported):
+        pytest.skip(f"the release {commit} needs Python {supported}")
     with _open_archive(commit, "bot") as files:
         files.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
         files.extractall(folder)

@@ -1,6 +1,6 @@
 """Installs ecos as the README says, but into a temporary folder, and runs the tests of this folder with it.
 
-    python tests/systems/run.py [--package '.[crew]'] [OPTIONS OF PYTEST]
+    python tests/systems/run.py [--python 3.13 --package '.[crew]'] [OPTIONS OF PYTEST]
 
 It needs git, uv and npm on the PATH.
 """
@@ -26,13 +26,14 @@ def run_or_exit(*command: str | Path, **variables: str) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
     parser.add_argument("--package", default=".")
+    parser.add_argument("--python", default=sys.executable)
     options, pytest_options = parser.parse_known_args()
     if missing := [name for name in ("git", "uv", "npm") if not shutil.which(name)]:
         sys.exit(f"These tests need {' and '.join(missing)} on the PATH.")
 
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         places = {"UV_TOOL_DIR": str(Path(folder, "tools")), "UV_TOOL_BIN_DIR": str(Path(folder, "bin"))}
-        run_or_exit("uv", "tool", "install", "--quiet", "--python", "3.13", options.package, **places)
+        run_or_exit("uv", "tool", "install", "--quiet", "--python", options.python, options.package, **places)
         python = Path(folder, "tools/ecos", "Scripts/python.exe" if os.name == "nt" else "bin/python")
         test_tools = ("-c", "requirements/dev.txt", "pytest-xdist", "lxml")
         run_or_exit("uv", "pip", "install", "--quiet", "--python", python, *test_tools)

@@ -84,7 +84,7 @@ def test_supported_crewai_version_range_matches_pyproject() -> None:
     lowest = ".".join(map(str, MIN_CREWAI_VERSION))
     first_unsupported = ".".join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))
     spelled = f"crewai>={lowest},<{first_unsupported}"
-    assert spelled in package["project"]["optional-dependencies"]["crew"]
+    assert package["project"]["optional-dependencies"]["crew"][0].startswith(f"{spelled};")
 
 
 def test_doctor_requires_no_key_or_interpreter_for_built_in_model() -> None:

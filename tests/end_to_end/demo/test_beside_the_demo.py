@@ -150,7 +150,7 @@ def test_commands_in_the_readme_and_the_try_page_run_successfully(beside: Beside
 
     ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel. Signing in needs a person.
     """
-    elsewhere = ("uv tool install --python 3.13 .", "gh auth login --scopes workflow", "ecos up", "ecos demo")
+    elsewhere = ("uv tool install .", "gh auth login --scopes workflow", "ecos up", "ecos demo")
     lines = [line for line in list_documented_commands("README.md", "docs/try.md") if line not in elsewhere]
     for line in (command for command in lines if command.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
