@@ -148,13 +148,22 @@ def test_dynamic_imports_respect_layers_and_create_no_cycle() -> None:
 
 @pytest.mark.slow
 def test_source_code_never_uses_builtin_hash() -> None:
-    """``hash()`` differs from process to process, so two replicas would differ; digests come from hashlib."""
-    calls = [
-        f"{get_project_relative_path(file)}:{node.lineno}"
-        for file, nodes in list_nodes_by_file().items()
-        for node in nodes
-        if isinstance(node, ast.Name) and node.id == "hash" and isinstance(node.ctx, ast.Load)
-    ]
+    """``hash()`` differs from process to process, so two replicas would differ; digests come from hashlib.
+
+    Only a ``__hash__`` may use it.
+    """
+    calls = []
+    for file, nodes in list_nodes_by_file().items():
+        methods = [node for node in nodes if isinstance(node, ast.FunctionDef) and node.name == "__hash__"]
+        allowed = {node for method in methods for node in ast.walk(method)}
+        calls += [
+            f"{get_project_relative_path(file)}:{node.lineno}"
+            for node in nodes
+            if isinstance(node, ast.Name)
+            and node.id == "hash"
+            and isinstance(node.ctx, ast.Load)
+            and node not in allowed
+        ]
 
     assert calls == []
 

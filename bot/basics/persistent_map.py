@@ -107,7 +107,7 @@ class Map(Mapping[Key, Value]):
         return self is other or (isinstance(other, Map) and self._merge() == other._merge())
 
     def __hash__(self) -> int:
-        return frozenset(self.items()).__hash__()  # Frozen records have maps as fields and defaults.
+        return hash(frozenset(self.items()))  # Frozen records have maps as fields and defaults.
 
     def __repr__(self) -> str:
         return f"Map({self._merge()!r})"
