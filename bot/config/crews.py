@@ -26,6 +26,7 @@ from bot.crews.settings import (
     ModelSettings,
     TokenPrice,
 )
+from bot.system.files import is_missing
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
 
 KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
@@ -261,7 +262,7 @@ def _parse_record_folder(text: str) -> str | None:
         return None
     folder = Path(text).absolute()
     try:
-        nearest = next(candidate for candidate in (folder, *folder.parents) if candidate.exists())
+        nearest = next(candidate for candidate in (folder, *folder.parents) if not is_missing(candidate))
         with TemporaryDirectory(dir=nearest):
             return str(folder)
     except OSError as error:

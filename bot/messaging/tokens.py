@@ -21,6 +21,7 @@ from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.entry import Proposal
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
+from bot.system.files import is_missing
 from bot.system.notifier import Notifier
 from bot.webhooks.request_body import BodyRefused
 
@@ -170,7 +171,7 @@ def read_token_file(folder: Path) -> dict[str, ApiTokenGrant]:
     """
     path = get_token_hashes_path(folder)
     try:
-        return codec.decode_document(dict[str, ApiTokenGrant], path.read_bytes()) if path.exists() else {}
+        return {} if is_missing(path) else codec.decode_document(dict[str, ApiTokenGrant], path.read_bytes())
     except (BrokenInvariant, OSError) as error:
         reason = getattr(error, "strerror", "it is not as ecos wrote it")
         raise Misconfigured(

@@ -32,6 +32,18 @@ def make_link(path: Path, target: Path) -> None:
     path.symlink_to(target, target_is_directory=(path.parent / target).is_dir())
 
 
+def is_missing(path: Path) -> bool:
+    """Return whether the system says that there is nothing at ``path``. Where ecos may not look, nothing is missing.
+
+    Since Python 3.14, ``Path.exists`` gives False in both cases. Before, it raised an error in the second.
+    """
+    try:
+        path.stat()
+    except OSError as error:
+        return isinstance(error, FileNotFoundError | NotADirectoryError)
+    return False
+
+
 def is_link(path: Path) -> bool:
     """Return whether ``path`` is a symbolic link or a Windows junction."""
     status = path.lstat()

@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from html import unescape
-from os.path import commonprefix
 from random import Random
 from typing import Any
 from urllib.parse import urldefrag, urljoin
@@ -292,7 +291,8 @@ class World:
 def compare(worlds: tuple[World, World], answers: Callable[[World], Iterator[str]] = World.answers) -> None:
     for here, there in zip(*map(answers, worlds), strict=True):
         if here != there:
-            start = max(0, len(commonprefix((here, there))) - 300)  # noqa: RUF071 no paths
+            differences = (at for at, pair in enumerate(zip(here, there, strict=False)) if pair[0] != pair[1])
+            start = max(0, next(differences, min(len(here), len(there))) - 300)
             raise PropertyViolated(f"{here.split()[0]}\n{here[start:][:600]}\nbut\n{there[start:][:600]}")
 
 

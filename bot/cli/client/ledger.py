@@ -175,11 +175,14 @@ def open_ledger_view_or_empty(environment: Mapping[str, str]) -> Iterator[Ledger
 def _has_ledger_file(ledger: Path) -> bool:
     """Return whether the ledger file exists. Raises Misconfigured if its folder cannot be read."""
     try:
-        return ledger.exists()
+        ledger.stat()
+    except (FileNotFoundError, NotADirectoryError):
+        return False
     except OSError as error:
         raise Misconfigured(
             f"ECOS_DATA_DIR: cannot look into {ledger.parent} ({error.strerror}): name the bot's folder"
         ) from None
+    return True
 
 
 def get_app_or_default(state: State) -> AppIdentitySeen:

@@ -39,13 +39,21 @@ class VirtualLoop(asyncio.AbstractEventLoop):
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """Make this the running loop of ``asyncio``, as within a callback."""
+        """Make this the running loop of ``asyncio``, as within a callback.
+
+        A task of another loop that calls this is left meanwhile, since Python 3.14 allows one current task in a thread.
+        """
         before = asyncio._get_running_loop()
+        caller = asyncio.current_task(before) if before not in (None, self) else None
+        if caller:
+            asyncio._leave_task(before, caller)
         asyncio._set_running_loop(self)
         try:
             yield
         finally:
             asyncio._set_running_loop(before)
+            if caller:
+                asyncio._enter_task(before, caller)
 
     def close(self) -> None:
         """Stop everything, as when the process is killed: calls that have started do not end either.

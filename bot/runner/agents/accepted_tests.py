@@ -19,7 +19,7 @@ from bot.config.document import Entry, parse_document
 from bot.config.plain_text import read_text
 from bot.runner.agents.profile_keys import RepositorySteps, parse_repositories
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
-from bot.system.files import replace_file
+from bot.system.files import is_missing, replace_file
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 _Commands = tuple[ProjectCommand, ...] | None
@@ -52,7 +52,7 @@ def replace_accepted_commands(
     if after == before:
         return
     try:
-        text = read_text(file) if file.exists() else ""
+        text = "" if is_missing(file) else read_text(file)
         new_text = next((edit for edit in _list_edits(text, name, after) if _is_read_as(edit, after)), None)
         if new_text is None:
             raise Misconfigured(

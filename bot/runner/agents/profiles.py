@@ -29,6 +29,7 @@ from bot.runner.agents.profile_keys import (
 )
 from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner_api.runs import MAX_FALLBACKS
+from bot.system.files import is_missing
 from bot.system.places import get_config_folder
 from bot.toolchains.project_command import Command, ProjectCommand
 
@@ -227,13 +228,13 @@ def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
     except OSError:
         return None
     candidates = folder / "profiles.yml", folder / "profiles.yaml"
-    return next(filter(Path.exists, candidates), candidates[0])
+    return next((file for file in candidates if not is_missing(file)), candidates[0])
 
 
 def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, AgentLaunchProfile]:
     """Load the shipped profiles and those of ``file``, which defaults to the user's file. Raises Misconfigured."""
     profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
-    if file is None and (default_file := locate_user_profiles(environment)) and default_file.exists():
+    if file is None and (default_file := locate_user_profiles(environment)) and not is_missing(default_file):
         file = default_file
     if file is not None:
         profiles = _read_profiles_file(file, profiles)
@@ -354,7 +355,7 @@ def locate_unproven_commands(environment: Mapping[str, str]) -> UnprovenCommands
 def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositorySteps]:
     """Load the test commands that the user has accepted, by repository. Raises Misconfigured."""
     file = locate_accepted_tests(environment)
-    return parse_repositories(read_document(file)) if file and file.exists() else {}
+    return parse_repositories(read_document(file)) if file and not is_missing(file) else {}
 
 
 def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:

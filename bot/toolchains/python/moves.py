@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
-from pathlib import PurePath
+from pathlib import Path, PurePath
 
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
@@ -152,7 +152,7 @@ def add_builds(
     plan_file = f"{MOVE_FOLDER}/python-builds.json"
     constraints = f"{MOVE_FOLDER}/python-builds.txt"
     # Both installers would split a path at its spaces.
-    variables = dict.fromkeys(("PIP_CONSTRAINT", "UV_CONSTRAINT"), (tree / constraints).as_uri())
+    variables = dict.fromkeys(("PIP_CONSTRAINT", "UV_CONSTRAINT"), Path(tree, constraints).absolute().as_uri())
     move = replace(move, variables={**move.variables, **variables})
     return add_script(move, python, ("constrain", plan_file, constraints), {plan_file: json.dumps(plan)})
 

@@ -25,6 +25,13 @@ def read(folder: Path, text: str) -> dict[str, AgentLaunchProfile]:
     return load_profiles(folder / "p.yml", {})
 
 
+def test_profiles_that_ecos_cannot_look_for_are_not_taken_for_missing(tmp_path: Path) -> None:
+    closed_folder = tmp_path / ("long" * 100)  # Even root cannot look into it.
+
+    with pytest.raises(Misconfigured, match=r"profiles\.yml"):
+        load_profiles(None, {"HOME": str(tmp_path), "XDG_CONFIG_HOME": str(closed_folder)})
+
+
 def test_profile_inherits_and_overrides_settings_of_the_profile_it_extends(tmp_path: Path) -> None:
     found = read(
         tmp_path,

@@ -4,6 +4,7 @@ import posixpath
 import re
 from collections import defaultdict
 from collections.abc import Mapping
+from itertools import takewhile
 
 from bot.runner.git.disk_limits.limits import DiskLimits
 from bot.runner.git.tree_entries import TreeEntry
@@ -51,7 +52,8 @@ def _fold_name(path: str) -> str:
 
 
 def _measure_common_end(path: str, other: str) -> int:
-    return len(posixpath.commonprefix([path.lower()[::-1], other.lower()[::-1]]))
+    pairs = zip(reversed(path.lower()), reversed(other.lower()), strict=False)
+    return sum(1 for _ in takewhile(lambda pair: pair[0] == pair[1], pairs))
 
 
 def choose_new_mode(staged_mode: str, source: TreeEntry | None, content: bytes, limits: DiskLimits) -> str:
