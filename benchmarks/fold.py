@@ -1,4 +1,5 @@
-"""``fold``: folds a million events into the state: facts in memory, and whole entries from a ledger.
+"""``fold``: folds a million events into the state: facts in memory, and whole entries from a ledger. It also
+writes and reads the snapshot of the result.
 
 Seconds are CPU time, for ecos and its peer: folding never waits, and other processes on the machine must not count. The
 replays of both take turns every :data:`CHUNK` entries, since the machine's speed changes within seconds.
@@ -28,6 +29,7 @@ from bot.record import codec
 from bot.record.entry import CommittedEntry, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
 from bot.replica.assembly import DEDUPLICATED_KINDS
+from bot.state import snapshot
 from bot.state.fold import evolve, facts
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
@@ -39,6 +41,7 @@ PEER_EVENTS = 100_000
 
 IN_MEMORY, FROM_LEDGER = "facts in memory", "entries from the ledger"
 PERSISTENT = "facts in memory, old states stay whole"
+ONE_BY_ONE, SNAPSHOT = "entries one by one, as a running bot", "snapshot"
 BARE, SCAN = "one Map.set an event", "SQLite scan of the entries"
 PEER = "eventsourcing, SQLite replay"
 
@@ -59,11 +62,14 @@ def run(size: Size) -> dict[str, Any]:
             rows.add(SCAN, _scan(path))
             with _peer(rows, folder, min(PEER_EVENTS, size.events)) as turn:
                 rows.add(FROM_LEDGER, _entries(path, turn))
+            state, measures = _fold_one_by_one(path)
+            rows.add(ONE_BY_ONE, measures)
+            rows.add(SNAPSHOT, _time_snapshot(state))
     pairs = ((IN_MEMORY, BARE), (FROM_LEDGER, SCAN), (FROM_LEDGER, PEER))
     missing = {} if peers.eventsourcing() else {PEER: peers.MISSING}
     return {
         "name": "fold",
-        "ecos": rows.table([IN_MEMORY, PERSISTENT, FROM_LEDGER]),
+        "ecos": rows.table([IN_MEMORY, PERSISTENT, FROM_LEDGER, ONE_BY_ONE, SNAPSHOT]),
         "peers": rows.table([PEER]) | missing,
         "floor": rows.table([BARE, SCAN]),
         "ratios": {f"{a} / {b}": rows.ratio(a, b, "events_per_s") for a, b in pairs},
@@ -141,6 +147,25 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
         "items": len(state.items),
         "links": len(state.links),
     }
+
+
+def _fold_one_by_one(path: Path) -> tuple[State, Measures]:
+    """Make a new state for each entry of the ledger, and return the last."""
+    state = State()
+    with LedgerReader(path) as ledger:
+        start = time.process_time()
+        for entry in ledger.read():
+            state = evolve.fold_entry(state, entry)
+        spent = time.process_time() - start
+    return state, {"events_per_s": state.applied_index / spent, "seconds": spent}
+
+
+def _time_snapshot(state: State) -> Measures:
+    start = time.process_time()
+    data = snapshot.serialize_state(state)
+    written = time.process_time()
+    snapshot.deserialize_state(data)
+    return {"write_s": written - start, "read_s": time.process_time() - written, "snapshot_mb": len(data) / 1e6}
 
 
 def _scan(path: Path) -> Measures:
