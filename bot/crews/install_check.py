@@ -51,6 +51,11 @@ class Installation:
         return Path(f"{self.folder}-crew")
 
     @property
+    def is_image(self) -> bool:
+        """Whether the Containerfile has built it."""
+        return (self.folder / IMAGE_MARKER).exists()
+
+    @property
     def is_too_new(self) -> bool:
         """Whether CrewAI cannot be installed on its Python."""
         return self.python_version > NEWEST_CREWAI_PYTHON
@@ -120,7 +125,7 @@ def _advise_for_installation(installation: Installation) -> str:
     """Say how to add CrewAI to ``installation``, with the tool that made it."""
     folder = installation.folder
     version = _format_version(min(installation.python_version, NEWEST_CREWAI_PYTHON))
-    if (folder / IMAGE_MARKER).exists():
+    if installation.is_image:
         build = _format_commands(
             ("docker", "build", "-f", "Containerfile", "--build-arg", "CREWS=yes", "-t", "ecos", ".")
         )

@@ -38,6 +38,7 @@ from bot.config.folder import get_app_key_path, get_settings_path
 from bot.config.settings import Settings, read_settings
 from bot.config.settings_file import read_settings_file
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
+from bot.crews.install_check import inspect_own_installation
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
 DEFAULT_PORT = 8027
@@ -371,13 +372,8 @@ def _show_next_steps(
     steps += policy_steps
     if planned.hook and not app.webhook_secret:
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
-    data_dir_setting = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
-    serve, doctor = (format_command_line(command, **data_dir_setting) for command in ("serve", "doctor"))
-    start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
-    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
     steps += [
-        f"{start}: {serve}{'' if planned.hook else ' --poll'}",
-        f"{proxy if planned.hook else 'Check all'}: {doctor}",
+        *list_start_steps(planned, settings, exported),
         _RULESET_ADVICE,
         "Track a plan, add a model for drafts, and start a runner for agents (docs/github-app.md)",
     ]
@@ -389,6 +385,20 @@ def _show_next_steps(
     paths = {"key_file": get_app_key_path(folder), "settings_file": get_settings_path(folder)}
     numbered = (f" {number}. {step}" for number, step in enumerate(steps, start=1))
     show_result({**app_fields, **paths, "next": steps}, numbered)
+
+
+def list_start_steps(planned: PlannedApp, settings: Settings, exported: Mapping[str, str]) -> list[str]:
+    """List the steps that start ecos and check it, with the commands that suit this installation."""
+    if inspect_own_installation().is_image:
+        serve = "docker compose up --detach (without Compose, see docs/reference/running.md)"
+        doctor = "docker compose exec ecos ecos doctor"
+    else:
+        data_dir_setting = {"ECOS_DATA_DIR": str(settings.data_dir)} if exported.get("ECOS_DATA_DIR") else {}
+        serve = format_command_line("serve" if planned.hook else "serve --poll", **data_dir_setting)
+        doctor = format_command_line("doctor", **data_dir_setting)
+    start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
+    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
+    return [f"{start}: {serve}", f"{proxy if planned.hook else 'Check all'}: {doctor}"]
 
 
 def _list_policy_steps(

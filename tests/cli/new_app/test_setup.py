@@ -16,10 +16,11 @@ from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.first_policy import needs_first_policy, write_first_policy
 from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_url, explain_why_public
-from bot.cli.new_app.setup import choose_merging, choose_updates
+from bot.cli.new_app.setup import choose_merging, choose_updates, list_start_steps
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
+from bot.crews.install_check import IMAGE_MARKER
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from tests.cli.living import open_live_sandbox
 
@@ -213,6 +214,21 @@ def test_first_policy_proposes_updates_only_if_a_person_chooses_that(
     policy = read_settings(read_settings_file(tmp_path), complete=False).policy
     assert policy is not None
     assert policy.propose_updates is is_on
+
+
+def test_set_up_in_a_container_says_to_start_a_container_and_not_a_second_program_in_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    exported = {"ECOS_DATA_DIR": str(tmp_path)}
+    settings = read_settings(exported, complete=False)
+    monkeypatch.setattr("sys.prefix", str(tmp_path))
+    assert list_start_steps(new(), settings, exported)[0].endswith(" serve")
+
+    (tmp_path / IMAGE_MARKER).touch()
+    start, check = list_start_steps(new(), settings, exported)
+
+    assert "docker compose up --detach" in start
+    assert check.endswith("docker compose exec ecos ecos doctor")
 
 
 @pytest.mark.parametrize("existing", ["data/ledger.sqlite", "data/ecosystem.yml", "ecosystem.yml", "named.yml"])
