@@ -120,6 +120,8 @@ class CombinationBuilder:
         sibling = pinned.sibling
         merged_pulls = () if sibling.is_unmerged else sibling.pull_numbers
         history = await LibraryHistory.fetch(self.tester.parts, sibling.repository, sibling.remote, merged_pulls)
+        if sibling.is_off_base:  # No commit shows yet that its merge will go there.
+            history = replace(history, branch=history.default_branch)
         if chosen := await list_chosen_targets(pinned, history, others):
             return build_published_goal(pinned, history, chosen[0])
         target = sibling.commit if pinned.pin.kind is PinKind.COMMIT else ""

@@ -138,6 +138,8 @@ class MergeTest:
     """Whether one of those needs a newer Python. A later test may find that installed."""
     missed_base: MissedBase | None = None
     """A dependency whose change its siblings lacked. That may be why it has failed."""
+    off_base_pulls: tuple[IssueId, ...] = ()
+    """The libraries' pull requests that ``rehearsal`` took to go into a default branch, beside another base."""
 
     @property
     def head(self) -> str:

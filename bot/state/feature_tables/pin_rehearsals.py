@@ -3,8 +3,12 @@
 A rehearsal is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
 """
 
+from collections.abc import Iterable
+
 from bot.basics.vocabulary import IssueId, ItemState, PinStage
 from bot.record.pins import PinRehearsal
+from bot.state.base_branches import find_configured_base
+from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins, list_unmoved_pins
@@ -34,6 +38,22 @@ def list_tried_heads(pull: IssueId, head: str, state: State) -> tuple[tuple[Issu
     needed = {other for stand_in in list_stand_ins(pull, head, state) for other in stand_in.pulls}
     unmerged = (other for other in sorted(needed) if other not in state.items or state.items[other].is_open_pull)
     return (*((other, state.head_commits.get(other, "")) for other in unmerged), (pull, head))
+
+
+def select_off_base_pulls(pulls: Iterable[IssueId], state: State) -> tuple[IssueId, ...]:
+    """Select those of ``pulls`` that go into the default branch, although the policy names a base there."""
+    return tuple(pull for pull in pulls if find_configured_base(state, pull.repo) and find_base(pull, state) == "")
+
+
+def has_rehearsed_other_branch(test: MergeTest, libraries: Iterable[IssueId], state: State) -> bool:
+    """Return whether one of the pull requests ``libraries`` has got another base since the rehearsal of ``test``.
+
+    Both branches may have the same files, but a pin that asks for one of them cannot move to the other.
+    """
+    tested_repos = {files.repo for files in test.files[1:]}
+    tested = {pull for pull in libraries if pull.repo in tested_repos}
+    off_base = select_off_base_pulls(tested, state)
+    return test.rehearsal is not None and {*off_base} != tested.intersection(test.off_base_pulls)
 
 
 def is_rehearsal_due(pull: IssueId, state: State) -> bool:
@@ -70,10 +90,11 @@ def _awaits_retest(pull: IssueId, state: State) -> bool:
 
 
 def _list_current_tests(pull: IssueId, head: str, state: State) -> list[MergeTest]:
-    """List the tests that had ``head``, and no other commit of a library's pull request than its newest."""
+    """List the tests that had ``head``, and each library's pull request with its newest commit and its base."""
     heads = list_tried_heads(pull, head, state)
     return [
         test
         for test in list_finished_tests(pull, state)
         if all(commit in files.commits for files in test.files for other, commit in heads if other.repo == files.repo)
+        if not has_rehearsed_other_branch(test, (other for other, _ in heads), state)
     ]

@@ -1,16 +1,23 @@
 """When the pins of a pull request are tried, and when a failed rehearsal holds its merge."""
 
+import asyncio
+
 import pytest
 
-from bot.basics.vocabulary import ItemState, PinKind
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import ItemState, PinKind, RepoName
 from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
+from bot.features.pulls.merging.testing.tested import judge_merge_test
 from bot.record.pins import PinRehearsal
+from bot.record.policy import BaseBranch, Policy
+from bot.record.snapshots import Branches
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
-from bot.state.feature_tables.merges import LibraryPin
+from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
-from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin
+from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin, show_branch
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows
 
 
@@ -49,6 +56,32 @@ REHEARSALS = {
 @pytest.mark.parametrize(("tests", "options", "is_due"), **list_rows(REHEARSALS))
 def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
     assert is_rehearsal_due(APP, make_desk(tests, **options).state) is is_due
+
+
+def give_library_a_base(desk, into):
+    """Name ``develop`` as the library's base, with the files of ``main``, and let its pull request go ``into`` one."""
+    desk.state.policy = Policy(merge=True, base_branches=(BaseBranch(RepoName("acme", "lib"), "develop"),))
+    desk.answers["lib/branches/develop"] = show_branch()
+    desk.put(BRANCHES, LIB, Branches.from_names(None if into == "main" else into, "work", 0))
+
+
+@pytest.mark.parametrize("into", ["main", "develop"])
+@pytest.mark.parametrize("rehearsed", ["main", "develop"])
+def test_pins_are_tried_again_once_the_library_goes_into_another_branch_with_the_same_files(rehearsed, into):
+    test = replace(make_rehearsal(), has_stand_ins=True, off_base_pulls=(LIB,) if rehearsed == "main" else ())
+    unrequested = make_desk([test])
+    give_library_a_base(unrequested, into)
+    library = pin(LIB, base=into, is_for_other_base=into == "develop")
+    pins = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT),)
+    requested = CannedDesk(library, pin(APP, pins=pins, test_plan=MergeTestPlan("kilo")))
+    requested.link(APP, LIB)
+    requested.put(MERGE_TESTS, APP, (test,))
+    give_library_a_base(requested, into)
+
+    halt = asyncio.run(judge_merge_test(requested.make_candidate(1), requested.send))
+
+    assert is_rehearsal_due(APP, unrequested.state) is (rehearsed != into)
+    assert (halt and halt.note.cause) == ("test-due" if rehearsed != into else None)
 
 
 @pytest.mark.parametrize(

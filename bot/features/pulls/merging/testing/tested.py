@@ -37,6 +37,7 @@ from bot.state.feature_tables.merges import (
     MergeTestRequest,
     PinnedPull,
 )
+from bot.state.feature_tables.pin_rehearsals import has_rehearsed_other_branch
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.work.graph import find_reachable
 
@@ -73,6 +74,8 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     for test in _list_valid_tests(candidate):
         if failure and test.entry < max(failure.entry, candidate.request.entry):
             break  # Only a new test can answer a known failure.
+        if has_rehearsed_other_branch(test, (other.pull for other in unmerged), state):
+            continue
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             if await _may_excuse_harm_of_plan(test, candidate, send):
                 continue

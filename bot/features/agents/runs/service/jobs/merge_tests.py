@@ -37,6 +37,7 @@ from bot.state.feature_tables.merge_tests import (
     list_tests_of_head,
 )
 from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
+from bot.state.feature_tables.pin_rehearsals import select_off_base_pulls
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
 from bot.state.feature_tables.repairs import find_issue_for_repair
 from bot.state.feature_tables.run_requests import find_script
@@ -202,6 +203,9 @@ def _build_test(
             test = replace(test, has_unchecked_files=has_unchecked_files, lacks_python=bool(proof.files.missing_python))
         test = replace(test, doubts=_list_new_doubts(pull, test, proof, caller))
     test, locks = add_rehearsal(test, report, calls, caller, pull)
+    if test.rehearsal:
+        libraries = (IssueId(RepoId(head.repository_id), head.number) for head in job.heads[:-1])
+        test = replace(test, off_base_pulls=select_off_base_pulls(libraries, caller.state))
     return test, [*texts, *names, *locks]
 
 
