@@ -46,14 +46,14 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         before = asyncio._get_running_loop()
         caller = asyncio.current_task(before) if before not in (None, self) else None
         if caller:
-            asyncio._leave_task(before, caller)
+            asyncio._leave_task(caller.get_loop(), caller)
         asyncio._set_running_loop(self)
         try:
             yield
         finally:
             asyncio._set_running_loop(before)
             if caller:
-                asyncio._enter_task(before, caller)
+                asyncio._enter_task(caller.get_loop(), caller)
 
     def close(self) -> None:
         """Stop everything, as when the process is killed: calls that have started do not end either.

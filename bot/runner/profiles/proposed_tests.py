@@ -110,7 +110,8 @@ def describe_selection(repository: str, selection: Selection, profiles: Sequence
         yield f"In {repository}, pre-commit installs what {PRE_COMMIT_FILE} states: now {versions}."
     if selection.missing_programs:
         verb = "is" if len(selection.missing_programs) == 1 else "are"
-        yield f"{repository} has checks that need {', '.join(selection.missing_programs)}, which {verb} not on the PATH."
+        programs = ", ".join(selection.missing_programs)
+        yield f"{repository} has checks that need {programs}, which {verb} not on the PATH."
     if selection.unrun_tests:
         yield describe_unrun_tests(repository, selection.unrun_tests)
     for profile in profiles:

@@ -28,7 +28,7 @@ def read(folder: Path, text: str) -> dict[str, AgentLaunchProfile]:
 def test_profiles_that_ecos_cannot_look_for_are_not_taken_for_missing(tmp_path: Path) -> None:
     closed_folder = tmp_path / ("long" * 100)  # Even root cannot look into it.
 
-    with pytest.raises(Misconfigured, match="cannot read .*File name too long"):
+    with pytest.raises(Misconfigured, match=r"cannot read .*File name too long"):
         load_profiles(None, {"HOME": str(tmp_path), "XDG_CONFIG_HOME": str(closed_folder)})
 
 
