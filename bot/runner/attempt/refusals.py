@@ -15,6 +15,8 @@ from bot.text.agent_reports import says_no_change_is_needed
 from bot.text.templates import MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)
+_MAX_FIRST_CALL_CHARS = 38
+"""A list of questions shows only their first 120 characters, which must have room for the way out."""
 
 
 class Refusals:
@@ -43,8 +45,11 @@ class Refusals:
         if not self.calls:
             return words
         profile = self._parts.profile
+        first_call = _shorten_call(self.calls[0])
         note = _TEXTS[Language(self._job.language)].refused(
-            calls=self.calls,
+            first_call=first_call,
+            other_calls=[call for call in self.calls if call != first_call],
+            is_shortened=first_call not in self.calls,
             profile=profile.name,
             arguments="" if profile.acp else READERS_BY_FORMAT[profile.output].granting_arguments,
             do_tests_fail=do_tests_fail,
@@ -62,6 +67,14 @@ class Refusals:
         is_made_up = is_edited and not REMARK_REASONS.isdisjoint(job.needs_repair)
         calls = _join_calls(() if is_made_up else published, self.calls)
         return None if calls == published else calls
+
+
+def _shorten_call(call: str) -> str:
+    """Return ``call`` without its middle if it is long. The tool's name begins it, and a file's name ends it."""
+    if len(call) <= _MAX_FIRST_CALL_CHARS:
+        return call
+    start = call[: _MAX_FIRST_CALL_CHARS // 2 - 2]
+    return f"{start}…{call[len(start) + 1 - _MAX_FIRST_CALL_CHARS :]}"
 
 
 def _join_calls(first: Iterable[str], second: Iterable[str]) -> tuple[str, ...]:

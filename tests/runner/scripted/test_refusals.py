@@ -61,6 +61,18 @@ async def test_question_names_all_calls_without_secrets_in_the_language_of_the_r
     assert all(words in question for words in (CALL, "`Bash echo ***`", "Fichier protégé."))
 
 
+@pytest.mark.parametrize(("language", "way_out"), [("en", "own settings"), ("fr", "réglages de l’agent")])
+async def test_beginning_of_the_question_has_the_way_out_also_after_a_long_path(attempt, language, way_out):
+    call = f"Write ./{'packages/' * 12}.vscode/settings.json"
+    attempt.refused_calls = (call,)
+
+    await attempt.run("-", language=language)
+
+    (question,) = list_questions(attempt)
+    assert all(words in question[:120] for words in ("Write ./", "settings.json", way_out))
+    assert call in question
+
+
 async def test_report_that_no_change_is_needed_keeps_its_first_words(attempt, monkeypatch):
     monkeypatch.setattr(type(attempt.workspace), "remove_set_up_files", attempt.workspace.begin_set_up)
 
