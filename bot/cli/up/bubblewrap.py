@@ -27,6 +27,11 @@ def offer_bubblewrap(agent: str, settings: Mapping[str, str]) -> dict[str, str]:
     profile = load_profile(agent, None, settings)
     if profile.has_wrapper or profile.declines_bubblewrap:
         return {}
+    if profile.command[:1] == ("copilot",):
+        print_safe_text(
+            "bubblewrap is not offered, since it would hide Copilot's sign-in, which is a token for GitHub."
+        )
+        return {}
     if problem := find_start_problem(settings):
         print_safe_text(f"bubblewrap could keep your files from the agent, but does not start: {problem}.")
         return {}

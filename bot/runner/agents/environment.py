@@ -14,7 +14,7 @@ from bot.config.variables import CREDENTIAL_NAME, is_credential
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
-_CERTIFICATE_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
+CERTIFICATE_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
 _GIT_SETTINGS_VARIABLE = "GIT_CONFIG_PARAMETERS"
 FIXED_VARIABLES = {
     IN_AGENT_RUN_VARIABLE: "1",
@@ -51,7 +51,7 @@ def select_base_variables(environment: Mapping[str, str]) -> dict[str, str]:
 
     The returned PATH has no relative folder, and includes the folder of ``ecos``.
     """
-    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATE_VARIABLES, "DO_NOT_TRACK")
+    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *CERTIFICATE_VARIABLES, "DO_NOT_TRACK")
     selected = {name: environment[name] for name in names if name in environment}
     proxies = {name: value for name, value in environment.items() if name in PROXY_VARIABLES and "@" not in value}
     folders = [*environment.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]

@@ -9,7 +9,6 @@ from pathlib import Path
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, ProgramHidden
-from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.places import find_command, list_programs
 from bot.toolchains.missing_programs import read_missing_program
@@ -48,15 +47,16 @@ def _name_program(job: LaunchJob, error: CannotStart) -> str:
 def explain_hidden_programs(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Iterator[str]:
     """Yield a message for each program that bubblewrap hides, and that the agent, a set-up or a test begins with."""
     nowhere = Path(os.devnull)
-    job = LaunchJob(profile, "", nowhere, nowhere, nowhere, nowhere, environment)
-    all_steps = (
-        RepositorySteps(profile.setup, profile.test),
-        *profile.repositories.values(),
-        *profile.accepted.values(),
-    )
-    commands = (command for steps in all_steps for command in (*(steps.setup or ()), *(steps.test or ())))
-    names = dict.fromkeys((command.words[0], False) for command in commands)
-    for name, is_agent in (*((name, True) for name in profile.command[:1]), *names):
+    starts = [("", name, True) for name in profile.command[:1]]
+    for repository in ("", *profile.repositories, *profile.accepted):
+        commands = (*profile.setup_commands_for(repository), *profile.test_commands_for(repository))
+        starts += ((repository, command.words[0], False) for command in commands)
+    checked: set[tuple[str, bool]] = set()
+    for repository, name, is_agent in starts:
+        if (name, is_agent) in checked:
+            continue
+        checked.add((name, is_agent))
+        job = LaunchJob(profile, repository, nowhere, nowhere, nowhere, nowhere, environment)
         try:
             job.refuse_hidden_program("".join(job.expand_command((name,))), agent=is_agent)
         except ProgramHidden as error:

@@ -324,7 +324,10 @@ class LaunchJob:
             machine_variables["PATH"] = append_current_folder(machine_variables["PATH"])
         if self.siblings:  # They have no `.git`, and a folder above them may be a repository.
             machine_variables["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
-        return machine_variables | self._build_portable_variables(agent=agent)
+        variables = machine_variables | self._build_portable_variables(agent=agent)
+        if self.profile.bubblewrap:
+            return {name: value for name, value in variables.items() if not bubblewrap.is_loader_variable(name)}
+        return variables
 
     def _build_portable_variables(self, *, agent: bool) -> dict[str, str]:
         """Build the environment variables that do not depend on this machine, and so make sense in a container too."""
@@ -399,26 +402,33 @@ class LaunchJob:
         listed = profile.bubblewrap or SharedPaths()
         own_variables = {name: self._expand_placeholders(text) for name, text in profile.environment.items()}
         variables = {**self.environment, **own_variables}
+        words = [*profile.list_written_words(self.repository), *(profile.command + profile.arguments if agent else ())]
+        certificates = (variables.get(name, "") for name in environment.CERTIFICATE_VARIABLES)
+        # The folder of the profiles is private as a whole, but a script that lies there is meant to run.
+        beside_profiles = self._list_named_files(word for word in words if word.startswith("{profiles}/"))
         request = replace(
             bubblewrap.build_base_request(self.environment),
             search_path=tuple(os.get_exec_path(environment.select_base_variables(variables))),
-            read=(*self.expand_command(listed.read), *map(str, (self.clone, *self.borrowed))),
+            read=(*self.expand_command(listed.read), *beside_profiles, *map(str, (self.clone, *self.borrowed))),
             write=(
                 *self.expand_command(listed.write),
                 *map(str, (self.workspace, self.agent_files_folder, *self.siblings)),
             ),
+            named_files=(*self._list_named_files(words), *(path for path in certificates if path.startswith("/"))),
         )
         if not agent:
             return request
-        words = self.expand_command((*profile.command, *profile.arguments), agent=True)
-        named_files = (word for word in words if word.startswith("/") and os.path.isfile(word))  # noqa: PTH113
         of_agent = replace(request, variables=variables)
         return replace(
             request,
-            command_files=tuple(named_files),
             agent_read=tuple(self._locate_agent_paths(profile.agent_paths.read, of_agent)),
             agent_write=tuple(self._locate_agent_paths(profile.agent_paths.write, of_agent)),
         )
+
+    def _list_named_files(self, words: Iterable[str]) -> list[str]:
+        """List the existing files that ``words`` name with a whole path."""
+        paths = map(self._expand_placeholders, words)
+        return [path for path in paths if path.startswith("/") and os.path.isfile(path)]  # noqa: PTH113
 
     def _locate_agent_paths(self, paths: Iterable[str], request: FenceRequest) -> Iterator[str]:
         for path in paths:
@@ -436,7 +446,8 @@ class LaunchJob:
             self._refuse_hidden_program(name, plan_fence(request, LocalDisk()), request)
 
     def _refuse_hidden_program(self, name: str, fence: Fence, request: FenceRequest) -> None:
-        programs = filter(None, (find_command(name, [folder]) for folder in request.search_path))
+        found = filter(None, (find_command(name, [folder]) for folder in request.search_path))
+        programs = [name] if name in request.named_files else found
         paths = [find_path_to_list(program, fence, request, LocalDisk()) for program in programs]
         if paths and all(paths):
             path = re.sub(f"^{re.escape(request.home)}/", "~/", str(paths[0]))
@@ -449,7 +460,7 @@ class LaunchJob:
     def _resolve_in_bubblewrap(self, command: Command, folders: Sequence[str], *, agent: bool) -> Command:
         """Return the whole command that starts ``command`` inside bubblewrap. Raises CannotStart."""
         request = self.build_fence_request(agent=agent)
-        program = find_command(bubblewrap.PROGRAM, request.search_path)
+        program = bubblewrap.find_program(self.environment, request.write)
         if program is None:
             raise BubblewrapFailed(self.profile.name, bubblewrap.NOT_INSTALLED)
         name = command[0]
@@ -457,4 +468,10 @@ class LaunchJob:
         fence = plan_fence(request, LocalDisk())
         if not is_relative_program(name):
             self._refuse_hidden_program(name, fence, request)
-        return program, *bubblewrap.iter_arguments(fence, request.home, str(self.working_folder)), *command
+        for script in (word for word in command[1:] if word in request.named_files):
+            self._refuse_hidden_program(script, fence, request)
+        options: list[str] = []
+        for variable, value in self._build_portable_variables(agent=agent).items():
+            if bubblewrap.is_loader_variable(variable):
+                options += ("--setenv", variable, value)
+        return program, *options, *bubblewrap.iter_arguments(fence, request.home, str(self.working_folder)), *command

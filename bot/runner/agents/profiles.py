@@ -71,6 +71,8 @@ class AgentLaunchProfile:
     bubblewrap: SharedPaths | None = None
     declines_bubblewrap: bool = False
     """Whether the profile says ``bubblewrap: false``, and so is exempt from the set-up's choice."""
+    has_default_bubblewrap: bool = False
+    """Whether ``bubblewrap`` comes only from the set-up's choice, and so yields to a wrapper that is handed down."""
     agent_paths: SharedPaths = field(default_factory=SharedPaths)
     """The agent's own settings and sign-in, which no other program gets inside bubblewrap."""
     wrapper: Command = ()
@@ -155,6 +157,13 @@ class AgentLaunchProfile:
         """Return the user's commands that move a pin in ``repository``, or ``None`` for its toolchain's."""
         candidates = (steps.pin for steps in self._list_steps(repository))
         return next((pin for pin in candidates if pin is not None), None)
+
+    def list_written_words(self, repository: str) -> list[str]:
+        """List the words of the user's own commands for ``repository``, without those that were only accepted."""
+        own = self.with_accepted({})
+        steps = (*own.setup_commands_for(repository), *own.test_commands_for(repository))
+        others = (*(own.link_commands_for(repository) or ()), *(own.pin_commands_for(repository) or ()))
+        return [word for command in (*(step.words for step in steps), *others) for word in command]
 
     def local_files_for(self, repository: str) -> Mapping[str, str]:
         """Return the source of each local file of ``repository``, by its path in a checkout."""
@@ -241,7 +250,7 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
     if (demo_folder := environment.get(DEMO_CONFIG_VARIABLE)) and Path(demo_folder, "profiles.yml").exists():
         profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
     profiles = _add_chosen_reviewer(profiles, environment)
-    if is_bubblewrap_chosen(environment):
+    if _is_bubblewrap_chosen(environment):
         profiles = {name: _put_into_bubblewrap(profile) for name, profile in profiles.items()}
     accepted = load_accepted_tests(environment)
     unproven = locate_unproven_commands(environment)
@@ -259,21 +268,30 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
     }
 
 
-def is_bubblewrap_chosen(environment: Mapping[str, str]) -> bool:
+def build_plain_profile(name: str, environment: Mapping[str, str]) -> AgentLaunchProfile:
+    """Return a profile without an agent, which has the accepted commands and the set-up's choice of bubblewrap."""
+    profile = AgentLaunchProfile(name, accepted=load_accepted_tests(environment))
+    return _put_into_bubblewrap(profile) if _is_bubblewrap_chosen(environment) else profile
+
+
+def _is_bubblewrap_chosen(environment: Mapping[str, str]) -> bool:
     """Return whether the set-up has chosen bubblewrap for all profiles. Raises Misconfigured."""
     return parse_yes_or_no(BUBBLEWRAP_VARIABLE, environment.get(BUBBLEWRAP_VARIABLE, "").strip() or "no")
 
 
 def _put_into_bubblewrap(profile: AgentLaunchProfile) -> AgentLaunchProfile:
     is_decided = profile.has_wrapper or profile.declines_bubblewrap
-    return profile if is_decided else replace(profile, bubblewrap=SharedPaths())
+    return profile if is_decided else replace(profile, bubblewrap=SharedPaths(), has_default_bubblewrap=True)
 
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
     if script.is_built_in:  # The user has not written this profile, and so has not chosen to do without a wrapper.
         script = _keep_wrapped(script, agent)
-    if agent.script or (agent.has_wrapper and not script.has_wrapper):
+    elif script.has_default_bubblewrap and agent.bubblewrap and not agent.script:
+        script = replace(script, bubblewrap=agent.bubblewrap)  # The agent's tests need the paths that it lists.
+    would_leave_container = bool(agent.wrapper) and script.has_default_bubblewrap
+    if agent.script or (agent.has_wrapper and not script.has_wrapper) or would_leave_container:
         return script
     return replace(script, predecessor=agent, siblings=script.siblings or agent.siblings)
 
@@ -306,10 +324,16 @@ def _resolve_reviewer(
 
 def _keep_wrapped(profile: AgentLaunchProfile, author: AgentLaunchProfile) -> AgentLaunchProfile:
     """Give ``profile`` the wrapper of ``author`` unless it has its own, since it runs the author's code."""
-    if profile.has_wrapper or not author.has_wrapper:
+    if (profile.has_wrapper and not profile.has_default_bubblewrap) or not author.has_wrapper:
         return profile
     return replace(
-        profile, wrapper=author.wrapper, bubblewrap=author.bubblewrap, cleanup=author.cleanup, file=author.file
+        profile,
+        wrapper=author.wrapper,
+        bubblewrap=author.bubblewrap,
+        has_default_bubblewrap=author.has_default_bubblewrap,
+        cleanup=author.cleanup,
+        # The file says what `{profiles}` in the wrapper means.
+        file=profile.file if author.has_default_bubblewrap else author.file,
     )
 
 

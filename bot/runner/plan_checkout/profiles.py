@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.basics.errors import Misconfigured
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
+from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_recorded_profile
 from bot.runner_api.plan_pulls import PlanPull
@@ -33,7 +33,7 @@ class ProfileChooser:
                 profile.name in plan_makers,
                 profile.has_wrapper,
             ),
-            default=AgentLaunchProfile(PLAIN_PROFILE_NAME, accepted=load_accepted_tests(self.environment)),
+            default=build_plain_profile(PLAIN_PROFILE_NAME, self.environment),
         )
 
     def check_may_run(self, profile: AgentLaunchProfile, repositories: Iterable[str]) -> None:

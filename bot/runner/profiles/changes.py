@@ -85,7 +85,8 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
 
     Their values are left out, since they may be secret.
     """
-    keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in ("file", "declines_bubblewrap"))
+    derived_keys = ("file", "declines_bubblewrap", "has_default_bubblewrap")
+    keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in derived_keys)
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]

@@ -9,7 +9,7 @@ from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.launch import format_command, gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests
+from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner_api.preflight import CommandChange, PlannedCommands
@@ -93,7 +93,7 @@ def save_typed_commands(
 
 def save_change(change: CommandChange, folder: Folder, environment: Mapping[str, str]) -> None:
     """Save the lines of a form, unless others have come in between. Raises CommandsRefused and Misconfigured."""
-    profile = AgentLaunchProfile("", accepted=load_accepted_tests(environment))
+    profile = build_plain_profile("", environment)
     if change.profile:
         profile = load_local_profile(change.profile, folder, environment)
     current = describe_commands(profile, change.repository, environment).lines

@@ -140,10 +140,6 @@ class SetUpFault:
     lacks_bubblewrap: bool = False
     """Whether the cause is that bubblewrap does not start."""
 
-    @property
-    def concerns_bubblewrap(self) -> bool:
-        return self.lacks_bubblewrap or self.hidden_program is not None
-
 
 @dataclass(frozen=True, slots=True)
 class AgentAttempt:
@@ -346,8 +342,8 @@ class RunnerBackoff:
     """When the runner tries again."""
     since: Instant = Instant(0)
     """For a failure of the base branch, when the first of the consecutive failures was seen."""
-    concerns_bubblewrap: bool = False
-    """Whether bubblewrap has hidden a program, or has not started."""
+    lacks_bubblewrap: bool = False
+    """Whether the cause is that bubblewrap does not start."""
 
     def is_in_force(self, now: Instant) -> bool:
         """Return whether the runner must still hold back at ``now``.

@@ -157,6 +157,23 @@ LAYOUTS = {
         "-/opt/crm/.venv/bin/pytest*",
         "-/opt/bot/data/ledger.sqlite",
     ),
+    "PowerShell with the user's Pester": (
+        "/usr/bin",
+        "+/usr/bin/pwsh*",
+        "+~/.local/share/powershell/Modules/Pester/Pester.psm1",
+        "-~/.local/share/powershell/PSReadLine/history.txt",
+    ),
+    "pixi": ("~/.pixi/bin", "+~/.pixi/bin/pixi*", "+~/.pixi/envs/node/bin/node*", "-~/.pixi/config.toml"),
+    "name servers and certificates outside /etc": (
+        "",
+        "+/etc/resolv.conf -> ../run/NetworkManager/resolv.conf",
+        "+/run/NetworkManager/resolv.conf",
+        "-/run/NetworkManager/system-connections/wifi",
+        "+/etc/ssl/certs -> /var/lib/ca-certificates/pem",
+        "+/var/lib/ca-certificates/pem/root.pem",
+    ),
+    "a bare clone": ("", "-/opt/git/shop.git/HEAD", "-/opt/git/shop.git/objects/1", "-/opt/git/shop.git/refs/a"),
+    "the settings of the runner's service": ("", "-/etc/ecos-runner.env"),
     "broad folders": ("~:/:/home:.::bin:~/.local:~/.local/share:~/.config:/tmp:~/bin/..", "-~/run*", "-/tmp/a"),
     "folders around secrets": (f"~/.cargo:{UV}:~/code:~/.ssh:~/.config/gh", "+~/code/run*"),
     "a link to the home folder": ("~/bin", "~/bin -> ."),
@@ -246,6 +263,10 @@ def test_agent_reads_its_settings_also_from_a_clone_and_writes_only_its_sign_in(
     assert check_view("", *lines, **paths) == {"~/.a/auth.json"}
 
 
+def test_agent_does_not_read_the_git_folder_among_its_settings():
+    check_view("", "+~/.config/a/.env", "-~/.config/a/.git/config", agent_read=("~/.config/a/*",))
+
+
 def test_agent_gets_a_copy_of_a_file_of_settings_unless_that_would_reach_the_real_folder():
     files = ("~/.a/settings", "~/.a/hooks/start", "~/.b/settings", "/etc/a")
     fence, _, _ = plan("", files, agent_read=("~/.a/*", "~/.b/settings", "/etc/a"), agent_write=("~/.b",))
@@ -254,13 +275,21 @@ def test_agent_gets_a_copy_of_a_file_of_settings_unless_that_would_reach_the_rea
 
 def test_file_that_the_agents_command_names_is_shown_unless_it_is_private():
     files = ("~/scripts/add.py", "~/code/shop/app.py", "~/.local/state/ecos/data/operator.token", "~/.netrc")
-    check_view("", "+~/scripts/add.py", "-~/scripts/other.py", command_files=files)
+    check_view("", "+~/scripts/add.py", "-~/scripts/other.py", named_files=files)
 
 
 def test_link_that_an_agent_left_in_its_workspace_mounts_nothing():
     lines = ("/srv/api/bin -> ~/private", "/srv/api/tool -> ~/private/a", "-~/private/a*")
-    check_view("/srv/api/bin", *lines, write=("/srv/api",), command_files=("/srv/api/tool",))
+    check_view("/srv/api/bin", *lines, write=("/srv/api",), named_files=("/srv/api/tool",))
+    check_view("", *lines, "/srv/api/run* = #!~/private/a", write=("/srv/api",), named_files=("/srv/api/run",))
     check_view("", *lines, write=("/srv/api",), agent_read=("/srv/api/*",))
+
+
+@pytest.mark.parametrize("access", ["read", "write"])
+def test_listed_path_that_an_agent_replaced_by_a_link_mounts_nothing(access):
+    lists = {"write": ("/srv/api",)}
+    lists[access] = (*lists.get(access, ()), "/srv/api/cache")
+    assert check_view("", "/srv/api/cache -> ~", **lists) == {"/srv/api"}
 
 
 def test_listed_paths_are_shown_whole_and_keep_their_access():

@@ -4,11 +4,13 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.runner.agents.profiles import load_profiles
+from bot.runner.folder import Folder
+from bot.runner.plan_checkout.profiles import ProfileChooser
 
 TEXT = """
 kilo: {reviewer: codex, fallback: qwen, agent_paths: {read: [~/key]}}
-listed: {command: [a], bubblewrap: {read: [~/tools]}}
-boxed: {command: [a], wrapper: [box]}
+listed: {command: [a], bubblewrap: {read: [~/tools]}, reviewer: codex, fallback: qwen}
+boxed: {command: [a], wrapper: [box], reviewer: codex, fallback: qwen}
 free: {command: [a], bubblewrap: false}
 script: {command: [a], script: true}
 own: {command: [/opt/bin/goose, acp]}
@@ -28,6 +30,30 @@ def test_choice_of_the_set_up_covers_every_profile_that_has_not_decided_otherwis
     assert profiles["kilo"].fallback_profiles[0].bubblewrap
     assert profiles["listed"].bubblewrap.read == ("~/tools",)
     assert [name for name, profile in load(tmp_path).items() if profile.bubblewrap] == ["listed"]
+
+
+@pytest.mark.parametrize("name", ["listed", "boxed"])
+def test_choice_of_the_set_up_does_not_replace_the_wrapper_that_others_get_from_the_agent(tmp_path, name):
+    profiles = load(tmp_path, ECOS_BUBBLEWRAP="yes", ECOS_AGENT=name)
+    agent = profiles[name]
+
+    for other in (agent.reviewer_profile, agent.fallback_profiles[0], profiles["ecos-copy"]):
+        assert (other.wrapper, other.bubblewrap) == (agent.wrapper, agent.bubblewrap)
+
+
+def test_script_gets_the_agents_listed_paths_with_its_tests_but_not_its_container(tmp_path):
+    beside_list, beside_box = (
+        load(tmp_path, ECOS_BUBBLEWRAP="yes", ECOS_AGENT=name)["script"] for name in ("listed", "boxed")
+    )
+
+    assert (beside_list.predecessor.name, beside_list.bubblewrap.read) == ("listed", ("~/tools",))
+    assert (beside_box.predecessor, beside_box.wrapper, beside_box.has_wrapper) == (None, (), True)
+
+
+def test_choice_of_the_set_up_covers_a_checkout_where_no_runner_has_run(tmp_path):
+    chooser = ProfileChooser((), Folder(tmp_path), {"HOME": str(tmp_path), "ECOS_BUBBLEWRAP": "yes"})
+
+    assert chooser.choose_profile("acme/api").bubblewrap
 
 
 def test_misspelled_choice_is_refused_and_not_taken_for_no(tmp_path):

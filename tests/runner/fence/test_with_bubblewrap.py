@@ -8,10 +8,13 @@ from dataclasses import replace
 import pytest
 
 from bot.cli.checkup.profiles import check_bubblewrap
+from bot.cli.up.bubblewrap import offer_bubblewrap
 from bot.runner.agents.launch import ProgramHidden
 from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
+from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
@@ -82,6 +85,64 @@ async def test_installed_tool_runs_and_only_the_agent_reads_its_settings_which_i
     assert after == before | {home / ".a/auth": b"changed\n"}
 
 
+async def test_scripts_that_the_profile_names_run_and_the_files_beside_them_stay_hidden(tmp_path):
+    home = tmp_path / "home"
+    script = "#!/bin/sh\necho ${0##*/}; cat ~/.config/ecos/profiles.yml ~/tools/notes 2> /dev/null; true\n"
+    write_files(home, dict.fromkeys((".config/ecos/agent", ".config/ecos/check", "tools/lint", "tools/notes"), script))
+    text = 'a: {command: [sh, "{profiles}/agent"], test: [["{profiles}/check"], [~/tools/lint]], bubblewrap: true}'
+    write_files(home, {".config/ecos/profiles.yml": text})
+    job = replace(build_agent_job(tmp_path, command=["true"]), profile=load_profile("a", None, {"HOME": str(home)}))
+
+    endings = [await run_agent(job, "", ProgramProgress())]
+    endings += [await run_commands(job, "the tests", (command,)) for command in job.profile.test]
+
+    assert [ending.printed.strip() for ending in endings] == ["agent", "check", "lint"]
+
+
+async def test_script_in_another_clone_is_named_as_hidden(tmp_path):
+    job = build_agent_job(tmp_path, command=["sh", "~/shop/fix.sh"], bubblewrap=True)
+    write_files(tmp_path / "home", {"shop/.git/config": "", "shop/fix.sh": ""})
+    (tmp_path / "home/shop/fix.sh").chmod(0o644)
+
+    with pytest.raises(ProgramHidden, match=r"fix\.sh.*read: \[~/shop\]"):
+        await run_agent(job, "", ProgramProgress())
+
+
+async def test_certificate_of_the_users_gateway_is_readable(tmp_path):
+    job = build_agent_job(tmp_path, command=["sh", "-c", "cat $NODE_EXTRA_CA_CERTS"], bubblewrap=True)
+    write_files(tmp_path / "home", {"gateway.pem": "certificate"})
+    job = add_environment_variables(job, NODE_EXTRA_CA_CERTS=f"{tmp_path}/home/gateway.pem")
+
+    assert (await run_agent(job, "", ProgramProgress())).printed.strip() == "certificate"
+
+
+async def test_no_file_of_the_workspace_is_started_or_loaded_before_bubblewrap(tmp_path):
+    variables = {"PATH": f"{{workspace}}/bin:{os.environ['PATH']}", "LD_LIBRARY_PATH": "{workspace}/lib"}
+    job = build_agent_job(tmp_path, command=["printenv", "LD_LIBRARY_PATH"], bubblewrap=True, environment=variables)
+    # bubblewrap needs this library, and printenv does not.
+    write_files(job.workspace, {"bin/bwrap": "#!/bin/sh\necho outside\n", "lib/libcap.so.2": "broken"})
+
+    assert (await run_agent(job, "", ProgramProgress())).printed.strip() == f"{job.workspace}/lib"
+
+
+def test_bubblewrap_is_not_offered_for_an_agent_whose_sign_in_it_hides(tmp_path, capsys):
+    write_files(tmp_path, {"bin/copilot": "#!/bin/sh\n"})
+
+    assert offer_bubblewrap("copilot", {"HOME": str(tmp_path), "PATH": f"{tmp_path}/bin:{os.defpath}"}) == {}
+    assert "sign-in" in capsys.readouterr().out
+
+
+async def test_profile_check_warns_of_a_hidden_test_program(tmp_path):
+    job = build_agent_job(tmp_path, command=["true"], repositories={"acme/*": {"test": ["lint"]}}, bubblewrap=True)
+    environment = {**job.environment, "PATH": hide_tool(tmp_path / "home")}
+    (tmp_path / "check").mkdir()
+
+    diagnoses = await check_agent(job.profile, environment, tmp_path / "check")
+
+    assert (diagnoses[1].subject, diagnoses[1].verdict) == ("program", "warning")
+    assert "hides the program lint" in diagnoses[1].detail
+
+
 async def test_agent_whose_interpreter_is_hidden_is_not_blamed(tmp_path):
     job = build_agent_job(tmp_path, command=["~/agent"], bubblewrap=True)
     write_files(tmp_path / "home", {"agent": "#!/usr/bin/env lint\n"})
@@ -109,9 +170,11 @@ async def test_every_message_names_a_hidden_program_and_the_advice_helps(machine
     assert await machine.run_once("echo legs > table.txt", test) == ["no-program"]
 
     assert "`bubblewrap: {read: [~/shop]}`" in machine.parts.folder.get_issue_files(ITEM).log.read_text("utf-8")
-    for output in await read_views(machine):
-        assert "bubblewrap hides" in output
+    brief, why, status = await read_views(machine)
+    for output in (brief, why, "".join(machine.lab.comments(ITEM))):
+        assert re.search("bubblewrap hides the program `?lint", output)
         assert "nstall" not in output
+    assert "at least one repository" in status
     machine.configure(bubblewrap=SharedPaths(read=("~/shop",)))
     await read_output(machine, "run", "resume", machine.parts.profile.name)
     assert await machine.run_once("echo legs > table.txt", test) == ["pull-request"]

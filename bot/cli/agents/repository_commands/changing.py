@@ -21,7 +21,11 @@ from bot.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.launch import gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    build_plain_profile,
+    locate_accepted_tests,
+)
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
 from bot.runner_api.preflight import CommandSearch, SearchRequest
@@ -58,7 +62,7 @@ def change_commands(environment: Mapping[str, str], request: ChangeRequest) -> i
     profile = _choose_profile(environment, request)
     if request.ask_agent:
         return _ask_agent(environment, repository, profile)
-    profile = profile or AgentLaunchProfile("", accepted=load_accepted_tests(environment))
+    profile = profile or build_plain_profile("", environment)
     setup = _read_option(request.setup)
     is_new = save_typed_commands(profile, repository, environment, setup=setup, test=_read_option(request.test))
     if is_new:

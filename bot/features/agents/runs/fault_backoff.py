@@ -72,7 +72,9 @@ def update_backoffs(
     if ending not in MACHINE_FAULTS:
         return other_backoffs
     faults = max((backoff.faults for backoff in own_backoffs), default=0)
-    repo = None if ending is AgentAttemptEnding.NO_PROGRAM else booking.item.repo
+    # Other repositories have other commands, which may do without a program that bubblewrap hides.
+    holds_up_all = ending is AgentAttemptEnding.NO_PROGRAM and not (fault and fault.hidden_program)
+    repo = None if holds_up_all else booking.item.repo
     since = min((backoff.since for backoff in own_backoffs if backoff.cause in BASE_FAULTS), default=now)
     new_backoff = RunnerBackoff(
         runner=booking.runner,
@@ -81,7 +83,7 @@ def update_backoffs(
         faults=faults + 1,
         until=compute_next_try(faults, now),
         since=since,
-        concerns_bubblewrap=fault is not None and fault.concerns_bubblewrap,
+        lacks_bubblewrap=fault is not None and fault.lacks_bubblewrap,
     )
     return (*other_backoffs, new_backoff)[-MAX_BACKOFFS_PER_PROFILE:]
 

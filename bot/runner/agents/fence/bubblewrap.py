@@ -4,11 +4,11 @@ import os
 import posixpath
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from bot.runner.agents.environment import select_base_variables
-from bot.runner.agents.fence.disk import LocalDisk, trace_path
+from bot.runner.agents.fence.disk import LocalDisk, is_within, trace_path
 from bot.runner.agents.fence.mounts import Fence, FenceRequest, plan_fence
 from bot.system.places import find_command
 
@@ -18,6 +18,7 @@ _ECOS_PACKAGE = Path(__file__).parents[3]
 _VARIABLES_WITH_PRIVATE_PATHS = ("ECOS_DATA_DIR", "ECOS_PRIVATE_KEY_PATH", "ECOS_LLM_KEY_FILE", "GH_CONFIG_DIR")
 _ORIGINALS_FOLDER = "/run/ecos-settings"
 """Where the files that are copied lie inside the fence."""
+_LOADER_VARIABLE_PREFIXES = ("LD_", "GCONV_PATH")
 _TRIAL_SECONDS = 30
 
 
@@ -32,6 +33,22 @@ def build_base_request(environment: Mapping[str, str]) -> FenceRequest:
         ecos_package=str(_ECOS_PACKAGE),
         private=tuple(str(Path(path).absolute()) for path in private_paths),
     )
+
+
+def find_program(environment: Mapping[str, str], writable: Iterable[str] = ()) -> str | None:
+    """Find ``bwrap`` on the runner's own PATH. One that a program may have left in ``writable`` does not count."""
+    disk = LocalDisk()
+    writable = [trace_path(path, disk).end for path in writable]
+    programs = (find_command(PROGRAM, [folder]) for folder in os.get_exec_path(select_base_variables(environment)))
+    for program in filter(None, programs):
+        if not any(is_within(stop, *writable) for stop in trace_path(program, disk).stops):
+            return program
+    return None
+
+
+def is_loader_variable(name: str) -> bool:
+    """Return whether the variable could make ``bwrap`` itself load a repository's code, so that it is set inside."""
+    return name.startswith(_LOADER_VARIABLE_PREFIXES)
 
 
 def iter_arguments(fence: Fence, home: str, working_folder: str) -> Iterator[str]:
@@ -68,7 +85,7 @@ def explain_failed_start(errors: str) -> str:
 def find_start_problem(environment: Mapping[str, str]) -> str | None:
     """Start ecos's own Python in a fence, and return why that fails, if it does."""
     request = build_base_request(environment)
-    program = find_command(PROGRAM, request.search_path)
+    program = find_program(environment)
     if program is None:
         return NOT_INSTALLED
     arguments = iter_arguments(plan_fence(request, LocalDisk()), request.home, "/")

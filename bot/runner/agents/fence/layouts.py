@@ -4,9 +4,9 @@ import re
 
 SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix", "/home/linuxbrew/.linuxbrew"),
-    *("/run/systemd/resolve", "/mnt/wsl/resolv.conf"),
+    *("/etc/resolv.conf", "/run/systemd/resolve", "/var/lib/ca-certificates"),
 )
-"""What every program may read. The last two are where /etc/resolv.conf may point."""
+"""What every program may read. The last three are for name servers and certificates, which may lie outside /etc."""
 SYSTEM_FOLDERS_WITH_CLONES = ("/opt", "/usr/src", "/usr/local/src")
 WINDOWS_DRIVE = re.compile(r"/mnt/[a-z](/|$)")
 """Matches the folders that WSL adds to the PATH. Their programs would run outside of Linux."""
@@ -17,7 +17,7 @@ PRIVATE_PATHS = (
     *(".ssh", ".gnupg", ".netrc", ".git-credentials", ".config/git", ".config/gh", ".local/share/keyrings"),
     *(".npmrc", ".pypirc", ".config/pip", ".config/uv", ".local/share/uv/credentials", ".docker/config.json"),
     *(".cargo/credentials", ".cargo/credentials.toml"),
-    *(".config/ecos", ".local/state/ecos", "/etc/ecos"),
+    *(".config/ecos", ".local/state/ecos", "/etc/ecos", "/etc/ecos-runner.env"),
 )
 """What stays hidden even if the PATH, or a link, leads there."""
 VARIABLES_BY_MOVABLE_FOLDER = {
@@ -30,8 +30,8 @@ VARIABLES_BY_MOVABLE_FOLDER = {
     ".codex": "CODEX_HOME",
     ".claude": "CLAUDE_CONFIG_DIR",
 }
-MARKS_OF_PRIVATE_FOLDERS = ((".git",), ("ledger.sqlite",), ("runners", "work"))
-"""The entries by which a clone, a data folder of ecos and a runner's folder are known."""
+MARKS_OF_PRIVATE_FOLDERS = ((".git",), ("HEAD", "objects", "refs"), ("ledger.sqlite",), ("runners", "work"))
+"""The entries by which a clone, a bare clone, a data folder of ecos and a runner's folder are known."""
 PACKAGE_FOLDER_NAMES = ("node_modules", "site-packages")
 """The folders that are not searched for clones, since they are large, and an installer fills them."""
 
@@ -48,6 +48,8 @@ MANAGED_INSTALLATIONS = ("versions/*", "versions/node/*", "versions/*/envs/*", "
 PATHS_BY_PROGRAM = {
     "uv": (".local/share/uv/python/*",),
     "rustup": (".rustup/toolchains/*", ".rustup/settings.toml"),
+    "pixi": (".pixi/envs/*",),
+    "pwsh": (".local/share/powershell/Modules",),
     "asdf": (".tool-versions",),
 }
 """What a program needs, although no link leads there."""

@@ -34,8 +34,8 @@ class FenceRequest:
     agent_read: tuple[str, ...] = ()
     """The agent's settings. A ``*`` stands for any name."""
     agent_write: tuple[str, ...] = ()
-    command_files: tuple[str, ...] = ()
-    """The files that the agent's command names."""
+    named_files: tuple[str, ...] = ()
+    """The files that the profile's own commands, or the variables for certificates, name."""
     ecos_installations: tuple[str, ...] = ()
     """The Python and the virtual environment of ecos, which may lie in its clone."""
     ecos_package: str = ""
@@ -78,7 +78,8 @@ def plan_fence(request: FenceRequest, disk: Disk) -> Fence:
 def find_path_to_list(program: str, fence: Fence, request: FenceRequest, disk: Disk) -> str | None:
     """Return the path that the operator must list to let ``program`` start, or ``None`` if nothing hides it."""
     for path in filter(None, (program, _read_interpreter(program, disk))):
-        if disk.is_program(path) and (stop := fence.find_hidden_stop(path, disk)):
+        is_needed = disk.is_program(path) or path in request.named_files
+        if is_needed and (stop := fence.find_hidden_stop(path, disk)):
             home = trace_path(request.home, disk).end
             folders = (folder for folder in list_ancestors(stop) if not is_within(home, folder))
             return next((folder for folder in folders if disk.find_kind(f"{folder}/.git")), path)
@@ -114,9 +115,11 @@ class _FencePlanner:
         for folder in request.search_path:
             if folder.startswith("/"):
                 self._add_program_folder(folder)
-        for path in request.command_files:
-            self._offer(path)
+        for path in request.named_files:
+            self._mount_if_allowed(path)
             self._add_program(path)
+            if path in request.read:  # A script beside the profiles is private, and still needs its interpreter.
+                self._add_interpreter(path)
         self._cover_private_paths()
         self._add_agent_paths(request.agent_read, "copy")
         self._add_agent_paths(request.agent_write, "write")
@@ -141,8 +144,11 @@ class _FencePlanner:
         return is_top_folder or any(is_within(folder, path) for folder in self._broad)
 
     def _is_planted(self, route: Route) -> bool:
-        """Return whether a program inside the fence could have chosen where ``route`` leads."""
-        return any(is_within(stop, *self._writable) for stop in route.stops)
+        """Return whether a program inside the fence could have written the end of ``route``, or a link on it."""
+        return is_within(route.end, *self._writable) or self._has_planted_link(route)
+
+    def _has_planted_link(self, route: Route) -> bool:
+        return any(is_within(link, *self._writable) for link in route.links)
 
     def _is_private(self, path: str) -> bool:
         if is_within(path, *self._private) or layouts.WINDOWS_DRIVE.match(path):
@@ -164,7 +170,7 @@ class _FencePlanner:
                 return path[: match.end()]
         return None
 
-    def _offer(self, path: str) -> bool:
+    def _mount_if_allowed(self, path: str) -> bool:
         """Mount ``path`` for reading if that is allowed, and return whether it is."""
         route = trace_path(path, self._disk)
         if self._is_broad(route.end) or self._is_planted(route) or any(map(self._is_private, route.stops)):
@@ -184,7 +190,7 @@ class _FencePlanner:
     def _add_program_folder(self, path: str) -> None:
         """Add a folder with programs, its installation, and what its programs lead to."""
         folder = self._resolve(path)
-        if not self._offer(path) or folder in self._visited:
+        if not self._mount_if_allowed(path) or folder in self._visited:
             return
         self._visited.add(folder)
         self._add_installation(folder)
@@ -193,7 +199,7 @@ class _FencePlanner:
             program = f"{folder}/{name}"
             for pattern in layouts.PATHS_BY_PROGRAM.get(name, ()):
                 for needed in expand_pattern("/", self._request.locate(pattern), self._disk):
-                    self._offer(needed)
+                    self._mount_if_allowed(needed)
             if kind == "link" and not (is_system and self._stays_in_system(program)):
                 self._add_program(program)
             elif kind == "file" and not is_system:
@@ -205,7 +211,7 @@ class _FencePlanner:
         return not target.startswith("/") or is_within(target, *layouts.SYSTEM_PATHS)
 
     def _add_program(self, path: str) -> None:
-        if path in self._visited or not self._disk.is_program(path) or not self._offer(path):
+        if path in self._visited or not self._disk.is_program(path) or not self._mount_if_allowed(path):
             return
         self._visited.add(path)
         # The interpreter of a virtual environment is a link, and needs the installations at both of its ends.
@@ -223,7 +229,7 @@ class _FencePlanner:
     def _add_unpacked_release(self, folder: str) -> None:
         """Add a folder such as ``~/.local/share/tool/versions/1.0``. The tool's own folder also has its data."""
         if posixpath.dirname(folder) not in self._broad:
-            self._offer(folder)
+            self._mount_if_allowed(folder)
 
     def _add_interpreter(self, program: str) -> None:
         if self._disk.is_program(program) and (interpreter := _read_interpreter(program, self._disk)):
@@ -235,12 +241,12 @@ class _FencePlanner:
         if manager := self._find_version_manager(folder):
             self._add_version_manager(manager)
         elif "/node_modules/" in f"{folder}/":
-            self._offer(f"{folder}/".partition("/node_modules/")[0] + "/node_modules")
+            self._mount_if_allowed(f"{folder}/".partition("/node_modules/")[0] + "/node_modules")
         elif name in layouts.PROGRAM_FOLDER_NAMES and not is_within(self._home, prefix):
             self._add_prefix(prefix)
 
     def _add_version_manager(self, folder: str) -> None:
-        if folder not in self._installations and self._offer(folder):
+        if folder not in self._installations and self._mount_if_allowed(folder):
             self._installations.add(folder)
             for pattern in layouts.MANAGED_INSTALLATIONS:
                 self._installations.update(expand_pattern(folder, pattern, self._disk))
@@ -249,10 +255,10 @@ class _FencePlanner:
         """Add the parts of the folder that has ``bin``, if it is an installation."""
         self._installations.add(prefix)
         if any(self._disk.find_kind(f"{prefix}/{mark}") for mark in layouts.MARKS_OF_WHOLE_INSTALLATIONS):
-            self._offer(prefix)
+            self._mount_if_allowed(prefix)
         elif any(self._disk.find_kind(f"{prefix}/{name}") for name in layouts.LIBRARY_FOLDER_NAMES):
             for part in layouts.INSTALLATION_PARTS:
-                self._offer(f"{prefix}/{part}")
+                self._mount_if_allowed(f"{prefix}/{part}")
         settings = self._disk.read_start(f"{prefix}/pyvenv.cfg", _SETTINGS_BYTES)
         if base := re.search(r"^home *= *(/.*)", settings, re.MULTILINE):
             self._add_program_folder(base[1].strip())
@@ -290,17 +296,19 @@ class _FencePlanner:
                     yield from self._find_marked_folders(f"{folder}/{name}", depth - 1)
 
     def _add_agent_paths(self, patterns: tuple[str, ...], access: Access) -> None:
-        """Add the agent's own paths. They may lie in a clone, as settings often do."""
+        """Add the agent's own paths. They may lie in a clone, as settings often do, but its ``.git`` stays hidden."""
         for pattern in patterns:
             for path in expand_pattern("/", pattern, self._disk):
                 route = trace_path(path, self._disk)
-                if not (self._is_broad(route.end) or self._is_planted(route)):
+                if not (self._is_broad(route.end) or self._is_planted(route) or path.endswith("/.git")):
                     self._mount(route, access)
 
     def _add_given_paths(self) -> None:
         """Add the paths that are shown with all that is in them, in place of any mount or cover there."""
         given: list[tuple[Route, Access]] = [(trace_path(path, self._disk), "read") for path in self._request.read]
         given += [(trace_path(path, self._disk), "write") for path in self._request.write]
+        # A program could have replaced a listed path in its workspace by a link to anywhere.
+        given = [(route, access) for route, access in given if not self._has_planted_link(route)]
         writable = [route.end for route, access in given if access == "write"]
         readable = [route.end for route, access in given if access == "read"]
         self._mounts = {

@@ -20,7 +20,12 @@ from bot.github.port import Call
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.rights import check_token_scopes
 from bot.preflight.time_limit import compute_check_seconds, run_quick_check
-from bot.runner.agents.profiles import AgentLaunchProfile, UnknownScript, load_accepted_tests, load_profiles
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    UnknownScript,
+    build_plain_profile,
+    load_profiles,
+)
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
@@ -104,7 +109,7 @@ def _load_likely_profiles(parts: RunnerParts, job_input: MachineCheckInput) -> l
     if recorded or job_input.are_connected:
         return recorded
     own = [profile for profile in load_profiles(None, settings).values() if not (profile.is_shipped or profile.script)]
-    return own or [AgentLaunchProfile("", accepted=load_accepted_tests(settings))]
+    return own or [build_plain_profile("", settings)]
 
 
 class _ProfileChecker:

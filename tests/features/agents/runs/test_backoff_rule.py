@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.agents.runs.fault_backoff import apply_base_result, compute_next_try, update_backoffs, update_pause
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import ProfileAccount, ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import ProfileAccount, ProfilePause, RunnerBackoff, SetUpFault
 from tests.features.agents.runs.booking_harness import RUNNER, book
 from tests.state.harness import API, ISSUE, NOW, OTHER_ISSUE, WEB
 
@@ -83,3 +83,11 @@ def test_fault_of_the_machine_holds_back_only_its_runner_in_its_repository(befor
 def test_base_that_passes_again_ends_only_the_wait_for_that_base(before, failure, after):
     account = ProfileAccount(backoffs=(*OF_OTHERS, before))
     assert apply_base_result(account, RUNNER, API, failure, NOW) == (*OF_OTHERS, *after)
+
+
+@pytest.mark.parametrize(
+    ("fault", "repo"), [(SetUpFault("1", hidden_program="2"), API), (SetUpFault("1", lacks_bubblewrap=True), None)]
+)
+def test_program_that_bubblewrap_hides_holds_up_only_its_repository(fault, repo):
+    (waiting,) = update_backoffs(ProfileAccount(), book(), Ending.NO_PROGRAM, NOW, fault)
+    assert waiting.repo == repo

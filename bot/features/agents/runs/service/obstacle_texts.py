@@ -48,8 +48,8 @@ def explain_pause(pause: ProfilePause, budget: ProfileBudget) -> str:
 
 
 def _explain_missing_program(name: str, backoff: RunnerBackoff) -> str:
-    if backoff.concerns_bubblewrap:
-        cause = f"bubblewrap hides a program that {name} needs, or does not start. `ecos brief` says what to do."
+    if backoff.lacks_bubblewrap:
+        cause = f"bubblewrap does not start, and {name} runs nothing without it. `ecos doctor` says why."
     else:
         cause = f"A program that {name} needs did not start. Check that it is installed."
     return f"{cause} The next try is at {format_timestamp(backoff.until)[:19]}Z; `ecos run resume {name}` tries now."
