@@ -19,7 +19,7 @@ def assert_same_rows(table: Map[int, int | None], expected: dict[int, int | None
 
 @pytest.mark.parametrize("seed", range(3))
 def test_each_earlier_map_keeps_its_rows_while_a_map_grows_branches_and_empties(seed: int) -> None:
-    chance, keys = random.Random(seed), range(3 * SMALL_SIZE)
+    chance, keys = random.Random(seed), range(4 * SMALL_SIZE)
     history = [(Map(), {})]
     for step in range(900):
         table, rows = history[-1] if chance.random() < 0.9 else chance.choice(history[-3:])
@@ -37,6 +37,34 @@ def test_each_earlier_map_keeps_its_rows_while_a_map_grows_branches_and_empties(
 
     for table, rows in history:
         assert_same_rows(table, rows, keys)
+
+
+def test_large_map_keeps_its_rows_while_its_layers_are_merged() -> None:
+    chance, keys = random.Random(0), range(30_000)
+    rows = dict.fromkeys(keys[:20_000], 0)
+    table, history = Map(rows), []
+    for step in range(4_000):
+        key = chance.choice(keys[19_000:21_000] if step % 2 else keys)
+        if key in rows and chance.random() < 0.4:
+            table = table.delete(key)
+            del rows[key]
+        else:
+            table, rows[key] = table.set(key, step), step
+        if step % 500 == 250:
+            history.append((table, rows.copy()))
+
+    for table, rows in history:
+        assert_same_rows(table, rows, keys)
+
+
+@pytest.mark.parametrize("size", range(SMALL_SIZE - 1, SMALL_SIZE + 3))
+def test_map_without_rows_is_false(size: int) -> None:
+    table = Map(dict.fromkeys(range(size), 0))
+    for key in range(size):
+        assert table
+        table = table.delete(key)
+
+    assert not table
 
 
 @pytest.mark.parametrize("size", [1, 2 * SMALL_SIZE])
