@@ -65,7 +65,8 @@ POSIX_ONLY = {
 
 NEVER_WRITTEN = {
     "an address of a package registry": r"py(?:pi|thonhosted)\.org|npm(?:js)\.(?:org|com)",
-    "a path of somebody's machine": r"(?<![\w.-])/(?:work|root|home/\w+)/",
+    # Homebrew has the same folder on every Linux.
+    "a path of somebody's machine": r"(?<![\w.-])/(?:work|root|home/(?!linuxbrew/)\w+)/",
 }
 LIMIT_IN_SECONDS = r"\basyncio\.(?:timeout|timeout_at|wait_for)\(|bot\.tasks import .*wait_for|\btimeout=[\d.]"
 LIMITS_IN_SECONDS = {

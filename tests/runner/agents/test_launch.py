@@ -107,28 +107,28 @@ def test_bubblewrap_lets_a_program_write_only_to_its_own_folders_and_not_to_the_
 
 def test_only_the_agent_gets_its_own_paths_and_the_operators_variables_move_them():
     paths = SharedPaths(read=("~/.config/a/*", "~/.codex/b", "$A_CONFIG", "$UNSET"), write=("~/.a/auth",))
-    variables = {"HOME": "/home/ada", "XDG_CONFIG_HOME": "/xdg", "A_CONFIG": "/a.json"}
+    variables = {"HOME": "/users/ada", "XDG_CONFIG_HOME": "/xdg", "A_CONFIG": "/a.json"}
     job = build_job(variables, bubblewrap=SharedPaths(), agent_paths=paths)
     job = replace(job, profile=replace(job.profile, environment={"CODEX_HOME": "/c"}))
 
     of_agent, of_tests = (job.build_fence_request(agent=is_agent) for is_agent in (True, False))
 
-    assert (of_agent.agent_read, of_agent.agent_write) == (("/xdg/a/*", "/c/b", "/a.json"), ("/home/ada/.a/auth",))
+    assert (of_agent.agent_read, of_agent.agent_write) == (("/xdg/a/*", "/c/b", "/a.json"), ("/users/ada/.a/auth",))
     assert (of_tests.agent_read, of_tests.agent_write) == ((), ())
 
 
 def test_variables_that_a_repository_states_mount_nothing():
-    job = build_job({"HOME": "/home/ada"}, bubblewrap=SharedPaths())
-    command = ProjectCommand(("make",), variables=(("PATH", "/home/ada/notes"), ("HOME", "/"), ("RUSTUP_HOME", "/x")))
+    job = build_job({"HOME": "/users/ada"}, bubblewrap=SharedPaths())
+    command = ProjectCommand(("make",), variables=(("PATH", "/users/ada/notes"), ("HOME", "/"), ("RUSTUP_HOME", "/x")))
 
     assert job.prepare_for(command).build_fence_request(agent=False) == job.build_fence_request(agent=False)
 
 
 def test_profile_with_another_home_folder_still_keeps_the_real_one_hidden():
-    job = build_job({"HOME": "/home/ada"}, bubblewrap=SharedPaths())
+    job = build_job({"HOME": "/users/ada"}, bubblewrap=SharedPaths())
     job = replace(job, profile=replace(job.profile, environment={"HOME": "{files}"}))
 
-    assert job.build_fence_request(agent=True).home == "/home/ada"
+    assert job.build_fence_request(agent=True).home == "/users/ada"
 
 
 def test_nothing_starts_if_bubblewrap_is_gone(monkeypatch):

@@ -120,7 +120,7 @@ LAYOUTS = {
         "-~/bin/old/tool/main.c",
         "-~/bin/.netrc = machine registry.test password invented",
     ),
-    "bin among documents": ("~/work/bin", "+~/work/bin/a*", "-~/work/share/plan.txt", "-~/work/plan.txt"),
+    "bin among documents": ("~/job/bin", "+~/job/bin/a*", "-~/job/share/plan.txt", "-~/job/plan.txt"),
     "conda": ("~/conda/bin", "+~/conda/bin/r*", "+~/conda/lib/a.so", "+~/conda/ssl/cert.pem", "-~/conda/.condarc"),
     "Homebrew": (
         "/home/linuxbrew/.linuxbrew/bin",
@@ -244,8 +244,8 @@ def test_folders_that_variables_have_moved_are_treated_like_the_usual_ones():
 
 
 def test_home_folder_within_the_systems_folders_is_hidden_except_for_its_programs():
-    lines = ("/home/bo -> /usr/home/bo", "+/usr/home/bo/bin/a*", "-/usr/home/bo/notes.txt")
-    check_view("/home/bo/bin", *lines, home="/home/bo")
+    lines = ("/users/bo -> /usr/home/bo", "+/usr/home/bo/bin/a*", "-/usr/home/bo/notes.txt")
+    check_view("/users/bo/bin", *lines, home="/users/bo")
 
 
 def test_editable_ecos_shows_its_package_and_environment_but_not_the_rest_of_its_clone():

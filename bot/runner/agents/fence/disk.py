@@ -2,10 +2,10 @@
 
 import os
 import posixpath
-import stat
 from collections.abc import Mapping
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
+from pathlib import Path
 from typing import Literal, Protocol
 
 FileKind = Literal["folder", "link", "file"]
@@ -57,7 +57,7 @@ class LocalDisk:
         if not os.path.isfile(path):  # noqa: PTH113 Opening a pipe would wait for its writer.
             return ""
         try:
-            with open(path, "rb") as file:  # noqa: PTH123
+            with Path(path).open("rb") as file:
                 return file.read(size).decode(errors="replace")
         except OSError:
             return ""
@@ -67,11 +67,10 @@ class LocalDisk:
 
 
 def _read_kind(path: str) -> FileKind | None:
-    try:
-        mode = os.lstat(path).st_mode
-    except (OSError, ValueError):
+    if not os.path.lexists(path):
         return None
-    return "link" if stat.S_ISLNK(mode) else "folder" if stat.S_ISDIR(mode) else "file"
+    # Unlike those of Path, these functions raise no error for a file that cannot be read.
+    return "link" if os.path.islink(path) else "folder" if os.path.isdir(path) else "file"  # noqa: PTH112, PTH114
 
 
 @dataclass(frozen=True, slots=True)
