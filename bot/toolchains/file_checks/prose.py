@@ -12,7 +12,9 @@ from markdown_it.token import Token
 
 MARK = "ecos-link-"
 """With a number, it stands for a link. The parser knows no lines inside of a paragraph, so each place gets its own."""
-_NUMBERED_MARK = re.compile(rf"{MARK}(\d{{1,9}})")
+FILE_SIGN = "-ecos-file"
+"""Follows the number of a mark that stands for an ordinary link to a file. No one-dollar formula has such a link."""
+_NUMBERED_MARK = re.compile(rf"{MARK}(\d{{1,9}})(?:{FILE_SIGN})?")
 _SHOWN_MARK = re.compile(rf"\[\[{_NUMBERED_MARK.pattern} ")
 """A mark in a wiki link. An address gets that form once the parser has read it as one."""
 _MAX_NESTING = 100
@@ -24,8 +26,8 @@ _HIDDEN_HTML = re.compile(r"<!--.*?(?:-->|\Z)|<(script|style|textarea)\b.*?(?:</
 _HTML_TAG = re.compile(r"<[a-zA-Z][^<>]*>")
 _HTML_ADDRESS = re.compile(r"""\s(?:href|src)=\s*["']?([^\s"'>]+)""", re.IGNORECASE)
 _COMMENT_OR_FORMULA = re.compile(
-    r"""(%%|\$\$) [^\0]*? \1 | ^(%%|\$\$) (?:(?!\2).)* \2$
-    | (?<!\$) \$ [^\s$][^$\n]* (?<!\s) \$ (?![\w$])""",
+    rf"""(%%|\$\$) [^\0]*? \1 | ^(%%|\$\$) (?:(?!\2).)* \2$
+    | (?<!\$) \$ (?![^$\n]*{FILE_SIGN}) [^\s$][^$\n]* (?<!\s) \$ (?![\w$])""",
     re.VERBOSE | re.DOTALL | re.MULTILINE,
 )
 """The parser knows neither. To reach beyond its paragraph, one must begin a line, and end one."""

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from bot.basics.front_matter import find_front_matter
 from bot.toolchains.file_checks.link_targets import TARGET, WIKI_LINK, Link, format_wiki_target, list_links
-from bot.toolchains.file_checks.prose import MARK, find_shown_marks
+from bot.toolchains.file_checks.prose import FILE_SIGN, MARK, find_shown_marks
 from bot.toolchains.file_checks.text_file import BeyondLimits, TextFile, decode_file
 
 _MAX_SAMPLED_LINKS = 100
@@ -19,6 +19,7 @@ _MAX_PARSED_CHARS = 1_000_000
 """How much of a sample is parsed. Beyond that, the longest pages lose their ends."""
 _SIGNS_OF_NO_PROSE = ("`", "~~~", "<", "$", "%%", "    ", "\t", "\\[", "]:")
 """A page needs one of these to have code, a comment, a formula or a definition."""
+_FILE_EXTENSION = re.compile(r"\.[a-zA-Z][a-zA-Z0-9]{1,4}(?:$|[#?>])")
 
 
 class _Place(NamedTuple):
@@ -73,7 +74,8 @@ def list_links_of_pages(contents_by_path: Mapping[str, bytes]) -> dict[str, list
 def _iter_places(text: str, body_start: int, targets: Collection[str]) -> Iterator[_Place]:
     for match in TARGET.finditer(text, body_start):
         if match[1] in targets and not WIKI_LINK.match(match[1]) and not _is_footnote(match) and not _is_formula(match):
-            yield _Place(*match.span(1), target=match[1], form='"{}"' if match[0][0] == "=" else "{}")
+            form = "{}" + FILE_SIGN if _FILE_EXTENSION.search(match[1]) else "{}"
+            yield _Place(*match.span(1), target=match[1], form=f'"{form}"' if match[0][0] == "=" else form)
     for match in WIKI_LINK.finditer(text):
         if (target := format_wiki_target(match)) in targets:
             # To the parser, a wiki link is text. The blank keeps a footnote from becoming a definition.

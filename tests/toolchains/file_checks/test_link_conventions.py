@@ -223,3 +223,17 @@ def test_of_long_pages_the_sample_has_the_first_links():
     pages = {"long.md": b"[a](a.md) `b`\n\n" + b"a" * 2_000_000 + b" [c](c.md)", "short.md": b"`a` [b](b.md)"}
 
     assert list_links_of_pages(pages) == {"long.md": [("a.md", False)], "short.md": [("b.md", False)]}
+
+
+@pytest.mark.parametrize(
+    ("text", "dead"),
+    [
+        ("$5, see [a](a.md), or 6$", ["a.md"]),
+        ("$5, see ![a](img/a.png#top), or 6$", ["img/a.png#top"]),
+        ("$5, see [a], or 6$\n\n[a]: a.md", ["a.md"]),
+        ("$E[f](x)$, $g[i](0.5)$ and $h[i](a/b)$", []),
+        ("$$ [a](a.md) $$ `$5 [a](a.md) 6$`", []),
+    ],
+)
+def test_link_to_a_file_between_two_single_dollar_signs_is_no_formula(text, dead):
+    assert list_dead_targets(VAULT, {"vault/new.md": text}) == dead
