@@ -44,6 +44,11 @@ class PlannedApp:
     may_merge: bool = False
 
     @property
+    def needs_proxy(self) -> bool:
+        """Whether its webhooks come from outside, which they do not in a rehearsal on this machine."""
+        return bool(self.hook) and not _is_loopback_url(self.hook)
+
+    @property
     def host(self) -> str:
         return urlsplit(self.pages).netloc
 

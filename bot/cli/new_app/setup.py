@@ -398,7 +398,7 @@ def list_start_steps(planned: PlannedApp, settings: Settings, exported: Mapping[
         doctor = format_command_line("doctor", **data_dir_setting)
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
     proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
-    return [f"{start}: {serve}", f"{proxy if planned.hook else 'Check all'}: {doctor}"]
+    return [f"{start}: {serve}", f"{proxy if planned.needs_proxy else 'Check all'}: {doctor}"]
 
 
 def _list_policy_steps(

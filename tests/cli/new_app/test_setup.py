@@ -231,6 +231,20 @@ def test_set_up_in_a_container_says_to_start_a_container_and_not_a_second_progra
     assert check.endswith("docker compose exec ecos ecos doctor")
 
 
+@pytest.mark.parametrize(
+    ("hook", "needs_proxy"),
+    [("https://ecos.example/webhooks", True), ("http://127.0.0.1:8000/webhooks", False), ("", False)],
+)
+def test_set_up_asks_for_a_proxy_unless_webhooks_come_from_this_machine_or_not_at_all(
+    tmp_path: Path, hook: str, needs_proxy: bool
+) -> None:
+    exported = {"ECOS_DATA_DIR": str(tmp_path)}
+
+    _, check = list_start_steps(replace(new(), hook=hook), read_settings(exported, complete=False), exported)
+
+    assert check.startswith("Let your HTTPS proxy" if needs_proxy else "Check all")
+
+
 @pytest.mark.parametrize("existing", ["data/ledger.sqlite", "data/ecosystem.yml", "ecosystem.yml", "named.yml"])
 def test_no_first_policy_is_written_where_the_user_may_have_one(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, existing: str
