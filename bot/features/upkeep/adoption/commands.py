@@ -49,15 +49,12 @@ def _handle_adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Com
         return _stop_adoption(speaker.repository, speaker, situation.known)
     state = situation.known
     thread = speaker.origin.item if speaker.origin else None
-    unadopted = (
-        installation
-        for installation in _list_target_installations(state, speaker.repository)
-        if not _is_adopted(installation, state)
-    )
+    installations = _list_target_installations(state, speaker.repository)
+    unadopted = (installation for installation in installations if not _is_adopted(installation, state))
     facts = tuple(
         InstallationAdopted(installation, speaker.provenance, speaker.at, thread) for installation in unadopted
     )
-    return CommandAnswer(AdoptionConfirmed(news=bool(facts)), facts)
+    return CommandAnswer(AdoptionConfirmed(news=bool(facts), has_installation=bool(installations)), facts)
 
 
 def _stop_adoption(repository: RepositorySnapshot | None, speaker: Speaker, state: State) -> CommandAnswer:

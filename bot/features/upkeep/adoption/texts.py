@@ -3,7 +3,7 @@
 from typing import ClassVar
 
 from bot.features.upkeep.adoption.facts import AdoptionStopped, InstallationAdopted
-from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
 from bot.record.leaving import EditedRepliesKept, LeaveThreadRequested
@@ -17,6 +17,13 @@ class AdoptionConfirmed(Message):
 
     news: bool = True
     """False if ecos was adopted there already."""
+    has_installation: bool = True
+    """False if ecos knew no installation in which it could be adopted."""
+
+    @property
+    def failed(self) -> bool:  # type: ignore[override]
+        """Whether the command came too early, and must be given again."""
+        return not self.has_installation
 
 
 @kind("adoption-ended")
@@ -38,6 +45,14 @@ class StopRefused(Message):
 
 TEXTS = MessageTemplates(__file__)
 
+
+def _render_confirmation(message: AdoptionConfirmed, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    if not message.has_installation:
+        return texts.adoption_lacks_installation()
+    return texts.adoption_confirmed(news=message.news, everywhere=audience.where is None)
+
+
 MESSAGE_RENDERERS = (
     MessageRenderer(
         AdoptionEnded,
@@ -46,12 +61,7 @@ MESSAGE_RENDERERS = (
         ),
     ),
     MessageRenderer(StopRefused, lambda _, audience: TEXTS[audience.language].stop_refused()),
-    MessageRenderer(
-        AdoptionConfirmed,
-        lambda message, audience: TEXTS[audience.language].adoption_confirmed(
-            news=message.news, everywhere=audience.where is None
-        ),
-    ),
+    MessageRenderer(AdoptionConfirmed, _render_confirmation),
 )
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.basics.vocabulary import HOUR, RepoName, Visibility
+from bot.basics.vocabulary import HOUR, Language, RepoName, Visibility
 from bot.features.upkeep.adoption.facts import ADOPTED
-from bot.features.upkeep.adoption.texts import AdoptionConfirmed
+from bot.features.upkeep.adoption.texts import TEXTS, AdoptionConfirmed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
@@ -300,3 +300,15 @@ def test_adoption_proposal_links_at_most_ten_rollups() -> None:
     assert text.partition(PROPOSAL)[2].count("](https://") == 10
     assert "roll-ups: 13 (" in text
     assert "and 3 more)" in text
+
+
+def test_adopt_before_any_installation_fails_and_says_to_install_the_app_and_run_it_again() -> None:
+    harness = ReplicaHarness(policy=build_test_policy(owners=["nobody"], adopted=[], master_issues=[]))
+    harness.propose(Received(TerminalCommandSubmitted("root", ("adopt",))), "terminal:1")
+    harness.run_until_idle()
+    assert not harness.state.installations
+
+    (answer,) = harness.answers_by_cause["terminal:1"]
+
+    assert answer.failed
+    assert "run `ecos adopt` again" in TEXTS[Language.ENGLISH].adoption_lacks_installation()
