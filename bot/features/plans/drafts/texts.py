@@ -79,6 +79,7 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     fault_note = draft.fault and texts.template_used(
         why=texts.why_failed(fault=draft.fault.value, is_practice=audience.state.is_practice),
         has_details=draft.fault is not CrewFault.ABSENT,
+        shows_matches=draft.purpose in (DraftPurpose.LINK_THEORY, DraftPurpose.LINES),
     )
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault_note = None

@@ -5,8 +5,10 @@ from typing import Any
 import pytest
 
 from bot.basics.vocabulary import DAY, HOUR, Visibility
+from bot.crews.port import Finished
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
+from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.data_folders import require_outside_data
 from tests.features.plans.drafts.updates_harness import (
     HERE,
@@ -203,3 +205,13 @@ def test_changelog_filters_finished_work_by_date_and_summary_shows_progress() ->
     say(harness, "/ecos docs --changelog --since 2025-02-30\n/ecos docs --summary --since 7d")
     assert "or a valid date as `YYYY-MM-DD`" in harness.list_reply_texts(HERE)[-1]
     assert "Unexpected argument: `--since`" in harness.list_reply_texts(HERE)[-1]
+
+
+def test_update_that_a_crew_failed_to_write_says_why_and_claims_no_matching() -> None:
+    failure = Finished((), DraftAuthorKind.TEMPLATE, "why", CrewFault.ABSENT)
+    harness = start_with_linked_plans(course=SimulationSettings(crew=lambda _: ((), failure)))
+
+    (proposal,) = wait_for_proposals(close(harness, THERE))
+
+    assert "Drafted without a language model, because CrewAI is not installed" in proposal
+    assert "matched" not in proposal
