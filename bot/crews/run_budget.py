@@ -32,7 +32,8 @@ class RunBudget:
         cost = self._compute_call_cost(prompt_tokens, answer_tokens)
         for resource, left, needed in self._list_remaining_and_needed(cost):
             if needed > left:
-                raise BudgetExhausted(f"the budget of {resource} is used up: {left} left, {needed} needed")
+                show = format_dollars if resource == "dollars" else str
+                raise BudgetExhausted(f"the budget of {resource} is used up: {show(left)} left, {show(needed)} needed")
         self.spent += cost
         return cost
 
@@ -72,8 +73,31 @@ class RunBudget:
             ("calls", allowance.calls - spent.calls, cost.calls),
             ("tokens", allowance.tokens - spent.tokens, cost.tokens),
             ("milliseconds", allowance.millis - spent.millis, 1),
-            ("millionths of a dollar", allowance.micros - spent.micros, cost.micros),
+            ("dollars", allowance.micros - spent.micros, cost.micros),
         )
+
+
+def format_dollars(micros: int) -> str:
+    """Format millionths of a dollar as dollars, exactly and with at least two decimals."""
+    whole, fraction = divmod(max(0, micros), 1_000_000)
+    return f"{whole}.{f'{fraction:06}'.rstrip('0'):0<2}"
+
+
+def add_budget_advice(trouble: str, allowance: ModelUsage, left_of_run: ModelUsage) -> str:
+    """Add to ``trouble`` which setting to raise, if it says that a budget is used up.
+
+    A crew knows only its ``allowance``. Where that was less than ``left_of_run``, the day's budget was the limit.
+    """
+    for resource, unit, is_limited_by_day in (
+        ("calls", "calls", allowance.calls < left_of_run.calls),
+        ("tokens", "tokens", allowance.tokens < left_of_run.tokens),
+        ("milliseconds", "seconds", allowance.millis < left_of_run.millis),
+        ("dollars", "dollars", allowance.micros < left_of_run.micros),
+    ):
+        if f"the budget of {resource} is used up" in trouble:
+            setting = "ECOS_LLM_DAY_BUDGET" if is_limited_by_day else "ECOS_LLM_RUN_BUDGET"
+            return f"{trouble}; raise `{unit}` in {setting}, and restart ecos"
+    return trouble
 
 
 def _list_amounts(spent: ModelUsage) -> tuple[int, int, int, int]:

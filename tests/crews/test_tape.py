@@ -173,7 +173,11 @@ def test_tokens_are_estimated_when_the_provider_reports_no_usage() -> None:
         (ModelUsage(0, 9_000, 1, UNBOUNDED), None, "calls"),
         (ModelUsage(1, 149, 1, UNBOUNDED), None, "tokens"),
         (ModelUsage(1, 150, 0, UNBOUNDED), None, "milliseconds"),
-        (ModelUsage(1, 150, 1, 599), TokenPrice(2_000_000, 8_000_000), "millionths"),
+        (
+            ModelUsage(1, 150, 1, 599),
+            TokenPrice(2_000_000, 8_000_000),
+            "dollars is used up: 0.000599 left, 0.0006 needed",
+        ),
         (ModelUsage(1, 150, 1, 10**9), None, "nobody said what the model costs"),
     ],
 )

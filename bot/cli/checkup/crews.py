@@ -15,7 +15,9 @@ from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
+from bot.crews.run_budget import format_dollars
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
+from bot.record.draft import ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
 
@@ -36,28 +38,34 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
     the ledger could not be read; the budget is then not checked.
     """
     try:
-        crew_settings = read_crew_settings(read_variables_with_defaults(environment), environment)
+        variables = read_variables_with_defaults(environment)
+        crew_settings = read_crew_settings(variables, environment)
     except Misconfigured as error:
         yield report_warning("crews", f"not checked: {error}")
         return
     if crew_settings.model.name == EXTRACTIVE:
         interpreter = report_skipped("crews, interpreter", "not needed without a model")
     else:
-        interpreter = _check_interpreter(crew_settings.python)
-    budget = [] if state is None else [_check_daily_budget(crew_settings, state, now)]
+        interpreter = _check_interpreter(crew_settings.python, is_named=bool(variables["ECOS_CREW_PYTHON"]))
+    left_today = crew_settings.day.subtract(ModelUsage() if state is None else get_model_usage_today(state, now))
+    budget = [] if state is None else [_check_daily_budget(crew_settings, left_today)]
     yield interpreter
     others_passed = all(diagnosis.status is DiagnosisStatus.OK for diagnosis in (interpreter, *budget))
-    yield from _check_model(crew_settings, may_ask=others_passed)
+    yield from _check_model(crew_settings, left_today, may_ask=others_passed)
     yield from budget
 
 
-def _check_interpreter(python: Path) -> Diagnosis:
-    """Check that the interpreter ``python`` runs and has a supported version of CrewAI."""
+def _check_interpreter(python: Path, *, is_named: bool) -> Diagnosis:
+    """Check that the interpreter ``python`` runs and has a supported version of CrewAI.
+
+    ``is_named`` says whether the user has named it. If not, the path of a missing one would tell them nothing.
+    """
     subject = "crews, interpreter"
     consequence = "so drafts are made without a model"
     remedy = explain_missing_crewai(python)
     if not os.access(python, os.F_OK):  # false, too, in a folder that is closed to this user
-        return report_warning(subject, f"not found at {python}, {consequence}. {remedy}")
+        problem = f"not found at {python}" if is_named else "not found"
+        return report_warning(subject, f"{problem}, {consequence}. {remedy}")
     try:
         process = subprocess.run(  # noqa: S603 the interpreter that the settings name
             [python, "-I", "-c", _PRINT_VERSION_SCRIPT],
@@ -81,7 +89,7 @@ def _check_interpreter(python: Path) -> Diagnosis:
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Diagnosis]:
+def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: bool) -> Iterator[Diagnosis]:
     """Yield the diagnoses on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
     subject = "crews, model"
@@ -94,7 +102,7 @@ def _check_model(settings: CrewSettings, *, may_ask: bool) -> Iterator[Diagnosis
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
     key_diagnosis = _check_model_key(model)
     if may_ask and key_diagnosis.status is not DiagnosisStatus.WARN:
-        yield probe_model(settings, subject, name)
+        yield probe_model(settings, subject, name, left_today)
     else:
         yield report_skipped(subject, f"{name} is asked a question once the other checks of crews pass")
     yield key_diagnosis
@@ -110,19 +118,33 @@ def _check_model_key(model: ModelSettings) -> Diagnosis:
     return report_warning(subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
 
 
-def _check_daily_budget(crew_settings: CrewSettings, state: State, now: Instant) -> Diagnosis:
-    """Check how much of the crews' daily budget is left, based on today's (UTC) use in the log."""
-    spent = get_model_usage_today(state, now)
-    left = crew_settings.day.subtract(spent)
-    money = "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"
+def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagnosis:
+    """Check that what is ``left`` of the crews' budget for today (UTC) covers a call of the model."""
+    has_dollar_limit = crew_settings.day.micros != UNBOUNDED
+    smallest_call = _compute_smallest_reservation(crew_settings.model)
+    if smallest_call.cap_at(crew_settings.day) != smallest_call:
+        cost = f" and {format_dollars(smallest_call.micros)} dollars" if has_dollar_limit else ""
+        return report_warning(
+            "crews, budget",
+            f"too small for one call, which may take {smallest_call.tokens} tokens{cost} or more, "
+            "so drafts are made without a model: raise ECOS_LLM_DAY_BUDGET",
+        )
+    money = f", {format_dollars(left.micros)} dollars" if has_dollar_limit else ""
     remaining_text = f"{left.calls} calls, {left.tokens} tokens, {left.millis // 1000} s{money}"
-    if 0 in (left.calls, left.tokens, left.millis, left.micros):
+    if smallest_call.cap_at(left) != smallest_call:
         return report_warning(
             "crews, budget",
             f"used up: {remaining_text} left until midnight UTC; until then drafts are made without a model. "
             "ECOS_LLM_DAY_BUDGET sets the budget",
         )
     return report_ok("crews, budget", f"left for today: {remaining_text}")
+
+
+def _compute_smallest_reservation(model: ModelSettings) -> ModelUsage:
+    """Return the least that a budget must have left for a call: the cost of the longest answer, without a prompt."""
+    tokens = min(model.answer_tokens, model.context // 2)
+    micros = model.price.compute_cost(0, tokens) if model.price else 0
+    return ModelUsage(calls=1, tokens=tokens, millis=1, micros=micros)
 
 
 def _parse_version(text: str) -> tuple[int, ...]:

@@ -27,6 +27,8 @@ from bot.system.private_files import format_restrict_command, format_restrict_ke
 
 _VALID_SETTINGS = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
+_MODEL_VARIABLES = tuple(row.name for row in VARIABLES if row.name.startswith("ECOS_LLM"))
+"""The settings of the model. Each may be valid alone, and wrong beside the others."""
 _CHOICES_OF_NONE = (
     ("ECOS_LLM", EXTRACTIVE),
     ("ECOS_AGENT", NO_AGENT),
@@ -46,12 +48,15 @@ def check_settings(
     does not need.
     """
     make_diagnosis = report_warning if running else report_wrong
+    conflict = None if keyless else _find_setting_error(environment, _MODEL_VARIABLES)
     for name in (row.name for row in VARIABLES if row.name not in (PRIVATE_KEY_PATH_VARIABLE, *unused)):
         if name.startswith(("ECOS_DASHBOARD_", "ECOS_CLIENT_")):
             continue  # see dashboard.py
         variables = (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE) if name == PRIVATE_KEY_VARIABLE else (name,)
         set_variables = [variable for variable in variables if environment.get(variable, "").strip()]
         fault = _find_setting_error(environment, variables)
+        if fault is None and conflict and conflict.startswith((f"{name} ", f"{name}:")):
+            fault = conflict
         if keyless and name == PRIVATE_KEY_VARIABLE:
             key_rule = "only the executor may have the App's key"
             yield (

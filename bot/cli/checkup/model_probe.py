@@ -11,10 +11,11 @@ from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
+from bot.crews.run_budget import add_budget_advice
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
 from bot.features.plans.drafts.texts import explain_crew_fault
-from bot.record.draft import CrewFault, DraftPurpose
+from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
 from bot.system.event_loop import new_event_loop
 
 _CORRECT_MATCH = PlanWorkPair(FactId("T2"), FactId("W1"))
@@ -44,17 +45,21 @@ _TEST_QUESTION = Brief(
 )
 
 
-def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Diagnosis:
+def probe_model(settings: CrewSettings, subject: str, model_name: str, left_today: ModelUsage) -> Diagnosis:
     """Ask the model the test question, and return a diagnosis on whether it answered correctly.
 
-    ``model_name`` is the name by which the diagnosis calls the model.
+    ``model_name`` is the name by which the diagnosis calls the model. No call may cost more than ``left_today``.
     """
+    allowance = settings.run.cap_at(left_today)
     model = replace(settings.model, attempts=1, record=None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
-        step = runner.run(_run_first_crew_step(replace(settings, model=model, background=False)))
+        step = runner.run(_run_first_crew_step(replace(settings, model=model, background=False), allowance))
     if isinstance(step, Finished):
         reason = explain_crew_fault(step.fault or CrewFault.UNANSWERED)
         error = str(step.trouble).removeprefix("matching: ")
+        if step.fault is CrewFault.UNPAID:
+            shortage = add_budget_advice(error, allowance, settings.run)
+            return report_warning(subject, f"{model_name} was not asked, or not again after a bad answer: {shortage}")
         return report_warning(subject, f"{model_name} failed a small question: {reason}. The error: {error}")
     duration_text = f"in {step.spent.millis / 1000:.1f} s"
     if parse_matched_pairs(step.answer) != {_CORRECT_MATCH}:
@@ -64,7 +69,7 @@ def probe_model(settings: CrewSettings, subject: str, model_name: str) -> Diagno
     return report_ok(subject, f"{model_name} answered a small question correctly {duration_text}")
 
 
-async def _run_first_crew_step(settings: CrewSettings) -> Step | Finished:
+async def _run_first_crew_step(settings: CrewSettings, allowance: ModelUsage) -> Step | Finished:
     """Run a crew on the test question, and return the matcher's answer, or the result that says why there is none.
 
     The crew is stopped before the reviewer calls the model.
@@ -76,7 +81,7 @@ async def _run_first_crew_step(settings: CrewSettings) -> Step | Finished:
         steps.append(step)
         crew_task.cancel()
 
-    job = Job(DraftId("00000000"), _TEST_QUESTION, allowance=settings.run)
+    job = Job(DraftId("00000000"), _TEST_QUESTION, allowance=allowance)
     crew_task = asyncio.create_task(pool.run(job, record_step_and_stop))
     try:
         await asyncio.wait({crew_task})

@@ -97,7 +97,8 @@ def doctor_command(
 
     On a runner's machine, with ECOS_URL and ECOS_TOKEN, it checks that machine and what the bot has for runners.
 
-    If ECOS_LLM names a model, it is asked one small question, without any text of your repositories.
+    If ECOS_LLM names a model, it is asked one small question, without any text of your repositories, unless
+    the budget does not cover that. An invalid answer is asked for again.
 
     Only --trial writes on GitHub. It asks first, uses a scripted agent and a data folder of its own, and lists each
     step as passed or failed. After a failure, it saves a file for a bug report in the current folder.

@@ -12,6 +12,7 @@ import pytest
 from bot.basics.vocabulary import DAY, Instant
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
 from bot.cli.checkup.diagnosis import DiagnosisStatus
+from bot.cli.checkup.machine import check_settings
 from bot.record.draft import ModelUsage
 from bot.state.model import State
 
@@ -130,3 +131,47 @@ def test_doctor_reports_interpreter_in_inaccessible_folder_as_not_found(tmp_path
         os.seteuid(0)
 
     assert "not found at" in said["interpreter"]
+
+
+PRICED_MODEL = {"ECOS_LLM": MODEL, "ECOS_LLM_BASE_URL": "http://localhost:8/v1", "ECOS_LLM_PRICE": "0.40/1.60"}
+
+
+@pytest.mark.parametrize(
+    ("dollars", "spent_micros", "line"),
+    [
+        ("5", 4_999_920, "warn used up: 480 calls, 4000000 tokens, 7200 s, 0.00008 dollars left until midnight UTC"),
+        ("0.004", 0, "warn too small for one call, which may take 4000 tokens and 0.0064 dollars or more"),
+    ],
+)
+def test_doctor_warns_and_asks_no_model_if_the_rest_of_the_daily_budget_covers_no_call(
+    tmp_path: Path, dollars: str, spent_micros: int, line: str
+) -> None:
+    today = State(recorded_at=NOW, daily_model_usage=(NOW // DAY, ModelUsage(micros=spent_micros)))
+    python = interpreter(tmp_path, "echo 1.15.30")
+
+    said = told(today, **PRICED_MODEL, ECOS_LLM_DAY_BUDGET=f"dollars={dollars}", ECOS_CREW_PYTHON=python)
+
+    assert said["budget"].startswith(line)
+    assert said["model"].startswith("skip")
+
+
+def test_doctor_names_no_path_of_a_missing_interpreter_that_the_user_did_not_name(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("sys.prefix", str(tmp_path / "ecos"))
+    monkeypatch.setattr("bot.config.crews.find_spec", lambda _: None)
+
+    line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON="")["interpreter"]
+
+    assert line.startswith("warn not found, so drafts are made without a model. CrewAI is missing: ")
+
+
+@pytest.mark.parametrize(("running", "status"), [(False, DiagnosisStatus.WRONG), (True, DiagnosisStatus.WARN)])
+def test_budget_in_dollars_without_a_price_is_rated_like_any_setting_that_prevents_a_start(
+    running: bool, status: DiagnosisStatus
+) -> None:
+    findings = check_settings({"ECOS_LLM": MODEL, "ECOS_LLM_DAY_BUDGET": "dollars=5"}, running)
+
+    (finding,) = (finding for finding in findings if finding.about == "ECOS_LLM_PRICE")
+    assert finding.status is status
+    assert finding.words.startswith("is not set, so a budget in dollars cannot be checked")

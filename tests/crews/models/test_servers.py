@@ -248,3 +248,13 @@ def test_doctor_sends_one_test_question_to_the_model_and_reports_the_outcome(
     assert re.match(line, f"{found.status} {found.words}")
     assert len(provider.asked) == 1
     assert not (tmp_path / "tape").exists()
+
+
+def test_doctor_sends_no_question_that_the_daily_budget_does_not_cover(python: Path, provider: Provider) -> None:
+    given = {"ECOS_LLM": "openai/fake", "ECOS_LLM_BASE_URL": provider.url, "ECOS_LLM_DAY_BUDGET": "tokens=4001"}
+
+    (found,) = (finding for finding in check_crews(given, None, Instant(0)) if finding.about == "crews, model")
+
+    assert not provider.asked
+    assert "was not asked" in found.words
+    assert "raise `tokens` in ECOS_LLM_DAY_BUDGET" in found.words

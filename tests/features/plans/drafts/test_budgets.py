@@ -2,15 +2,26 @@
 
 import asyncio
 from collections.abc import Callable
+from dataclasses import replace
 
 import pytest
 
 from bot.crews.port import Finished, Job, Step
-from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED
+from bot.crews.run_budget import BudgetExhausted, RunBudget
+from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED, TokenPrice
+from bot.features.plans.drafts.inbounds import CrewReported
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.record.draft import DraftAuthorKind, ModelUsage
+from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
+from bot.record.payload import Received
 from bot.state.feature_tables.model_usage import get_model_usage_today
-from tests.features.plans.drafts.drafts_harness import DOCS, PLAN, list_plan_proposals, start_with_plan
+from tests.features.plans.drafts.drafts_harness import (
+    DOCS,
+    PLAN,
+    list_plan_proposals,
+    start_with_plan,
+    start_with_proposal,
+)
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
@@ -88,3 +99,27 @@ def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
     harness.run_until_idle()
 
     assert f"matched by {named}." in list_plan_proposals(harness)[0]
+
+
+@pytest.mark.parametrize(
+    ("day_micros", "run_micros", "setting"),
+    [(4_000, UNBOUNDED, "ECOS_LLM_DAY_BUDGET"), (5_000_000, 4_000, "ECOS_LLM_RUN_BUDGET")],
+)
+def test_used_up_budget_is_reported_in_dollars_with_the_setting_that_limits_it(
+    day_micros: int, run_micros: int, setting: str
+) -> None:
+    def reserve_too_much(job: Job) -> tuple[tuple[Step, ...], Finished]:
+        with pytest.raises(BudgetExhausted) as refusal:
+            RunBudget(job.allowance, TokenPrice(1_000_000, 1_000_000)).reserve(989, 6_000)
+        return (), Finished((), DraftAuthorKind.TEMPLATE, str(refusal.value), CrewFault.UNPAID)
+
+    limits = ReplicaLimits(
+        run=replace(DEFAULT_RUN_BUDGET, micros=run_micros), day=replace(DEFAULT_DAY_BUDGET, micros=day_micros)
+    )
+    harness = start_with_proposal(course=SimulationSettings(crew=reserve_too_much, limits=limits))
+
+    inbounds = [payload.inbound for payload in harness.list_payloads() if isinstance(payload, Received)]
+    (trouble,) = [inbound.trouble for inbound in inbounds if isinstance(inbound, CrewReported)]
+    assert str(trouble).startswith(
+        f"the budget of dollars is used up: 0.004 left, 0.006989 needed; raise `dollars` in {setting}"
+    )

@@ -14,6 +14,7 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_withheld_work
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
+from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
 from bot.crews.settings import UNBOUNDED
 from bot.features.plans.drafts.facts import Cited
@@ -263,6 +264,10 @@ class DraftRunner(DraftWriter):
         finished = await self._context.crews.run(job, on_step)
         for step in step_tasks:
             await step
+        if finished.trouble:
+            last_allowance = self._reserved_budgets.get(name, allowance)  # a job that waited has got a new one
+            trouble = add_budget_advice(finished.trouble, last_allowance, self._compute_left_of_run(draft))
+            finished = dataclasses.replace(finished, trouble=trouble)
         # steps from before a restart may be another model's
         return dataclasses.replace(finished, model="") if logged_steps else finished
 
@@ -342,10 +347,15 @@ class DraftRunner(DraftWriter):
         left_today = limits.day.subtract(used_today)
         if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
             left_today = ModelUsage(left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED)
+        return self._compute_left_of_run(draft).cap_at(left_today)
+
+    def _compute_left_of_run(self, draft: Draft) -> ModelUsage:
+        """Return what is left of the budget that ``draft`` has of its own."""
+        limits = self._context.limits
         run_limit = limits.run
         if draft.purpose is DraftPurpose.SPLIT:
             run_limit = limits.split_run or run_limit
-        return run_limit.subtract(draft.spent).cap_at(left_today)
+        return run_limit.subtract(draft.spent)
 
     def _make_stored_text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
         """Wrap ``words`` as a salted text for the side table, placed at ``item``."""
