@@ -72,6 +72,7 @@ MERGE_NOTE_PARTS = (
     "checks_await_pin",
     "dropped_work_mixed",
     "who_repairs",
+    "missed_base",
     "merge_anyway",
     "still_running",
     "gap_unannounced",
