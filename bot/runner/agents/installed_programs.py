@@ -2,7 +2,7 @@
 
 import hashlib
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -44,12 +44,21 @@ def _name_program(job: LaunchJob, error: CannotStart) -> str:
     return job.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
 
 
-def explain_hidden_programs(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> Iterator[str]:
-    """Yield a message for each program that bubblewrap hides, and that the agent, a set-up or a test begins with."""
+def explain_hidden_programs(
+    profile: AgentLaunchProfile, environment: Mapping[str, str], repositories: Sequence[str] | None = None
+) -> Iterator[str]:
+    """Yield a message for each program that bubblewrap hides, and that the agent, a set-up or a test begins with.
+
+    Without ``repositories``, the commands of all count.
+    """
     nowhere = Path(os.devnull)
     starts = [("", name, True) for name in profile.command[:1]]
-    for repository in ("", *profile.repositories, *profile.accepted):
-        commands = (*profile.setup_commands_for(repository), *profile.test_commands_for(repository))
+    has_workspace_on_path = "{workspace}" in profile.environment.get("PATH", "")
+    for repository in ("", *profile.repositories, *profile.accepted) if repositories is None else repositories:
+        setup = profile.setup_commands_for(repository)
+        commands = (*setup, *profile.test_commands_for(repository))
+        if setup and has_workspace_on_path:  # The set-up may install the other programs there.
+            commands = setup[:1]
         starts += ((repository, command.words[0], False) for command in commands)
     checked: set[tuple[str, bool]] = set()
     for repository, name, is_agent in starts:

@@ -13,7 +13,7 @@ from bot.config.values import quote_for_error
 from bot.runner.agents import environment
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.disk import LocalDisk
-from bot.runner.agents.fence.mounts import Fence, FenceRequest, find_path_to_list, plan_fence
+from bot.runner.agents.fence.mounts import Fence, FenceRequest, find_clone, find_paths_to_list, plan_fence
 from bot.runner.agents.local_sources import list_local_secrets
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -448,14 +448,22 @@ class LaunchJob:
     def _refuse_hidden_program(self, name: str, fence: Fence, request: FenceRequest) -> None:
         found = filter(None, (find_command(name, [folder]) for folder in request.search_path))
         programs = [name] if name in request.named_files else found
-        paths = [find_path_to_list(program, fence, request, LocalDisk()) for program in programs]
-        if paths and all(paths):
-            path = re.sub(f"^{re.escape(request.home)}/", "~/", str(paths[0]))
-            raise ProgramHidden(
-                f"bubblewrap hides the program {name}, which this machine has. To show it, give the profile "
-                f"{self.profile.name} `bubblewrap: {{read: [{path}]}}`, which lets agents and tests read all of that",
-                name,
+        paths_of_programs = [find_paths_to_list(program, fence, request, LocalDisk()) for program in programs]
+        if not (paths_of_programs and all(paths_of_programs)):
+            return
+        paths = paths_of_programs[0]
+        home_pattern = re.compile(f"^{re.escape(request.home)}/")
+        listed = ", ".join(home_pattern.sub("~/", path) for path in paths)
+        message = (
+            f"bubblewrap hides the program {name}, which this machine has. To show it, give the profile "
+            f"{self.profile.name} `bubblewrap: {{read: [{listed}]}}`"
+        )
+        if clone := find_clone(paths[0], request, LocalDisk()):
+            message += (
+                f". If it needs more of its clone, list {home_pattern.sub('~/', clone)}, "
+                "which lets agents and tests read all of that"
             )
+        raise ProgramHidden(message, name)
 
     def _resolve_in_bubblewrap(self, command: Command, folders: Sequence[str], *, agent: bool) -> Command:
         """Return the whole command that starts ``command`` inside bubblewrap. Raises CannotStart."""

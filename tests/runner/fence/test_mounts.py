@@ -3,7 +3,7 @@
 import pytest
 
 from bot.runner.agents.fence.disk import trace_path
-from bot.runner.agents.fence.mounts import FenceRequest, find_path_to_list, plan_fence
+from bot.runner.agents.fence.mounts import FenceRequest, find_paths_to_list, plan_fence
 from tests.runner.fence.described_disk import HOME, DescribedDisk, expand
 
 UV = "~/.local/share/uv"
@@ -302,17 +302,36 @@ def test_listed_paths_are_shown_whole_and_keep_their_access():
 
 
 @pytest.mark.parametrize(
-    ("program", "path"),
-    [("~/bin/fine", None), ("~/bin/linked", "~/code/shop"), ("~/bin/script", "~/code/shop"), ("~/run", "~/run")],
+    ("program", "paths"),
+    [
+        ("~/bin/fine", ()),
+        ("~/bin/linked", ("~/code/shop/a",)),
+        ("~/bin/script", ("~/code/shop/a",)),
+        ("~/run", ("~/run",)),
+        ("~/bin/lint", ("~/code/shop/.venv",)),
+        ("~/bin/check", ("~/code/shop/check.py", "~/code/shop/.venv")),
+        ("~/bin/jest", ("~/code/shop/node_modules",)),
+    ],
 )
-def test_hidden_program_starts_once_the_advised_path_is_listed(program, path):
+def test_hidden_program_starts_once_the_advised_paths_are_listed(program, paths):
     lines = (
         "~/bin/fine*",
         "~/bin/linked -> ~/code/shop/a",
         "~/code/shop/a*",
         "~/bin/script* = #!~/code/shop/a",
         "~/run*",
+        "~/bin/lint -> ~/code/shop/.venv/bin/lint",
+        "~/code/shop/.venv/bin/lint* = #!~/code/shop/.venv/bin/python",
+        "~/code/shop/.venv/bin/python -> /usr/bin/env",
+        "~/code/shop/.venv/pyvenv.cfg",
+        "~/bin/check -> ~/code/shop/check.py",
+        "~/code/shop/check.py* = #!~/code/shop/.venv/bin/python",
+        "~/bin/jest -> ~/code/shop/node_modules/.bin/jest",
+        "~/code/shop/node_modules/.bin/jest -> ../jest/node_modules/cli/main.js",
+        "~/code/shop/node_modules/jest/node_modules/cli/main.js*",
     )
 
-    assert find_path_to_list(expand(program), *plan("~/bin:~", lines)) == (path and expand(path))
-    assert find_path_to_list(expand(program), *plan("~/bin:~", lines, read=(path or "/none",))) is None
+    assert find_paths_to_list(expand(program), *plan("~/bin:~", lines)) == [*map(expand, paths)]
+    fence, request, disk = plan("~/bin:~", lines, read=paths)
+    assert find_paths_to_list(expand(program), fence, request, disk) == []
+    assert not fence.shows(expand("~/code/shop/app.py"))

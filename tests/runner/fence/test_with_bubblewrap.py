@@ -14,10 +14,13 @@ from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
+from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.profiles.check import check_agent
 from bot.runner.slots import AgentRunner
 from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
+from bot.runner_api.preflight import Problem
+from bot.runner_api.preflight_jobs import MachineCheckInput
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap
@@ -104,7 +107,7 @@ async def test_script_in_another_clone_is_named_as_hidden(tmp_path):
     write_files(tmp_path / "home", {"shop/.git/config": "", "shop/fix.sh": ""})
     (tmp_path / "home/shop/fix.sh").chmod(0o644)
 
-    with pytest.raises(ProgramHidden, match=r"fix\.sh.*read: \[~/shop\]"):
+    with pytest.raises(ProgramHidden, match=r"fix\.sh.*read: \[~/shop/fix\.sh\].*more of its clone, list ~/shop,"):
         await run_agent(job, "", ProgramProgress())
 
 
@@ -143,6 +146,23 @@ async def test_profile_check_warns_of_a_hidden_test_program(tmp_path):
     assert "hides the program lint" in diagnoses[1].detail
 
 
+async def test_preflight_warns_of_a_hidden_test_program_only_in_the_repositories_of_the_plan(machine, tmp_path):
+    steps = {"shop/api": {"setup": [["true"]], "test": [["lint"]]}}
+    job = build_agent_job(tmp_path, command=["true"], repositories=steps, bubblewrap=True)
+    environment = {**job.environment, "PATH": hide_tool(tmp_path / "home")}
+
+    async def list_warnings(profile, *repositories):
+        parts = replace(machine.parts, profile=profile, environment=environment)
+        report = await check_machine(parts, MachineCheckInput(repositories, test_bases=False))
+        return [finding.detail for finding in report.findings if finding.problem is Problem.BROKEN_PROFILE]
+
+    (warning,) = await list_warnings(job.profile, "shop/api")
+    assert "bubblewrap hides the program lint" in warning
+    assert await list_warnings(job.profile, "shop/web") == []
+    with_own_programs = replace(job.profile, environment={"PATH": "{workspace}/.venv/bin:" + environment["PATH"]})
+    assert await list_warnings(with_own_programs, "shop/api") == []
+
+
 async def test_agent_whose_interpreter_is_hidden_is_not_blamed(tmp_path):
     job = build_agent_job(tmp_path, command=["~/agent"], bubblewrap=True)
     write_files(tmp_path / "home", {"agent": "#!/usr/bin/env lint\n"})
@@ -169,13 +189,15 @@ async def test_every_message_names_a_hidden_program_and_the_advice_helps(machine
 
     assert await machine.run_once("echo legs > table.txt", test) == ["no-program"]
 
-    assert "`bubblewrap: {read: [~/shop]}`" in machine.parts.folder.get_issue_files(ITEM).log.read_text("utf-8")
+    assert "`bubblewrap: {read: [~/shop/.venv/bin/lint]}`" in machine.parts.folder.get_issue_files(ITEM).log.read_text(
+        "utf-8"
+    )
     brief, why, status = await read_views(machine)
     for output in (brief, why, "".join(machine.lab.comments(ITEM))):
         assert re.search("bubblewrap hides the program `?lint", output)
         assert "nstall" not in output
     assert "at least one repository" in status
-    machine.configure(bubblewrap=SharedPaths(read=("~/shop",)))
+    machine.configure(bubblewrap=SharedPaths(read=("~/shop/.venv/bin/lint",)))
     await read_output(machine, "run", "resume", machine.parts.profile.name)
     assert await machine.run_once("echo legs > table.txt", test) == ["pull-request"]
 

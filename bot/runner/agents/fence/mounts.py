@@ -75,15 +75,38 @@ def plan_fence(request: FenceRequest, disk: Disk) -> Fence:
     return _FencePlanner(request, disk).plan()
 
 
-def find_path_to_list(program: str, fence: Fence, request: FenceRequest, disk: Disk) -> str | None:
-    """Return the path that the operator must list to let ``program`` start, or ``None`` if nothing hides it."""
+def find_paths_to_list(program: str, fence: Fence, request: FenceRequest, disk: Disk) -> list[str]:
+    """Return the narrowest paths that the operator must list to let ``program`` start. Without any, it is shown.
+
+    Each is a file, or the virtual environment or ``node_modules`` that it lies in.
+    """
+    paths: list[str] = []
     for path in filter(None, (program, _read_interpreter(program, disk))):
-        is_needed = disk.is_program(path) or path in request.named_files
-        if is_needed and (stop := fence.find_hidden_stop(path, disk)):
-            home = trace_path(request.home, disk).end
-            folders = (folder for folder in list_ancestors(stop) if not is_within(home, folder))
-            return next((folder for folder in folders if disk.find_kind(f"{folder}/.git")), path)
-    return None
+        if disk.is_program(path) or path in request.named_files:
+            hidden_stops = (stop for stop in trace_path(path, disk).stops if not fence.shows(stop))
+            for stop in hidden_stops:
+                folders = _list_own_folders(stop, request, disk)
+                environments = [folder for folder in folders if _is_package_environment(folder, disk)]
+                # A link may lead to a folder, which listing it would show whole.
+                file = path if disk.find_kind(stop) == "link" else stop
+                paths.append(min(environments, key=len, default=file))
+    return list(dict.fromkeys(paths))
+
+
+def find_clone(path: str, request: FenceRequest, disk: Disk) -> str | None:
+    """Return the clone that ``path`` leads into, if there is one."""
+    folders = _list_own_folders(posixpath.dirname(trace_path(path, disk).end), request, disk)
+    return next((folder for folder in folders if disk.find_kind(f"{folder}/.git")), None)
+
+
+def _list_own_folders(path: str, request: FenceRequest, disk: Disk) -> list[str]:
+    """List ``path`` and the folders above it, without the home folder and those above that."""
+    home = trace_path(request.home, disk).end
+    return [folder for folder in list_ancestors(path) if not is_within(home, folder)]
+
+
+def _is_package_environment(folder: str, disk: Disk) -> bool:
+    return posixpath.basename(folder) == "node_modules" or disk.find_kind(f"{folder}/pyvenv.cfg") is not None
 
 
 def _read_interpreter(program: str, disk: Disk) -> str | None:

@@ -2,7 +2,7 @@
 
 import asyncio
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import cache, partial
@@ -20,6 +20,7 @@ from bot.github.port import Call
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.preflight.rights import check_token_scopes
 from bot.preflight.time_limit import compute_check_seconds, run_quick_check
+from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
     UnknownScript,
@@ -130,7 +131,7 @@ class _ProfileChecker:
         """Check the profile's commands and programs, and what the runner's token may do."""
         names = self._input.repositories
         checks = asyncio.gather(
-            asyncio.to_thread(_check_programs, parts),
+            asyncio.to_thread(_check_programs, parts, names),
             run_quick_check("GitHub", check_token_scopes(parts.pulls.github.send)),
             *(run_quick_check(name, self._check_repository(parts, name), self._seconds) for name in names),
         )
@@ -212,18 +213,20 @@ async def _fetch_tip(parts: RunnerParts, repository: str, branch: str) -> str | 
     return shown.commit.sha if shown and shown.commit else None
 
 
-def _check_programs(parts: RunnerParts) -> list[PreflightObstacle]:
+def _check_programs(parts: RunnerParts, repositories: Sequence[str]) -> list[PreflightObstacle]:
     try:
         if parts.profile.command or parts.profile.is_built_in:
             parts.check_programs()
     except Misconfigured as error:
         return [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
+    hidden = explain_hidden_programs(parts.profile, parts.environment, repositories)
+    obstacles = [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, text) for text in hidden]
     if reviewer := parts.profile.reviewer_profile:
         try:
             replace(parts, profile=reviewer).check_programs()
         except Misconfigured as error:
-            return [PreflightObstacle(Problem.BROKEN_REVIEWER, reviewer.name, str(error))]
-    return []
+            obstacles.append(PreflightObstacle(Problem.BROKEN_REVIEWER, reviewer.name, str(error)))
+    return obstacles
 
 
 def _check_disks(*folders: Path) -> Iterator[PreflightObstacle]:
