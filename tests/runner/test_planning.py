@@ -183,8 +183,14 @@ async def test_planning_counts_against_the_limits_and_obeys_them(planner):
     [
         pytest.param("echo Done. > ecos-answer.json", "was no JSON", 2, marks=pytest.mark.long),
         ("yes | head -c 9000000 > ecos-answer.json", "was too large", 2),
-        ("ln -sf $0/answer0 ecos-answer.json", "wrote no answer file", 2),
-        pytest.param("rm ecos-answer.json; exit 1", "the agent failed", 1, marks=pytest.mark.long),
+        (
+            "ln -sf $0/answer0 ecos-answer.json",
+            f"wrote no answer file, although it was asked twice. `ecos run check {PROFILE}`",
+            2,
+        ),
+        pytest.param(
+            "rm ecos-answer.json; exit 1", f"the agent failed. `ecos run check {PROFILE}`", 1, marks=pytest.mark.long
+        ),
     ],
 )
 async def test_proposal_falls_back_to_the_outline_and_says_why(planner, command, reason, starts):
@@ -194,6 +200,7 @@ async def test_proposal_falls_back_to_the_outline_and_says_why(planner, command,
 
     assert FELL_BACK in proposal
     assert reason in proposal
+    assert "check PROFILE" not in proposal
     assert "Store the gift cards" in proposal
     assert len(planner.prompts) == starts
 
@@ -478,3 +485,19 @@ async def test_proposal_names_the_missing_base_for_which_the_planner_got_no_chec
         assert "`base_branches`" in proposal
         assert "did not give all the files" not in proposal
         assert "the disk" not in proposal
+
+
+@pytest.mark.long
+async def test_failed_split_in_a_terminal_prints_the_whole_command_that_checks_its_agent(tmp_path):
+    async with open_planner(tmp_path) as planner:
+        profiles = tmp_path / "home/ecos/profiles.yml"
+        profiles.parent.mkdir(parents=True)
+        profiles.write_text(json.dumps({"mine": {"command": ["false"]}}), "utf-8")
+        variables = dict.fromkeys(("XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path / "home"))
+
+        # The first split falls back to the outline. The wish gets no proposal.
+        for wish in ((), ("use a ledger",)):
+            async with planner.lab.command("split", PLAN, *wish, "--agent", "mine", variables=variables) as running:
+                _, output = await running
+
+            assert re.findall(r"ecos run check ?(\w*)", " ".join(output.split())) == ["mine"], output

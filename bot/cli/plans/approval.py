@@ -18,11 +18,12 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text, want
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
 from bot.commands.parser import parse_terminal_command
-from bot.config.variables import is_in_practice
+from bot.config.variables import PLANNER_VARIABLE, is_in_practice
 from bot.features.agents.proposals.comment import WrittenIssue, parse_proposal
 from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.service.requesting import preselect_together
+from bot.features.agents.split.planner_choice import choose_planning_profile
 from bot.features.plans.drafts.commands import Approve
 from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
@@ -59,6 +60,8 @@ class _ProposedSplit:
     """What those issues will wait for outside their plan."""
     fault: CrewFault | None
     """Why no agent or model wrote the proposal."""
+    planner: str
+    """The profile that was to write it, if that is known here."""
     scripts: Sequence[str]
 
 
@@ -94,7 +97,9 @@ def approve_draft(
     for wait in split.waits if shows_checks else ():
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
-        why = DRAFT_TEXTS[Language.ENGLISH].why_failed(fault=split.fault.value, is_practice=is_in_practice(environment))
+        why = DRAFT_TEXTS[Language.ENGLISH].why_failed(
+            fault=split.fault.value, is_practice=is_in_practice(environment), agent=split.planner
+        )
         _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
         raise UserMistake(_NOT_APPROVED)
@@ -177,6 +182,7 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
             issues=tuple(map(_describe_issue, issues)),
             waits=describe_proposed_waits(text, draft.item, audience),
             fault=draft.fault,
+            planner=choose_planning_profile(environment.get(PLANNER_VARIABLE, ""), draft.agent),
             scripts=sorted({issue.script for issue in issues if issue.script}),
         )
 

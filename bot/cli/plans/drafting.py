@@ -127,7 +127,8 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         return reply
     if not wants_json():
         show_markdown(reply["message"])
-    if words[0] == "split" and (profile := _find_chosen_agent(environment, draft)):
+    profile = _find_chosen_agent(environment, draft) if words[0] == "split" else ""
+    if profile:
         from bot.cli.plans.planning_agent import run_planning_agent  # noqa: PLC0415 it takes long
 
         print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
@@ -149,6 +150,8 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         return {**reply, "ok": False, "message": f"Nothing is proposed: {hint}"}
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
+    if profile:  # The bot's message about a failed draft does not know the profile.
+        reply["message"] = reply["message"].replace("`ecos run check PROFILE`", f"`ecos run check {profile}`")
     if (proposal := find_section(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_checkboxes(proposal.content):
@@ -181,7 +184,9 @@ def _add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice
     reason = (
         explain_crew_fault(report.fault, report.flaws, is_practice=is_practice) if report.body and report.fault else ""
     )
-    if reason not in reply.get("text", ""):
+    # A proposal says why its agent has failed, in words that differ from ``reason`` by the profile's name.
+    is_agent_fault = report.fault in (CrewFault.AGENT_FAILED, CrewFault.NO_ANSWER_FILE)
+    if not is_agent_fault and reason not in reply.get("text", ""):
         paragraphs.append(f"This proposal was made without the model, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")

@@ -66,6 +66,8 @@ class RenderedProposal:
     """The paragraphs about the model that answered. They are set even if there is no text."""
     flaws: tuple[str, ...] = ()
     """Why ecos refused all that the model proposed."""
+    agent: str = ""
+    """The profile that has failed, if ecos fell back to the plan's outline."""
 
 
 def render_proposal(
@@ -103,7 +105,7 @@ def render_proposal(
     if brief.wish:  # only a model can meet it
         return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
     failure_reason = fault and explain_crew_fault(
-        fault, flaws, audience.language, is_practice=audience.state.is_practice
+        fault, flaws, audience.language, is_practice=audience.state.is_practice, agent=finished.agent
     )
     if missing_bases and fault is CrewFault.NO_CHECKOUT:
         failure_reason = say.lacks_base()
@@ -112,7 +114,7 @@ def render_proposal(
     if finished.agent:
         signature = say.agent_fell_back(agent=finished.agent, why=failure_reason)
     signature = Markdown("\n\n".join((signature, *missing_bases)))
-    return replace(writer.render_from_units(signature, files), fault=fault, flaws=flaws)
+    return replace(writer.render_from_units(signature, files), fault=fault, flaws=flaws, agent=finished.agent)
 
 
 def render_without_planning(brief: Brief, form: BatchForm, opening: Markdown, audience: Audience) -> RenderedProposal:

@@ -237,11 +237,19 @@ def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
 
 
 def explain_crew_fault(
-    fault: CrewFault, flaws: Sequence[str] = (), language: Language = Language.ENGLISH, *, is_practice: bool = False
+    fault: CrewFault,
+    flaws: Sequence[str] = (),
+    language: Language = Language.ENGLISH,
+    *,
+    is_practice: bool = False,
+    agent: str = "",
 ) -> Markdown:
-    """Explain the cause of ``fault``, with the ``flaws`` of a refused answer. No word of a model is in it."""
+    """Explain the cause of ``fault``, with the ``flaws`` of a refused answer. No word of a model is in it.
+
+    ``agent`` is the profile that has planned, if that is known.
+    """
     texts = TEXTS[language]
-    why = texts.why_failed(fault=fault.value, is_practice=is_practice)
+    why = texts.why_failed(fault=fault.value, is_practice=is_practice, agent=agent)
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 

@@ -142,7 +142,13 @@ def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) 
     """Render the title and first paragraphs of a proposal that has no new issues."""
     say = TEXTS[audience.language]
     failure_reason = (
-        explain_crew_fault(proposal.fault, proposal.flaws, audience.language, is_practice=audience.state.is_practice)
+        explain_crew_fault(
+            proposal.fault,
+            proposal.flaws,
+            audience.language,
+            is_practice=audience.state.is_practice,
+            agent=proposal.agent,
+        )
         if proposal.fault
         else ""
     )

@@ -79,7 +79,10 @@ def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markd
 
     outcome = TEXTS[language].outcome(
         stage="planning" if wish.is_with_planner else wish.stage.value,
-        why=wish.fault and explain_crew_fault(wish.fault, wish.flaws, language, is_practice=audience.state.is_practice),
+        why=wish.fault
+        and explain_crew_fault(
+            wish.fault, wish.flaws, language, is_practice=audience.state.is_practice, agent=wish.agent
+        ),
         sent=join_names(item for item in wish.recipients if item not in (*wish.pending, *wish.missed)),
         pending=join_names(wish.pending),
         missed=join_names(wish.missed),
