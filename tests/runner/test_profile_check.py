@@ -3,8 +3,10 @@
 import asyncio
 import json
 import os
+import re
 import sys
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -52,6 +54,17 @@ async def test_profile_check_blames_the_tool_and_not_the_model_if_the_agent_fall
     assert "key" not in findings[-1].detail
 
 
+async def test_agent_script_of_the_manual_passes_the_profile_check(tmp_path):
+    guide = (Path(__file__).parents[2] / "docs/try.md").read_text("utf-8")
+    script = tmp_path / "agent.py"
+    script.write_text(re.search(r"(?s)```python\n(.*?)```", guide)[1], "utf-8")
+    profile = AgentLaunchProfile("mine", (sys.executable, str(script)))
+
+    findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
+
+    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", "warning"]
+
+
 async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(tmp_path):
     (finding,) = await check_agent(AgentLaunchProfile("a", ("no-such-agent",)), {}, tmp_path)
     assert (finding.subject, finding.verdict) == ("program", "failed")
@@ -74,25 +87,26 @@ async def test_push_check_fails_for_a_read_only_token(machine, tmp_path):
 
 @long
 @pytest.mark.parametrize(
-    ("options", "push"),
+    ("options", "is_set_up", "push"),
     [
-        (["--repository", "shop/api"], ("ok", "the token may push to shop/api")),
-        ([], ("warning", "the token shows no repository of your own: name one with --repository")),
+        (["--repository", "shop/api"], False, "ok: the token may push to shop/api"),
+        ([], True, "ok: the token may push to shop/"),
+        ([], False, "warning: the token shows no repository of your own: name one with --repository"),
     ],
 )
-async def test_check_command_runs_every_check_and_pushes_nothing(machine, tmp_path, options, push):
+async def test_check_command_runs_every_check_and_pushes_nothing(machine, tmp_path, options, is_set_up, push):
     profiles = tmp_path / "mine.yml"
     profiles.write_text(json.dumps({"mine": {"command": ["sh", "-c", WRITE]}}), "utf-8")
     tips = machine.lab.stage.world.store.tips
     process = await asyncio.create_subprocess_exec(
         *(sys.executable, "-m", "bot", "run", "check", "mine", "--json", "--profiles", profiles),
         *options,
-        env=machine.lab.environment(),
+        env=machine.lab.environment() | ({} if is_set_up else {"ECOS_DATA_DIR": str(tmp_path / "no-data")}),
         stdout=asyncio.subprocess.PIPE,
     )
     checks = json.loads((await process.communicate())[0])["checks"]
 
     assert process.returncode == 0
     assert [check["subject"] for check in checks] == ["program", "model", "tools", "cost", "push"]
-    assert (checks[-1]["verdict"], checks[-1]["detail"]) == push
+    assert f"{checks[-1]['verdict']}: {checks[-1]['detail']}".startswith(push)
     assert machine.lab.stage.world.store.tips == tips

@@ -3,6 +3,8 @@
 import asyncio
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -10,6 +12,8 @@ import click
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
+from bot.cli.agents.likely_repositories import list_likely_agent_repositories
+from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.output.formatting import print_safe_text, show_result
 from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
@@ -83,7 +87,15 @@ async def _check_push_access(
         return ProfileDiagnosis("push", "failed", str(error))
     async with RunnerGitHub(settings.github_api_url, auth) as github:
         pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
-        return await check_push_access(pulls, repository, Git.from_user_environment(terminal.environment), scratch)
+        git = Git.from_user_environment(terminal.environment)
+        return await check_push_access(pulls, repository, git, scratch, partial(_find_served_repository, environment))
+
+
+def _find_served_repository(environment: Mapping[str, str]) -> RepoName | None:
+    """Return the repository in which an agent will most likely work, if this user can read the bot's ledger."""
+    with suppress(Misconfigured), open_ledger_view_or_empty(environment) as ledger:
+        return next(iter(list_likely_agent_repositories(ledger)), None)
+    return None
 
 
 def _format_diagnosis(diagnosis: ProfileDiagnosis) -> Iterator[str]:

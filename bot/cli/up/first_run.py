@@ -5,6 +5,7 @@ from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
+from bot.cli.agents.likely_repositories import list_likely_agent_repositories
 from bot.cli.agents.run_tests import confirm_test_proposals, fetch_test_proposals
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.output.formatting import print_safe_text
@@ -13,7 +14,6 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import (
     describe_agent_issues,
     find_installed_agents,
-    list_likely_agent_repositories,
     parse_agent_choice,
 )
 from bot.config.settings import read_settings

@@ -3,7 +3,7 @@
 The check needs no bot and no issue.
 """
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Literal
@@ -114,14 +114,18 @@ def _check_cost_reporting(dollars: float | None) -> ProfileDiagnosis:
 
 
 async def check_push_access(
-    pulls: PullRequestClient, repository: RepoName | None, git: Git, scratch: Path
+    pulls: PullRequestClient,
+    repository: RepoName | None,
+    git: Git,
+    scratch: Path,
+    find_served_repository: Callable[[], RepoName | None] = lambda: None,
 ) -> ProfileDiagnosis:
     """Ask GitHub whether the token may push to ``repository``.
 
-    Without a repository, the user's own repository with the newest push is tried.
+    Without a repository, the user's own repository with the newest push is tried, or else one that ecos serves.
     """
     try:
-        repository = repository or await pulls.find_last_pushed_repository()
+        repository = repository or await pulls.find_last_pushed_repository() or find_served_repository()
         if repository is None:
             detail = "the token shows no repository of your own: name one with --repository"
             return ProfileDiagnosis("push", "warning", detail)
