@@ -9,16 +9,16 @@ import json
 import os
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Protocol
 
 from bot.basics.errors import Outage
 from bot.config.folder import get_bot_address_path, get_ledger_path, is_folder_of_server
 from bot.config.installation import find_installation
 from bot.config.variables import DEFAULT_DATA_DIR
-from bot.system.files import remove_file
+from bot.system.files import remove_file, replace_file
 from bot.system.locks import FileLock
 from bot.system.places import get_state_folder
 from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file
@@ -64,6 +64,12 @@ class Demo(NamedTuple):
     """The variables that lead a command to the demo's GitHub, in place of the real one."""
 
 
+class ReadyMarker(Protocol):
+    """Marks a demo as ready, and adds the variables that were chosen during its start."""
+
+    def __call__(self, chosen: Mapping[str, str] | None = None) -> None: ...
+
+
 class _DemoAnnouncement(NamedTuple):
     """A running demo, the file that announces it, and whether its story is loaded."""
 
@@ -73,7 +79,7 @@ class _DemoAnnouncement(NamedTuple):
 
 
 @contextmanager
-def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[Callable[[], object]]:
+def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[ReadyMarker]:
     """Let other commands find ``demo`` until the block or the process ends, and yield a function that marks
     it as ready.
 
@@ -81,7 +87,7 @@ def announce_demo(environment: Mapping[str, str], demo: Demo) -> Iterator[Callab
     to do instead.
     """
     with ExitStack() as stack:
-        mark_ready: Callable[[], object] = lambda: None  # noqa: E731
+        mark_ready: ReadyMarker = lambda chosen=None: None  # noqa: E731
         try:
             mark_ready = _write_announcement(stack, _locate_demos_folder(environment, make=True), demo)
         except OSError as error:
@@ -118,7 +124,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
         time.sleep(0.1)
         if (announcement := _read_announcement(file)) is None:
             raise Outage("the simulation has ended: start it again with `ecos demo` or `ecos sandbox --up`")
-        ready = announcement.ready
+        demo, ready = announcement.demo, announcement.ready
     return build_demo_environment(environment, demo)
 
 
@@ -203,7 +209,7 @@ def _is_writable_only_by_user(path: Path) -> bool:
     return has_trusted_owner(path) and not is_writable_by_others(path)
 
 
-def _write_announcement(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object]:
+def _write_announcement(stack: ExitStack, folder: Path, demo: Demo) -> ReadyMarker:
     """Write the file that announces ``demo``, and return the function that marks the demo as ready.
 
     The file is written only once its lock is held. The files of demos that have ended are removed first.
@@ -219,7 +225,12 @@ def _write_announcement(stack: ExitStack, folder: Path, demo: Demo) -> Callable[
     write_private_file(path.with_suffix(_VARIABLES_SUFFIX), json.dumps(demo.variables))
     write_private_file(path, text)
 
-    def mark_ready() -> None:
+    def mark_ready(chosen: Mapping[str, str] | None = None) -> None:
+        variables = {**demo.variables, **(chosen or {})}
+        if variables != demo.variables:
+            new_file = path.with_suffix(".new")  # A command that waits must not read half of it.
+            write_private_file(new_file, json.dumps(variables))
+            replace_file(new_file, path.with_suffix(_VARIABLES_SUFFIX))
         with path.open("ab") as file:
             file.write(_READY_MARKER)
 

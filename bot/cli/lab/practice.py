@@ -111,9 +111,12 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
 
 
 def _read_bubblewrap_choice(environment: Mapping[str, str]) -> str:
-    """Return what the user's real installation has chosen, since their agent is as real here."""
+    """Return what the user's real installation has chosen, since their agent is as real here.
+
+    Without a choice, the text is empty, so that ``ecos up`` offers bubblewrap.
+    """
     settings = merge_settings_file(add_installation_to_environment(environment))
-    return settings.get(BUBBLEWRAP_VARIABLE, "").strip() or "no"
+    return settings.get(BUBBLEWRAP_VARIABLE, "").strip()
 
 
 def _is_script(name: str, terminal: Terminal) -> bool:
@@ -144,7 +147,8 @@ def _run_ecos(terminal: Terminal, demo: Demo, agent: str | None, sentence: str) 
         terminal.environment = {PLANNER_VARIABLE: helper, REVIEWER_VARIABLE: helper, **environment}
         if sentence:
             print_safe_text(f"\nType this into the dashboard's box: {sentence}")
-        mark_ready()
+        # Commands in other terminals start agents and tests too.
+        mark_ready({BUBBLEWRAP_VARIABLE: terminal.load_settings().get(BUBBLEWRAP_VARIABLE, "")})
         run_bot_and_runner(terminal, choices, in_browser=has_terminal())
 
 

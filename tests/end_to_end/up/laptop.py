@@ -115,8 +115,8 @@ class Laptop:
         return code, out + err
 
     @asynccontextmanager
-    async def up(self, *arguments, answers=None, **variables):
-        """Run ``ecos up`` for the length of the block, and then end it with Ctrl-C.
+    async def up(self, *arguments, answers=None, start=("up",), **variables):
+        """Run ``ecos up``, or the command ``start``, for the length of the block, and then end it with Ctrl-C.
 
         With ``answers``, the process has a terminal on which these lines have been typed.
         """
@@ -124,7 +124,7 @@ class Laptop:
         os.write(keyboard, "".join(f"{answer}\n" for answer in answers or ()).encode())
         stdin = asyncio.subprocess.DEVNULL if answers is None else terminal
         environment = self.environment | variables
-        up = UpProcess(await spawn_ecos(environment, "up", *arguments, stdin=stdin, command=self.command))
+        up = UpProcess(await spawn_ecos(environment, *start, *arguments, stdin=stdin, command=self.command))
         reading = asyncio.gather(up.read(up.process.stdout), up.read(up.process.stderr))
         try:
             yield up

@@ -1,9 +1,11 @@
 """``ecos up`` offers bubblewrap, and keeps to the answer."""
 
+import asyncio
 import shutil
 
 import pytest
 
+from bot.cli.client.running_demo import find_running_demo
 from tests.end_to_end.up.laptop import AGENT
 from tests.runner.agents.jobs import skip_without_bubblewrap
 
@@ -41,3 +43,30 @@ async def test_ecos_up_offers_bubblewrap_only_to_a_person_and_then_runs_nothing_
     code, output = await laptop.run("run", "check", AGENT)
     assert code != 0
     assert "runs nothing without bubblewrap" in " ".join(output.split())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("real_choice", "answers", "is_asked", "choice"),
+    [("", [""] * 5, True, "yes"), ("", None, False, ""), ("no", [""] * 5, False, "no")],
+)
+async def test_practice_offers_bubblewrap_to_a_person_who_has_not_chosen(
+    laptop, real_choice, answers, is_asked, choice
+):
+    skip_without_bubblewrap()
+    laptop.environment["ECOS_BUBBLEWRAP"] = real_choice
+    (laptop.folder / "bin/bwrap").symlink_to(shutil.which("bwrap"))
+    laptop.install(AGENT, "true")
+    commit = "git -c user.name=Noor -c user.email=noor@example.org commit -q -m One"
+    git = await asyncio.create_subprocess_shell(f"git init -q lib; cd lib; touch README.md; git add .; {commit}")
+    assert await git.wait() == 0
+
+    async with laptop.up("lib", "--agent", AGENT, "--port", "0", answers=answers, start=("sandbox", "--up")) as up:
+        await up.says("Dashboard: ")
+        of_other_terminals = find_running_demo(laptop.environment).variables
+
+    assert (QUESTION in up.output) == is_asked
+    assert of_other_terminals["ECOS_BUBBLEWRAP"] == choice
+    assert not any(
+        b"ECOS_BUBBLEWRAP" in file.read_bytes() for file in laptop.folder.glob("home/**/*") if file.is_file()
+    )
