@@ -24,7 +24,7 @@ def test_running_together_is_a_choice_only_if_a_ticked_issue_has_company(text, e
 
 @pytest.mark.parametrize("issues", [(), ("  api: Store", "  web: Sell")])
 def test_proposal_with_nothing_ticked_is_sent_without_a_question_or_a_test(issues, monkeypatch):
-    split = approval._ProposedSplit("1f0c", "acme/api#1", True if issues else None, issues, (), None, ())
+    split = approval._ProposedSplit("1f0c", "acme/api#1", True if issues else None, issues, (), None, "", ())
     asked, requests = [], []
     monkeypatch.setattr(approval, "parse_command_words", lambda *_: approval.Approve())
     monkeypatch.setattr(approval, "_find_split", lambda *_: split)

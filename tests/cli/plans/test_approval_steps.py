@@ -28,7 +28,7 @@ class ScriptedApproval:
         )
         lines = tuple(map(approval._describe_issue, issues))
         split = approval._ProposedSplit(
-            draft="d1", plan="acme/api#1", preselected=None, issues=lines, waits=(), fault=None, scripts=()
+            draft="d1", plan="acme/api#1", preselected=None, issues=lines, waits=(), fault=None, planner="", scripts=()
         )
         monkeypatch.setattr(click, "confirm", self.confirm)
         monkeypatch.setattr(approval, "parse_command_words", lambda *_: Approve())
