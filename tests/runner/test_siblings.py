@@ -60,7 +60,12 @@ async def test_base_branch_is_tested_with_sibling_copies_of_closed_blockers_repo
 async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_reason(machine, monkeypatch):
     web = machine.lab.stage.world.store.names[RepoName("shop", "web")]
 
-    async def answer(*_):
+    call_bot = machine.parts.bot.call_with_retry
+
+    async def answer(*arguments, **options):
+        real_answer = await call_bot(*arguments, **options)
+        if not isinstance(real_answer, runs.SiblingRepositories):
+            return real_answer
         return runs.SiblingRepositories(
             (runs.SiblingRepository("shop/web", web), runs.SiblingRepository("other/Web", 9))
         )
