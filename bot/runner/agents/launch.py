@@ -476,7 +476,9 @@ class LaunchJob:
         fence = plan_fence(request, LocalDisk())
         if not is_relative_program(name):
             self._refuse_hidden_program(name, fence, request)
-        for script in (word for word in command[1:] if word in request.named_files):
+        # An interpreter cannot start without its script. A program may do without the files of later arguments.
+        script = next((word for word in command[1:] if not word.startswith("-")), "")
+        if script in request.named_files:
             self._refuse_hidden_program(script, fence, request)
         options: list[str] = []
         for variable, value in self._build_portable_variables(agent=agent).items():

@@ -111,6 +111,14 @@ async def test_script_in_another_clone_is_named_as_hidden(tmp_path):
         await run_agent(job, "", ProgramProgress())
 
 
+async def test_hidden_file_among_the_later_arguments_is_not_taken_for_a_script(tmp_path):
+    command = ["sh", "-c", 'cat "$0" 2> /dev/null || echo hidden', "~/shop/notes"]
+    job = build_agent_job(tmp_path, command=command, bubblewrap=True)
+    write_files(tmp_path / "home", {"shop/.git/config": "", "shop/notes": "private"})
+
+    assert (await run_agent(job, "", ProgramProgress())).printed.strip() == "hidden"
+
+
 async def test_certificate_of_the_users_gateway_is_readable(tmp_path):
     job = build_agent_job(tmp_path, command=["sh", "-c", "cat $NODE_EXTRA_CA_CERTS"], bubblewrap=True)
     write_files(tmp_path / "home", {"gateway.pem": "certificate"})
