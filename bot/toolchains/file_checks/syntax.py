@@ -133,6 +133,8 @@ def _parse_yaml(file: TextFile) -> SyntaxFault | None:
             if depth > MAX_YAML_DEPTH:
                 raise BeyondLimits
     except yaml.MarkedYAMLError as error:
+        if error.problem == "exceeded maximum nesting depth":  # A newer libyaml reads ahead up to its own limit.
+            raise BeyondLimits from None
         return _describe_yaml_error(error, file.text)
     except yaml.reader.ReaderError as error:
         return SyntaxFault(file.text.count("\n", 0, file.text.find(chr(error.character))) + 1, error.reason)
