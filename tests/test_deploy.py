@@ -219,7 +219,11 @@ def test_docker_compose_accepts_the_file_and_starts_either_the_server_or_the_gro
     tmp_path: Path, options: tuple[str, ...], services: set[str]
 ) -> None:
     compose = ["docker-compose"] if shutil.which("docker-compose") else ["docker", "compose"]
-    if not shutil.which(compose[0]):
+    # Docker's client can be installed without its plug-in for Compose.
+    if (
+        not shutil.which(compose[0])
+        or subprocess.run([*compose, "version"], capture_output=True, check=False).returncode
+    ):
         pytest.skip("there is no Docker Compose")
     shutil.copy(COMPOSE_FILE, tmp_path)  # away from a developer's own .env
     command = [*compose, *options, "config", "--format", "json"]

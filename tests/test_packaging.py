@@ -2,7 +2,7 @@
 
 import shutil
 import subprocess
-from importlib import metadata
+from email import message_from_bytes
 from pathlib import Path
 from zipfile import ZipFile
 
@@ -30,8 +30,9 @@ def test_the_wheel_has_every_file_of_the_package(wheel: Path) -> None:
 
 def list_crew_requirements(wheel: Path, python_version: str) -> list[Requirement]:
     """Return what the extra ``crew`` asks for on a Python, as an installer reads it from the wheel."""
-    (distribution,) = metadata.distributions(path=[str(wheel)])
-    requirements = [Requirement(line) for line in distribution.requires if 'extra == "crew"' in line]
+    with ZipFile(wheel) as files:
+        metadata = message_from_bytes(files.read(f"ecos-{__version__}.dist-info/METADATA"))
+    requirements = [Requirement(line) for line in metadata.get_all("Requires-Dist") if 'extra == "crew"' in line]
     return [
         needed for needed in requirements if needed.marker.evaluate({"python_version": python_version, "extra": "crew"})
     ]
