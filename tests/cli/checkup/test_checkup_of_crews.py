@@ -2,6 +2,7 @@
 
 import os
 import re
+import sys
 import tomllib
 import venv
 from dataclasses import replace
@@ -13,6 +14,7 @@ from bot.basics.vocabulary import DAY, Instant
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
 from bot.cli.checkup.diagnosis import DiagnosisStatus
 from bot.cli.checkup.machine import check_settings
+from bot.crews.install_check import NEWEST_CREWAI_PYTHON
 from bot.record.draft import ModelUsage
 from bot.state.model import State
 
@@ -73,11 +75,12 @@ def test_doctor_names_install_command_for_real_interpreter_without_crewai(tmp_pa
 
     line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON=str(python))["interpreter"]
 
-    assert line == (
-        f"warn {python} has no CrewAI, so drafts are made without a model. "
-        "CrewAI is missing in ECOS_CREW_PYTHON: "
-        f"run `{python} -m pip install 'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'`"
-    )
+    cause, _, advice = line.partition(". CrewAI is missing in ECOS_CREW_PYTHON: ")
+    assert cause == f"warn {python} has no CrewAI, so drafts are made without a model"
+    if sys.version_info[:2] <= NEWEST_CREWAI_PYTHON:
+        assert advice == f"run `{python} -m pip install 'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'`"
+    else:
+        assert advice.startswith("unset ECOS_CREW_PYTHON, since CrewAI needs Python 3.13 or older; then ")
 
 
 def test_supported_crewai_version_range_matches_pyproject() -> None:
