@@ -103,7 +103,7 @@ async def test_running_runner_obeys_slot_changes_stop_issue_closing_pause_and_re
         await lab.until(lambda: any(map(lab.scripts.starts, items)), runner)
         assert "slots 3" in (await run_runner_cli(lab, "set", PROFILE, "--slots", "3"))[1]
         await lab.until(lambda: all(map(lab.scripts.starts, items)), runner)
-        assert (await run_runner_cli(lab, "status"))[1].count("running in") == 3
+        assert (await run_runner_cli(lab, "status"))[1].count("slot ") == 3
         assert (await run_runner_cli(lab, "stop", stopped))[0] == 0
         lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 2))
         await lab.until(lambda: list_attempt_endings(runner, stopped) and list_attempt_endings(runner, closed), runner)
