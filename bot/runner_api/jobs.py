@@ -38,7 +38,10 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
     is_script: bool = False
     knows_bases: bool = False
-    """Whether the runner asks for ``BaseBranches``, and leaves a copy's deleted files away. An older bot ignores it."""
+    """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
+
+    An older bot ignores this field.
+    """
 
 
 class TakeJob(Arguments, frozen=True, kw_only=True):

@@ -218,8 +218,9 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     can_repair_persons_pulls: bool = False
     """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
     knows_bases: bool = False
-    """Whether the runner asks for ``BaseBranches``, and leaves a copy's deleted files away. See
-    ``NextResult.takes_bases``.
+    """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
+
+    See ``NextResult.takes_bases``.
     """
     makes_copies: bool = False
     """Whether the profile is a built-in script, and not a user's of that name on an older runner."""

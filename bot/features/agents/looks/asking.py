@@ -117,7 +117,7 @@ class _Asking:
                 self._diffs.setdefault(sighting.change, sighting.diff)
 
     def _find_outdated_runner(self) -> str | None:
-        """Return the name of a connected runner that only its age keeps from this look."""
+        """Return the name of a connected runner that could take this look if it were upgraded."""
         job = self._posted.job
         outdated = (taker for taker in self._board.takers if job.compares_copies and taker.restores_deleted_copies)
         upgraded = (replace(taker, restores_deleted_copies=False, unknown_bases=frozenset()) for taker in outdated)

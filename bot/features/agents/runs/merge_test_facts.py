@@ -89,7 +89,7 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
         case MergeTestCalled(pull, test):
             facts: list[Fact] = [MergeTested(pull, test)]
             is_for_merge = test.unrequested_at is None or is_awaiting_merge(pull, state)
-            # An agent gets the change that this test has missed, and so could not find the failure.
+            # This test lacked a dependency's change. An agent's workspace has it, so the failure would not show there.
             needs_agent = test.outcome is MergeTestOutcome.FAILED and test.missed_base is None
             if needs_agent and is_for_merge and is_agent_pull(pull, state):
                 facts.append(build_retest_request(pull, str(situation.now), state, situation.now))
