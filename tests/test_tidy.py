@@ -378,3 +378,12 @@ def test_no_test_module_is_imported() -> None:
     ]
 
     assert importers == []
+
+
+def test_suggested_commands_put_an_item_between_single_quotes() -> None:
+    """``shell_join`` and the manual do so, and one screen can show commands of both the terminal and the bot."""
+    commands = "|".join(COMMANDS_BY_NAME)
+    double_quoted = re.compile(rf"""ecos ({commands})( [a-z-]+)? "(\{{|' ~|\w+#)""")
+    files = (file for file in (ROOT / "bot").rglob("*") if file.suffix in (".py", ".md", ".html"))
+
+    assert [get_project_relative_path(file) for file in files if double_quoted.search(file.read_text("utf-8"))] == []

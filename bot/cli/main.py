@@ -4,6 +4,7 @@ docs/reference/scripts.md lists the exit codes.
 """
 
 import os
+import re
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache
@@ -40,6 +41,7 @@ EXIT_USAGE_ERROR = 2
 EXIT_INTERNAL_ERROR = 70
 EXIT_INTERRUPTED = 130
 HELP_WIDTH = 100
+_QUOTED_ITEM = re.compile(r"'([\w./-]*#[0-9]+)'")
 _SERVERS = ("serve", "executor")
 _MODULES_WITHOUT_LOGS = (AGENT_TOOLS_MODULE, ABOUT_MODULE)
 """The modules for whose commands logging is not set up.
@@ -250,10 +252,17 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
         return _report_error(redact(f"{traceback.format_exc()}ecos stopped: {error}"), EXIT_INTERNAL_ERROR)
 
 
+def unquote_item(argument: str) -> str:
+    """Return an item without the single quotes of a suggested command, which cmd.exe passes on. Other words stay."""
+    quoted = _QUOTED_ITEM.fullmatch(argument)
+    return quoted[1] if quoted else argument
+
+
 def _run_command(arguments: list[str], get_terminal: Callable[[], "Terminal"]) -> int:
     # A shell that asks for completions passes no arguments.
     completion_variable = "" if arguments else COMPLETION_VARIABLE
-    code = ecos.main(arguments, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal)
+    words = [*map(unquote_item, arguments)]
+    code = ecos.main(words, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal)
     return code if isinstance(code, int) else EXIT_OK
 
 

@@ -11,11 +11,13 @@ import pytest
 
 from bot import __version__
 from bot.basics.errors import BrokenInvariant
+from bot.basics.vocabulary import Language
 from bot.cli import main as terminal
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command_spec import CommandPlace
+from bot.features.pulls.merging.outside.texts import TEXTS as OUTSIDE_USERS_TEXTS
 from bot.features.upkeep.mute import commands as mute_commands
 from tests.cli.conftest import Ecos
 from tests.lab.sandbox.client import private_key
@@ -93,6 +95,21 @@ def test_misspelt_command_suggests_closest_matches(ecos: Ecos, typed: str, meant
 
     assert told.code == 2
     assert f"No such command '{typed}'. Did you mean {meant}" in told.err
+
+
+def test_suggested_command_works_in_cmd_which_passes_single_quotes_on(ecos: Ecos) -> None:
+    told = ecos("plan", "'WAZAA#29'")
+
+    assert told.code == 0
+    assert told == ecos("plan", "WAZAA#29")
+
+
+def test_only_an_item_loses_its_single_quotes() -> None:
+    items = ["api#1", "my-org/web_app.js#12"]
+    other_words = ["'text'", "'see api#1'", "'api#1", "api#1'", "'api#1's'"]
+
+    assert [terminal.unquote_item(f"'{item}'") for item in items] == items
+    assert [*map(terminal.unquote_item, other_words)] == other_words
 
 
 @pytest.mark.parametrize("words", [("mute",), ("mute", "for", "3d"), ("unmute",)])
@@ -196,3 +213,10 @@ def test_damaged_settings_file_fails_only_commands_that_need_settings(ecos: Ecos
     assert (told.code, str(file) in told.err) == (2, True)
     assert f"wrong  settings: {file}" in (found := ecos("doctor").out)
     assert "ECOS_APP_ID" not in found
+
+
+@pytest.mark.parametrize("language", Language)
+def test_suggested_list_of_repositories_has_quotes_that_each_shell_removes(language: Language) -> None:
+    advice = OUTSIDE_USERS_TEXTS[language].how_to_add(plan="api#1", repositories="acme/web,acme/app", is_comment=False)
+
+    assert """`ecos split 'api#1' --repository "acme/web,acme/app"`""" in advice

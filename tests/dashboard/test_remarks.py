@@ -387,7 +387,7 @@ def test_remark_on_the_plan_waits_for_an_unbegun_issue_and_its_notice_names_the_
     notice = unescape(re.search('class="confirmation".*', tab.html)[0])
     night.settle()
     assert re.search(f"It goes to [a-z/]*{night.issues[1]} ", tab.visitor.html(night.path))
-    assert f'ecos release "gerivdb/{night.plan}"' in notice
+    assert f"ecos release 'gerivdb/{night.plan}'" in notice
 
 
 @pytest.mark.long

@@ -45,7 +45,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     assert "read the warning first" in screen
     assert 'Worth a look <span class="count">2<' in screen
     assert [fact in screen for fact in ("test_vat", STUB.text, "Step 1")] == [True, True, False]
-    assert f'ecos checkout "gerivdb/{night.plan}"' in screen
+    assert f"ecos checkout 'gerivdb/{night.plan}'" in screen
     assert "15 min, $1.20" in screen
     assert "3 min, $0.30" in screen
     for_triager = read_first_screen(night, "tom")

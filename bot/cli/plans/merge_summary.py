@@ -64,7 +64,7 @@ def describe_summary(merge_list: MergeList) -> Iterator[str]:
     for entry in summary.still_open[:MAX_OPEN_ENTRIES_SHOWN]:
         yield f"  {entry.item or '[ ]'} {collapse_whitespace(entry.title)}"
     if more := len(summary.still_open[MAX_OPEN_ENTRIES_SHOWN:]):
-        yield f'  {more} more: `ecos status "{merge_list.item}" --all`'
+        yield f"  {more} more: `ecos status '{merge_list.item}' --all`"
 
 
 def offer_to_close_plan(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:

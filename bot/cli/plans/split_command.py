@@ -73,7 +73,7 @@ OPTIONS = (
 _WHAT_TO_SPLIT = """Say what to split: a sentence in quotes, a file, or an issue.
   ecos split "add dark mode to web and api"
   ecos split plan.md --repository api
-  ecos split "api#12\""""
+  ecos split 'api#12'"""
 
 
 def run_split(

@@ -189,5 +189,5 @@ def _awaits_checks(row: PullRow) -> bool:
 def _describe_omission(omission: LeftOut, audience: Audience, *, keeps_backticks: bool) -> MergeNotice:
     item = name_item(omission.pull, audience)
     language = audience.state.policy.language
-    words = explain_omission(omission, audience, language, f'ecos plan "{item.name}"')
+    words = explain_omission(omission, audience, language, f"ecos plan '{item.name}'")
     return MergeNotice(item, strip_markdown(words, keeps_backticks=keeps_backticks))

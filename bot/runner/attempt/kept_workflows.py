@@ -17,7 +17,7 @@ from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 async def keep_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> AttemptResult:
     if obstacle := await _find_obstacle_to_approval(parts, job, refusal):
         return AttemptResult(AgentAttemptEnding.WORKFLOW_FILES, f"{obstacle}, and {refusal}")
-    command = f'ecos approve --workflows "{job.item}"'
+    command = f"ecos approve --workflows '{job.item}'"
     detail = f"its change of a workflow or local action is not pushed until a person has approved it with `{command}`"
     return AttemptResult(AgentAttemptEnding.AWAITS_APPROVAL, detail, workflow_diff=refusal.diff)
 

@@ -39,7 +39,7 @@ def describe_sending(answers: Sequence[Message], viewer: Viewer, *, has_refusals
         if isinstance(answer, PlanStillStopped):
             stopped = find_stopped_plan(answer.item, audience.work) or answer.item
             item = name_item(stopped, audience)
-            plan = f'"{item.repository}#{item.number}"'
+            plan = f"'{item.repository}#{item.number}'"
     notice = translate(_SOME_REFUSED if has_refusals else outcome) % {"plan": plan}
     if has_refusals and outcome != _SENT:
         notice += " " + translate(outcome) % {"plan": plan}

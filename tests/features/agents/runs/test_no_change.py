@@ -8,6 +8,7 @@ from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.agents.tools import holds
 from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
+from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
@@ -49,7 +50,7 @@ def test_dependent_of_an_unchanged_issue_joins_and_can_merge_after_the_confirmat
     harness, _ = run_past_unchanged_issue(repo, polls=polls)
     audience = view(harness)
     needs = "\n".join(describe_entry(entry, audience) for entry in list_needs(audience, harness.collect_live_facts()))
-    assert f'ecos answer "{harness.issue}" --confirm' in needs
+    assert f"ecos answer '{harness.issue}' --confirm" in needs
     for language in Language:
         assert "--confirm" in render_turn(find_turn(harness, harness.issue), audience, language)
     listing = harness.ask(ListMerge(harness.plan))
@@ -232,3 +233,11 @@ def test_issue_passes_on_its_blockers_only_while_it_is_said_to_need_no_change():
     ask_in_next_job(harness, "Which colour?")
     harness.act_and_settle(acts.CloseIssue, "anna", middle)
     assert list_prerequisites() == []
+
+
+def test_suggested_answer_has_no_quotes_that_cmd_would_post():
+    harness, _ = run_past_unchanged_issue()
+
+    command = format_sending_command(harness.get_item_id(harness.issue), view(harness))
+
+    assert command == f"ecos answer 'gerivdb/{harness.issue}' See the comments."

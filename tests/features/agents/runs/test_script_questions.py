@@ -89,7 +89,7 @@ def test_failure_names_its_log_and_no_used_up_attempts():
     ended = harness.end(harness.job(), AgentAttemptEnding.CRASHED)
 
     assert "used up" not in ended.message + render_run_comment(issue, view(harness))
-    assert f'`ecos run logs "gerivdb/{ISSUE}"`' in view(harness).words(find_open_question(issue, harness.state).text)
+    assert f"`ecos run logs 'gerivdb/{ISSUE}'`" in view(harness).words(find_open_question(issue, harness.state).text)
 
 
 def test_dashboard_of_ecos_up_approves_only_a_script_that_it_has(tmp_path):

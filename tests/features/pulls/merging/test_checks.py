@@ -185,7 +185,7 @@ def test_missing_check_is_named_while_another_runs_and_the_merge_follows_when_it
         desk.act(act)
     desk.merge(FIRST)
     assert "has not come: `tests`. Still running: `ci`." in read_note(desk)
-    advice = f'`ecos merge "gerivdb/{FIRST}" --without-ci` (`--despite-checks` would skip those too)'
+    advice = f"`ecos merge 'gerivdb/{FIRST}' --without-ci` (`--despite-checks` would skip those too)"
     assert read_note(desk).endswith(advice)
 
     desk.act(set_status("ci", "success"))
@@ -203,7 +203,7 @@ def test_checks_are_overridden_only_for_the_named_pull_requests():
 
     desk.merge(despite_checks_of=(SECOND,))
     assert desk.list_stages()[-1] == "checks-failed"
-    assert read_note(desk, desk.plan, -1).endswith(f'`ecos merge "gerivdb/{desk.plan}" --without-ci`')
+    assert read_note(desk, desk.plan, -1).endswith(f"`ecos merge 'gerivdb/{desk.plan}' --without-ci`")
 
     command = f"/ecos merge --despite-checks-of {SECOND} --despite-checks-of {THIRD}"
     desk.comment_and_settle("anna", desk.plan, command)

@@ -66,7 +66,7 @@ def test_library_is_offered_alone_only_while_ecos_watches_what_holds_it(cause, i
     audience = Audience(desk.state, lambda _: None, "", None, desk.now)
     words = describe_stage(desk.request.pulls[0], audience, audience.language)
     assert ("merge it alone" in words) is is_offered
-    assert 'run `ecos merge "acme/site#9"` again' in words
+    assert "run `ecos merge 'acme/site#9'` again" in words
 
 
 @pytest.mark.slow

@@ -149,7 +149,7 @@ def test_announced_test_holds_although_its_runner_has_left():
 
 def test_command_without_ci_asks_for_the_plan_again_and_repeats_no_option_that_skips_a_test():
     command = format_command_without_ci(APP, CannedDesk(pin(despite_checks=True), pin(APP)).audience)
-    assert command == 'ecos merge "acme/site#9" --without-ci'
+    assert command == "ecos merge 'acme/site#9' --without-ci"
 
 
 def test_head_of_a_runners_work_holds_its_merge_until_ecos_has_read_it():

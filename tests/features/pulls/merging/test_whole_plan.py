@@ -29,7 +29,7 @@ def test_conflict_of_indirect_dependent_holds_library_but_not_unrelated_or_named
     desk.merge()
     assert desk.list_merged() == [unrelated]
     assert f"{THIRD} depends on it" in list_notes(desk)[FIRST]
-    assert f'ecos merge "gerivdb/{FIRST}"' in list_notes(desk)[FIRST]
+    assert f"ecos merge 'gerivdb/{FIRST}'" in list_notes(desk)[FIRST]
     desk.merge(FIRST)
     assert desk.list_merged() == [unrelated, FIRST]
 

@@ -52,7 +52,7 @@ def describe_waits(
 
 def _format_wish_command(plan: IssueId, audience: Audience) -> str:
     name = audience.render_short_name(plan)
-    return f"/ecos repair {name} WORDS" if audience.where else f'ecos repair "{name}" WORDS'
+    return f"/ecos repair {name} WORDS" if audience.where else f"ecos repair '{name}' WORDS"
 
 
 def _find_named_plans(plan: IssueId, audience: Audience) -> set[IssueId]:

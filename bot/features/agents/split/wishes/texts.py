@@ -103,7 +103,7 @@ def _render_report(report: WishReported, audience: Audience) -> str:
 
 def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
     name = audience.render_short_name(accepted.item)
-    command = f"/ecos plan {name}" if audience.where else f'ecos plan "{name}"'
+    command = f"/ecos plan {name}" if audience.where else f"ecos plan '{name}'"
     has_script = any(find_script(issue, audience.state) for issue in list_open_issues(accepted.item, audience.state))
     return TEXTS[audience.language].accepted(command=command, has_script=has_script)
 

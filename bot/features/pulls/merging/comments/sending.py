@@ -12,4 +12,4 @@ def format_sending_command(item: IssueId, audience: Audience) -> str:
     needs_answer = is_waiting_for_answer(item, audience.state)
     if audience.where is not None:
         return f"/ecos {'release' if needs_answer else 'repair'} {name}"
-    return f'ecos answer "{name}" "See the comments."' if needs_answer else f'ecos repair "{name}"'
+    return f"ecos answer '{name}' See the comments." if needs_answer else f"ecos repair '{name}'"

@@ -56,7 +56,7 @@ def format_command_without_ci(pull: IssueId, audience: Audience, item: IssueId |
     state = audience.state
     requests = MERGE_REQUESTS.of(state)
     item = item or find_requested_item(pull, audience)
-    command = "/ecos merge" if audience.where else f'ecos merge "{get_issue_ref(state, item)}"'
+    command = "/ecos merge" if audience.where else f"ecos merge '{get_issue_ref(state, item)}'"
     if item in requests and list_unforced_waits(requests[item].pulls, state):
         command += " --wait-for-pins"
     return f"{command} --without-ci"
