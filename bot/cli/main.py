@@ -27,6 +27,7 @@ from bot.cli.index import (
     UNQUOTED_ITEM_HINT,
     Entry,
 )
+from bot.system.lost_interrupts import repeat_lost_interrupts
 from bot.system.optional_packages import hide_packages
 from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
 
@@ -230,7 +231,8 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
 
     configure_output_streams()
     try:
-        exit_code = _run_command(list(sys.argv[1:] if arguments is None else arguments), get_terminal)
+        with repeat_lost_interrupts():
+            exit_code = _run_command(list(sys.argv[1:] if arguments is None else arguments), get_terminal)
         sys.stdout.flush()
         return exit_code
     except click.UsageError as usage_error:
