@@ -27,7 +27,7 @@ from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import read_variables_with_defaults
+from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
@@ -47,6 +47,7 @@ from bot.toolchains.project_command import ProjectCommand
 
 SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
+_PRACTICE_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the practice."
 EXIT_OK = 0
 EXIT_FAILED = 1
 EXIT_INTERRUPTED = 130
@@ -233,7 +234,8 @@ async def _run_agents(environment: Mapping[str, str], options: Options, profile:
         show_slot_table(runner),
         stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
     ):
-        stopped = await _run_until_stopped(runner)
+        stopping_message = _PRACTICE_STOPPING_MESSAGE if is_in_practice(environment) else STOPPING_MESSAGE
+        stopped = await _run_until_stopped(runner, stopping_message)
     if stopped:
         return EXIT_INTERRUPTED if options.once else EXIT_OK
     return EXIT_FAILED if runner.fault_count else EXIT_OK
@@ -275,7 +277,7 @@ async def _open_runner(
                 yield runner
 
 
-async def _run_until_stopped(runner: AgentRunner) -> bool:
+async def _run_until_stopped(runner: AgentRunner, stopping_message: str) -> bool:
     """Run ``runner`` to its end, and return whether a stop signal ended it.
 
     The first signal stops the runner in an orderly way. A second one aborts the command.
@@ -291,7 +293,7 @@ async def _run_until_stopped(runner: AgentRunner) -> bool:
         stopped = True
         runner.stop()
         if any(runner.attempts.values()):
-            print(STOPPING_MESSAGE, file=sys.stderr, flush=True)  # rich keeps only this above the table
+            print(stopping_message, file=sys.stderr, flush=True)  # rich keeps only this above the table
 
     add_stop_signal_handler(handle_stop_signal)
     await asyncio.wait([runner_task])

@@ -17,6 +17,7 @@ from bot.runner.agents.progress import ProgramProgress
 from bot.runner.attempt.transcript import TranscriptSender
 from bot.runner.connection import MAX_FAILED_CALLS
 from bot.runner.folder import SavedAttempt, Stage
+from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
@@ -214,7 +215,7 @@ class AttemptClaim:
 
     def _report_end(self, result: AttemptResult, detail: str) -> None:
         if self.unpublished_work_path and result.pull_request is None and self.unpublished_work_path not in detail:
-            detail += f". The work is kept in {self.unpublished_work_path}"
+            detail += ". " + describe_kept_work("The work", self.unpublished_work_path, self._parts.environment)
         local_file = result.failed_command.local_file if result.failed_command else ""
         self.report_event(RunnerEvent(event="ended", ending=result.ending, local_file=local_file, detail=detail))
 

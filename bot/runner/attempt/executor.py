@@ -30,6 +30,7 @@ from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
 from bot.runner.git.clone import ConfiguredBaseMissing
+from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.git.push_errors import (
     ForeignCommitsConflict,
     NeedsPerson,
@@ -358,7 +359,8 @@ class AttemptExecutor:
             conflicts = await workspace.prepare()
         await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
-            detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside_location}"
+            subject = f"Unpublished work on {self.job.item}"
+            detail = describe_kept_work(subject, workspace.set_aside_location, self._parts.environment)
             self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:

@@ -5,6 +5,7 @@ from contextlib import closing, suppress
 
 from bot.basics.errors import Outage
 from bot.runner.disk.idle_clones import KEPT_CLONES, remove_clone_if_idle
+from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.kept_builds import remove_unused_builds
 from bot.runner.parts import RunnerEvent, RunnerParts
@@ -106,7 +107,8 @@ class FolderCleaner:
                     await workspace.remove()
                     files.remove()
         if workspace.set_aside_location:
-            self._report_notice(f"Unpublished work on {item} is kept in {workspace.set_aside_location}")
+            subject = f"Unpublished work on {item}"
+            self._report_notice(describe_kept_work(subject, workspace.set_aside_location, self._parts.environment))
 
     def _report_failed_pass(self, error: Exception) -> None:
         if str(error) not in self._pass_failures:

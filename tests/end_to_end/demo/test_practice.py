@@ -28,6 +28,7 @@ from tests.toolchains.rows_harness import HOST, Workbench
 pytestmark = pytest.mark.slow
 
 SENTENCE = "add a greeting to noor/lib and noor/tool"
+ENDLESS_WORK = "import os, time\nif 'ECOS_CLAIM' in os.environ:\n    time.sleep(600)\n"
 COMMIT = "git -c user.name=Noor -c user.email=noor@example.org commit -q"
 
 
@@ -139,6 +140,30 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
             merge_plan(visitor)
 
             assert "updated its required versions" in visitor.text
+
+
+@pytest.mark.long
+def test_practice_that_is_ended_while_its_agent_works_does_not_say_that_the_work_is_kept(client, terminal, tmp_path):
+    config = tmp_path / "home/.config/ecos"
+    config.mkdir(parents=True)
+    guide = (ROOT / "docs/try.md").read_text().partition("## Practise on your own code")[2]
+    blocks = dict(re.findall(r"(?s)```(\w+)\n(.*?)```", guide))
+    (config / "agent.py").write_text(f"{blocks['python']}\n{ENDLESS_WORK}")
+    (config / "profiles.yml").write_text(blocks["yaml"].replace("python3", sys.executable))
+    terminal.run(f"for name in lib tool; do git init -q $name; (cd $name; {COMMIT} --allow-empty -m One); done")
+    output = tmp_path / "up.txt"
+    line = f"{shlex.join(get_fork_client_command())} sandbox --up lib tool --agent mine --port 0"
+    with terminal.run_in_background(line, output) as practice:
+        approve_sentence(client, wait_for_output("ecos runs until", output, practice), SENTENCE)
+        wait_for_output("the agent started", output, practice)
+        practice.send_signal(signal.SIGINT)
+        assert practice.wait() == 0
+
+    printed = output.read_text()
+    assert "is kept" not in printed
+    assert "Their work is deleted with the practice" in printed
+    assert "The work is deleted when the practice ends" in printed
+    assert [*(tmp_path / "tmp").iterdir()] == []
 
 
 def start_without_agent(terminal, clones: str, output: Path) -> str:

@@ -256,13 +256,17 @@ async def test_workspace_removal_preserves_unpushed_work(origin: FakeGitOrigin) 
 
 @long
 @posix
-async def test_rejected_push_reports_remote_message_and_where_work_is_kept(origin: FakeGitOrigin) -> None:
+@pytest.mark.parametrize(
+    ("variables", "fate"), [({}, "is kept in"), ({"ECOS_DEMO_CONFIG": "config"}, "is deleted when the practice ends")]
+)
+async def test_rejected_push_reports_remote_message_and_where_work_is_kept(origin, variables, fate) -> None:
+    origin.environment |= variables
     work = await origin.open_prepared_workspace()
     write_files(origin.bare, {"hooks/pre-receive": "#!/bin/sh\nprintf 'no \\033[31mway'\nexit 1\n"})
     (origin.bare / "hooks/pre-receive").chmod(0o700)
     commit_files(work.path, {"b.txt": ""})
     await work.collect_changes()
-    with pytest.raises(Outage, match=r"cannot push .*api#1: remote: no \?.31mway.* is kept in"):
+    with pytest.raises(Outage, match=rf"cannot push .*api#1: remote: no \?.31mway.* {fate}"):
         await publish_workspace(work)
 
 

@@ -11,6 +11,7 @@ from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import BareClone, BranchMissing, ConfiguredBaseMissing
 from bot.runner.git.diff import read_diff
+from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.git.program import Git, GitFailed, sanitize_message
 from bot.runner.git.record import WorkspaceRecord, read_record, write_record
 from bot.runner.git.tidying import tidy_commit
@@ -185,6 +186,9 @@ class WorkspaceBase:
         self._record.shows_conflicts &= not busy
         write_record(self._record_file, self._record)
 
+    def _describe_kept_work(self) -> str:
+        return describe_kept_work("The work", self.path, self._git.environment)
+
     @asynccontextmanager
     async def _run_locked_step(self, activity: str) -> AsyncIterator[Git]:
         """Lock the workspace, reload its record, and yield a ``Git`` that holds the lock.
@@ -197,7 +201,7 @@ class WorkspaceBase:
                 self._load_record()
                 yield git
         except (GitFailed, OSError) as error:
-            kept_note = f". The work is kept in {self.path}" if self.path.exists() else ""
+            kept_note = f". {self._describe_kept_work()}" if self.path.exists() else ""
             message = f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}"
             if isinstance(error, BranchMissing) and error.configured_base:
                 raise ConfiguredBaseMissing(message, error.configured_base) from None

@@ -115,7 +115,7 @@ class PublishingSteps(PreparingSteps):
             await tree.check_out(finished_record.commit, clean=False)
             await self._store_commit_and_record(git, finished_record)
             raise PlanBranchConflict(f"{problem}, which its agent will resolve")
-        raise ForeignCommitsConflict(f"{problem}. The work is kept in {self.path}")
+        raise ForeignCommitsConflict(f"{problem}. {self._describe_kept_work()}")
 
     async def _is_up_to_date(self, refs: Refs) -> bool:
         """Return whether GitHub's branch is still where the work began, and its base has at most gained commits."""

@@ -1,0 +1,13 @@
+"""Says where work stays that was not published."""
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from bot.config.variables import is_in_practice
+
+
+def describe_kept_work(subject: str, location: Path | str, environment: Mapping[str, str]) -> str:
+    """Return the sentence that ``subject`` stays in ``location``. A practice deletes that with its whole folder."""
+    if is_in_practice(environment):
+        return f"{subject} is deleted when the practice ends. Until then it is in {location}"
+    return f"{subject} is kept in {location}"
