@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 
 Command = tuple[str, ...]
 """A program and its arguments."""
@@ -21,6 +21,10 @@ class ProjectCommand:
     """The folder in which it runs, from the repository's root and with forward slashes. The root's is empty."""
     variables: tuple[tuple[str, str], ...] = ()
     """The names and values of the environment variables that only this command gets."""
+
+    def as_proposed(self) -> "ProjectCommand":
+        """Return the command as a proposal shows it: without ``CI=true``, which each proposal has."""
+        return replace(self, variables=tuple(pair for pair in self.variables if pair != ("CI", "true")))
 
 
 def needs_shell(words: Command) -> bool:

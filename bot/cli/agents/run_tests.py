@@ -52,7 +52,7 @@ def tests_command(
     for that repository. Commands that you have accepted earlier stay.
 
     While the bot runs, accepted commands are tried on the base branch at once, and otherwise at their first use.
-    A proposal that has never worked makes no work wait.
+    A proposed command that has never worked makes no work wait.
 
     A COMMAND is written as in "cd frontend && CI=true npm test", although no shell runs it. "none" empties a list.
     """

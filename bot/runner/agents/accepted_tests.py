@@ -41,7 +41,7 @@ def replace_accepted_commands(
     """Make the set-up and test commands of ``steps`` the only ones of ``repository``. Raises Misconfigured.
 
     With ``is_proposal``, no person wrote the new ones among them, so they are unproven until they have worked.
-    So are those that an agent's search has found, unless the person has changed them.
+    So are those that ecos has proposed or an agent has found, unless the person has changed them.
     """
     file = locate_accepted_tests(environment)
     if file is None:
@@ -60,10 +60,9 @@ def replace_accepted_commands(
                 "check their words, folders and variables"
             )
         unproven = locate_unproven_commands(environment)
-        earlier_commands = _gather_commands(before.get(name, RepositorySteps()))
-        new_commands = _gather_commands(steps) - earlier_commands
-        unproven.discard(name, new_commands | (earlier_commands - _gather_commands(steps)))
-        unproven.add(name, new_commands if is_proposal else unproven.select_found(name, new_commands))
+        new_commands, removed_commands = _compare_commands(before.get(name, RepositorySteps()), steps)
+        unproven.discard(name, (*new_commands, *removed_commands))
+        unproven.add(name, [row for row in new_commands if is_proposal or unproven.was_offered(name, row)])
         write_atomically(file, new_text)
     except OSError as error:
         raise Misconfigured(f"{file} cannot be written ({error.strerror}): fix this, and try again") from None
@@ -94,6 +93,20 @@ def rename_accepted_commands(renames: Mapping[str, str], environment: Mapping[st
 
 def _gather_commands(steps: RepositorySteps) -> set[ProjectCommand]:
     return {*(steps.setup or ()), *(steps.test or ())}
+
+
+def _compare_commands(
+    before: RepositorySteps, after: RepositorySteps
+) -> tuple[set[ProjectCommand], set[ProjectCommand]]:
+    """Return the new commands and the removed ones. One that is typed again as it was shown is neither."""
+    earlier, later = _gather_commands(before), _gather_commands(after)
+    kept = {command for command in earlier if any(_is_retyped(command, typed) for typed in later)}
+    return {typed for typed in later if not any(_is_retyped(command, typed) for command in kept)}, earlier - kept
+
+
+def _is_retyped(command: ProjectCommand, typed: ProjectCommand) -> bool:
+    has_same_variables = dict(typed.variables) in (dict(command.variables), dict(command.as_proposed().variables))
+    return has_same_variables and (typed.folder, typed.words) == (command.folder, command.words)
 
 
 def _append_new(accepted: _Commands, added: _Commands) -> _Commands:

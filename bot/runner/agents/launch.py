@@ -101,8 +101,8 @@ def format_command(command: ProjectCommand) -> str:
 
 
 def format_proposed_command(command: ProjectCommand) -> str:
-    """Return ``command`` with its variables, since a repository may have stated them. Each proposal has ``CI``."""
-    variables = "".join(f"{name}={shell_quote(value)} " for name, value in command.variables if name != "CI")
+    """Return ``command`` with its variables, since a repository may have stated them."""
+    variables = "".join(f"{name}={shell_quote(value)} " for name, value in command.as_proposed().variables)
     return variables + format_command(command)
 
 

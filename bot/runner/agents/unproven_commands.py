@@ -39,28 +39,20 @@ class UnprovenCommands:
         for command in commands:
             remove_file(self.folder / _name_mark(repository, command))
 
-    def remember_found(self, repository: str, commands: Iterable[ProjectCommand]) -> None:
-        """Remember what an agent's search has found, since a person may accept it by typing it."""
+    def remember_offered(self, repository: str, commands: Iterable[ProjectCommand]) -> None:
+        """Remember what ecos has proposed or an agent has found, since a person may accept it by typing it."""
         if self.folder is not None:
             with suppress(OSError):
-                self.folder.mkdir(parents=True, exist_ok=True)
-                (self.folder / _name_answer(repository)).write_text("\n".join(map(_digest, commands)), "ascii")
+                for command in commands:
+                    self.folder.mkdir(parents=True, exist_ok=True)
+                    (self.folder / _name_offer(repository, command)).touch()
 
-    def select_found(self, repository: str, commands: Iterable[ProjectCommand]) -> list[ProjectCommand]:
-        """Return those of ``commands`` that are exactly as the last search has found them."""
-        if self.folder is not None:
-            with suppress(OSError, UnicodeDecodeError):
-                found = (self.folder / _name_answer(repository)).read_text("ascii").split()
-                return [command for command in commands if _digest(command) in found]
-        return []
+    def was_offered(self, repository: str, command: ProjectCommand) -> bool:
+        return self.folder is not None and (self.folder / _name_offer(repository, command)).exists()
 
 
-def _digest(command: ProjectCommand) -> str:
-    return _hash([command.folder, command.words, sorted(command.variables)])
-
-
-def _name_answer(repository: str) -> str:
-    return f"found-{_hash(repository.casefold())}"
+def _name_offer(repository: str, command: ProjectCommand) -> str:
+    return f"offered-{_hash([repository.casefold(), command.folder, command.words, sorted(command.variables)])}"
 
 
 def _name_mark(repository: str, command: ProjectCommand) -> str:

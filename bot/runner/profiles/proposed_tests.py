@@ -17,7 +17,12 @@ from bot.github.port import GitHub
 from bot.preflight.texts import describe_obstacle
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile, load_accepted_tests, locate_accepted_tests
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    load_accepted_tests,
+    locate_accepted_tests,
+    locate_unproven_commands,
+)
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
@@ -79,7 +84,9 @@ def propose_tests(
         name = str(repository)
         steps = accepted.get(name.casefold(), RepositorySteps())
         if steps.test == ():
-            proposals.settled[name] = f"{name} is to run no tests: to get a proposal, remove `test: []` from {file}"
+            proposals.settled[name] = (
+                f"{name} is to run no tests: to get proposed commands, remove `test: []` from {file}"
+            )
         else:
             known[repository] = CommandList(steps.setup or (), steps.test or ())
     selections = asyncio.run(_fetch_selections(open_github, known, environment)) if known else {}
@@ -90,6 +97,9 @@ def propose_tests(
             continue
         if result.commands.test:
             proposals.steps[name] = RepositorySteps(result.commands.setup or None, result.commands.test)
+            commands = (*result.commands.setup, *result.commands.test)
+            shown = (command.as_proposed() for command in commands)
+            locate_unproven_commands(environment).remember_offered(name, (*commands, *shown))
         elif known[repository].test:
             proposals.settled[name] = (
                 f"{name} has a test command already, and ecos finds no other: change it in {file}, "

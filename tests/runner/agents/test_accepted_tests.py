@@ -87,7 +87,7 @@ def test_command_that_could_not_be_loaded_again_is_refused(file, environment):
 
 def test_typed_command_is_a_proposal_only_if_it_is_exactly_what_the_agent_has_found(environment):
     unproven = locate_unproven_commands(environment)
-    unproven.remember_found("acme/App", (LINT, replace(LINT, folder="api")))
+    unproven.remember_offered("acme/App", (LINT, replace(LINT, folder="api")))
     typed = (LINT, replace(LINT, folder="api", variables=()), ProjectCommand(("make",)))
 
     replace_accepted_commands("acme/app", RepositorySteps(test=typed), environment)

@@ -34,7 +34,7 @@ async def run_job(session: JobSession) -> None:
     try:
         repository = session.read_input(CommandSearchInput).repository
         found = await _find_commands(session, repository)
-        session.parts.profile.unproven.remember_found(
+        session.parts.profile.unproven.remember_offered(
             repository, (*(found.steps.setup or ()), *(found.steps.test or ()))
         )
         result = SearchResult(format_command_lines(found.steps, secrets), found.note)
