@@ -90,6 +90,8 @@ class Sighting:
     """The files that ``change`` makes executable."""
     paths_given_lf: NamedPaths = NamedPaths()
     """The scripts in which ``change`` replaces CRLF with LF."""
+    changes_only_documents: bool = False
+    """Whether ``change`` and ``removed`` have only documents, which need no test. An older runner does not say."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,11 +1,12 @@
 """Defines the request for a preflight and its result, whose commands and paths only the operator may see."""
 
+from collections.abc import Sequence
 from enum import StrEnum
 from hashlib import sha256
 from typing import Literal
 
 from bot.api.arguments import Arguments
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.runner_api.runs import ProfileLimits
 
 
@@ -218,6 +219,8 @@ class CommandResult:
     """Whether its failure is a mere note, since tests or a build check the work."""
     missing_program: str = ""
     """The program that it has not found."""
+    is_unproven: bool = False
+    """Whether it is a proposal that had never worked before this run."""
 
     @property
     def fails_as_a_whole(self) -> bool:
@@ -252,6 +255,8 @@ class BaseTest:
     """The programs for whose lack commands fail."""
     local_file: str = ""
     """The path in the checkout of a local file that cannot be supplied. ``detail`` then says why."""
+    is_for_documents: bool = False
+    """Whether the work that is to be approved changes only documents in the repository."""
 
     def lacks_program_of(self, result: CommandResult) -> bool:
         """Return whether ``missing_programs`` has the cause for which ``result`` fails."""
@@ -271,6 +276,9 @@ class BaseTest:
     @property
     def has_problem(self) -> bool:
         """Whether the work stops, or will not be checked in full."""
+        if self.is_for_documents:  # They miss no tests that the repository has never had.
+            has_own_gap = not self.fails_only_proposals and not all(row.is_unproven for row in self.unchecked_commands)
+            return self.stops_work or has_own_gap
         return (
             self.stops_work or self.outcome == "no-test" or self.fails_only_proposals or bool(self.unchecked_commands)
         )
@@ -301,6 +309,19 @@ class Preflight:
     scripts: tuple[str, ...] = ()
     """The profiles that the work names as its scripts."""
     bases: tuple[PlannedBase, ...] = ()
+    document_repositories: tuple[str, ...] = ()
+    """Those of ``repositories`` in which the work is known to change only documents."""
+
+    def limit_to_documents(self, repositories: Sequence[str]) -> "Preflight":
+        """Return the preflight for work that changes only documents in ``repositories``, and so needs no tests."""
+        needless = {(Problem.NO_TESTS, repository) for repository in repositories}
+        findings = tuple(row for row in self.findings if (row.problem, row.subject) not in needless)
+        limited = replace(self, findings=findings, document_repositories=tuple(repositories))
+        return replace(limited, base_tests=tuple(map(limited.fit_base_test, self.base_tests)))
+
+    def fit_base_test(self, test: BaseTest) -> BaseTest:
+        """Return ``test``, which serves all work in its repository, as it concerns the work that was checked."""
+        return replace(test, is_for_documents=test.repository in self.document_repositories)
 
     def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
         key = planned.profile, planned.repository

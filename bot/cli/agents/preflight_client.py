@@ -62,7 +62,7 @@ class PreflightClient:
         """Yield the result of each test that was still running in ``preflight``, once it has ended."""
         for test in preflight.base_tests:
             if test.is_running:
-                yield self._wait_for_test(test)
+                yield preflight.fit_base_test(self._wait_for_test(test))
 
     def _wait_for_test(self, test: BaseTest) -> BaseTest:
         while test.is_running:

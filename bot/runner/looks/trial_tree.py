@@ -1,5 +1,6 @@
 """Checks a scratch clone out, and reads what an attempt would publish of the changes there."""
 
+import asyncio
 import shutil
 from dataclasses import replace
 
@@ -18,6 +19,7 @@ from bot.runner.git.tree import WorkingTree
 from bot.runner.git.work_folder import name_working_tree
 from bot.runner.looks.scratch_clone import ScratchClone
 from bot.runner.parts import RunnerParts
+from bot.runner.testing.changed_files import are_only_documents
 from bot.text.equal_diffs import digest_diff
 from bot.text.secrets import PrivateKeyMasker
 
@@ -83,7 +85,12 @@ class TrialTree:
         if not changes:
             return Sighting(self.clone.target.repo)
         diff = await tree.git("diff-tree", *COMPARABLE_DIFF_OPTIONS, base, revision)
-        return Sighting(self.clone.target.repo, change=digest_diff(diff), diff=self._prepare_for_readers(diff))
+        return Sighting(
+            self.clone.target.repo,
+            change=digest_diff(diff),
+            diff=self._prepare_for_readers(diff),
+            changes_only_documents=await asyncio.to_thread(are_only_documents, changes.values()),
+        )
 
     def _prepare_for_readers(self, diff: str) -> str:
         """Return ``diff`` as valid text without secrets, and cut after a line if it is long."""

@@ -163,6 +163,7 @@ def _describe_run(run: CommandRun, secrets: SecretScanner, *, is_idle: bool) -> 
         _describe_unrun(run.command, secrets, is_set_up=run.is_set_up),
         passed_count=run.report.passed_count,
         is_idle=is_idle,
+        is_unproven=run.is_unproven,
         missing_program=run.missing_program,
     )
     if run.has_passed and run.checks_something:

@@ -22,11 +22,11 @@ def find_repo(lab, name):
 
 
 def commit_files(lab, name, files):
-    """Put one commit with the texts ``files`` on the default branch of the repository ``name``."""
+    """Put one commit with the texts ``files`` on the default branch of the repository ``name``. None deletes."""
     world, repo = lab.stage.world, find_repo(lab, name)
     branch = world.store.default_branch(repo)
     stamp = Stamp(world.store.repositories[repo].owner, lab.stage.clock())
-    contents = {path: text.encode() for path, text in files.items()}
+    contents = {path: None if text is None else text.encode() for path, text in files.items()}
     store, made = commit(world.store, stamp, Draft(repo, tip(world.store, repo), branch, "", contents, "Add files"))
     world.record("Commit", receive(store, stamp, Ref(repo, branch), made.sha), stamp.at)
     return made.sha

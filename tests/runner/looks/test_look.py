@@ -131,6 +131,33 @@ async def test_copy_is_compared_with_the_head_of_its_source(machine):
     assert failure.value.reason is LookFailure.SOURCE_MISSING
 
 
+async def test_script_that_changes_only_documents_is_told_from_one_that_changes_code(machine):
+    define_script(
+        machine,
+        "echo x >> README.md; case $ECOS_ITEM in */web*) touch a.py;; */docs*) echo x > a.txt; chmod +x a.txt;; esac",
+    )
+
+    answer = await look(machine, LookQuestion(script=PROFILE, task="Make a.txt executable"), "api", "web", "docs")
+
+    assert [row.changes_only_documents for row in answer.sightings] == [True, False, False]
+
+
+async def test_copy_changes_only_documents_unless_it_writes_code_or_a_tick_brings_code_back(machine):
+    lab = machine.lab
+    for name in ("api", "web"):
+        commit_files(lab, name, {"shared/run.py": "one\n"})
+    commit_files(lab, "api", {"shared/guide.md": "# Guide\n"})
+    question = LookQuestion(copy=CopySource(find_repo(lab, "api"), "shared"))
+
+    only_guide, whole_folder = (await look(machine, question, "web", "docs")).sightings
+    commit_files(lab, "web", {"shared/guide.md": "# Guide\n", "shared/run.py": None})
+    (with_deleted_code,) = (await look(machine, question, "web")).sightings
+
+    assert only_guide.changes_only_documents
+    assert not whole_folder.changes_only_documents
+    assert (with_deleted_code.removed.count, with_deleted_code.changes_only_documents) == (1, False)
+
+
 async def test_workers_look_without_a_runner_fails_at_the_first_check(machine):
     lab = machine.lab
     context = lab.stage.run.bot.replica._context

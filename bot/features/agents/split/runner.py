@@ -183,7 +183,8 @@ class SplitRunner(DraftRunner):
             survey = await survey_for_draft(draft, task, choice.repos or [draft.item.repo], self._context)
             draft, brief = self._require_draft_and_brief(draft_id)
             if LOOK_STEP not in dict(draft.steps):
-                await self._log_own_step(draft_id, draft.item, LOOK_STEP, serialize_changes(survey.look), stands=())
+                changes = serialize_changes(survey.look, draft.script)
+                await self._log_own_step(draft_id, draft.item, LOOK_STEP, changes, stands=())
             choice = replace(choice, repos=())  # The survey names them.
         await self._write_without_planning(draft_id, choice, partial(render_batch_proposal, brief, draft, survey))
 

@@ -23,6 +23,7 @@ from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
 from bot.system.private_files import make_private_folder
 from bot.system.tasks import cancel_and_wait
 from bot.text.secrets import SecretScanner
+from bot.toolchains.file_checks.file_kinds import is_document
 
 MIN_READING_SLOTS = 8
 """Searches and copies run no code and mostly wait for GitHub, so they need not keep to a profile's few slots."""
@@ -126,8 +127,10 @@ async def _try_copy(trial: TrialTree, source: SourceFiles, secrets: SecretScanne
     sighting = Sighting(trial.clone.target.repo)
     if outcome.written or outcome.deleted:
         sighting = await trial.describe_change(tree, (await tree.git("write-tree")).strip())
+    may_change_code = bool(sighting.change) and not sighting.changes_only_documents
     return replace(
         sighting,
+        changes_only_documents=not may_change_code and all(map(is_document, outcome.removed_paths)),
         copy_state=outcome.state,
         copy_version=outcome.version,
         removed=_name_paths(outcome.removed_paths, secrets),

@@ -1,15 +1,18 @@
 """Finds the repositories in which agents will work."""
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from bot.api.caller import Caller
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, RepoId, RepoName
 from bot.config.values import quote_for_error
+from bot.features.agents.batches.approval import resolve_source
+from bot.features.agents.batches.changes import LOOK_STEP, changes_only_documents
 from bot.features.agents.claims.barriers import list_agent_issues
 from bot.features.agents.proposals.comment import parse_proposal
 from bot.features.agents.proposals.names import resolve_repository_field
-from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.record.policy import AGENT_NAME_PATTERN
@@ -52,22 +55,51 @@ def find_plan_scripts(caller: Caller, plan: IssueId) -> set[str]:
     return scripts.union(script for _, script in list_proposed_work(caller, plan))
 
 
+def list_document_repositories(caller: Caller, plan: IssueId) -> set[RepoId]:
+    """List the repositories in which the proposal for ``plan`` is known, from its look, to change only documents."""
+    proposed = [*_list_proposed_issues(caller, plan)]
+    with_code = {row.repo for row in proposed if not row.changes_only_documents}
+    work = caller.build_work_model()
+    issues = list_issues_to_run(plan, work) if is_plan(plan, work) else []
+    with_code.update(issue.repo for issue in issues if not find_script(issue, caller.state))
+    return {row.repo for row in proposed} - with_code
+
+
 def list_proposals(caller: Caller, plan: IssueId | None) -> Iterator[tuple[IssueId, str]]:
     """Yield the plan and the text of each proposed split: those of ``plan``, or all."""
-    for draft in OPEN_DRAFTS.of(caller.state).values():
-        if draft.purpose is DraftPurpose.SPLIT and plan in (None, draft.item):
-            yield draft.item, caller.get_stored_text(draft.body) or ""
+    for draft in _list_split_drafts(caller.state, plan):
+        yield draft.item, caller.get_stored_text(draft.body) or ""
 
 
 def list_proposed_work(caller: Caller, plan: IssueId | None) -> Iterator[tuple[RepoId, str]]:
     """Yield the repository and the script, if any, of each proposed issue that is not for a person."""
+    return ((row.repo, row.script) for row in _list_proposed_issues(caller, plan))
+
+
+class _ProposedIssue(NamedTuple):
+    repo: RepoId
+    script: str
+    changes_only_documents: bool
+
+
+def _list_split_drafts(state: State, plan: IssueId | None) -> Iterator[Draft]:
+    drafts = OPEN_DRAFTS.of(state).values()
+    return (draft for draft in drafts if draft.purpose is DraftPurpose.SPLIT and plan in (None, draft.item))
+
+
+def _list_proposed_issues(caller: Caller, plan: IssueId | None) -> Iterator[_ProposedIssue]:
     state = caller.state
-    for item, proposal in list_proposals(caller, plan):
-        if (home := state.repositories.get(item.repo)) is None:
+    for draft in _list_split_drafts(state, plan):
+        if (home := state.repositories.get(draft.item.repo)) is None:
             continue
         audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
-        for issue in parse_proposal(proposal).issues:
+        look = caller.get_stored_text(dict(draft.steps).get(LOOK_STEP)) or ""
+        for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
+            if issue.is_manual:
+                continue
             script = issue.profile if AGENT_NAME_PATTERN.fullmatch(issue.profile) else ""
-            if not issue.is_manual:
-                repos = resolve_repository_field(issue.repository, audience)
-                yield from ((repo, script) for repo in repos if not find_reason_to_leave_out(repo, state))
+            # A person may have given the issue another source or script since the look.
+            work = resolve_source(issue.copy, audience) or script
+            for repo in resolve_repository_field(issue.repository, audience):
+                if not find_reason_to_leave_out(repo, state):
+                    yield _ProposedIssue(repo, script, bool(work) and changes_only_documents(look, repo, work))

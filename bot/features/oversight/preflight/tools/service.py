@@ -21,6 +21,7 @@ from bot.features.oversight.preflight.tools.needed_rights import drop_unneeded_r
 from bot.features.oversight.preflight.tools.outside_users import check_outside_users
 from bot.features.oversight.preflight.tools.repositories import (
     find_plan_scripts,
+    list_document_repositories,
     list_proposed_work,
     list_work_repositories,
     resolve_repository,
@@ -146,6 +147,9 @@ class PreflightService:
             of_github = await _check_github(caller, repos)
             of_machine = Preflight()
         starts_by_itself = self.editor and not (needs_agent or connected)  # `ecos up` starts scripts.
+        with_documents = list_document_repositories(caller, plan) & {*repos} if plan else set()
+        names_with_documents = sorted(str(state.repositories[repo].snapshot.name) for repo in with_documents)
+        of_machine = of_machine.limit_to_documents(names_with_documents)
         obstacles = (
             *(() if starts_by_itself else _check_agents(connected, repos, caller)),
             *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),

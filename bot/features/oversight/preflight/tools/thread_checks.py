@@ -47,7 +47,8 @@ class ThreadChecks:
         planned = {(commands.profile, commands.repository) for commands in preflight.commands}
         ended = (test for test in preflight.base_tests if test.outcome)
         tests = {(test.profile, test.repository): test for test in (*ended, *self.service.base_tests.list_tests())}
-        return replace(preflight, base_tests=tuple(test for key, test in tests.items() if key in planned))
+        needed = (test for key, test in tests.items() if key in planned)
+        return replace(preflight, base_tests=tuple(map(preflight.fit_base_test, needed)))
 
     async def _build_reader(self, plan: IssueId) -> Caller:
         """Return a caller who sees only the repositories whose code and tests the readers of ``plan`` may see."""
