@@ -157,3 +157,73 @@ async def test_link_to_a_file_that_another_merge_has_deleted_stops_the_merge_onc
         listed = await morning.request_merge(linking)
         assert [row.kind for row in listed.warnings] == ["broken-files"]
         assert await morning.finish_merge(linking) == ["merged"]
+
+
+OTHER_TEST = """\
+import unittest, total
+class Others(unittest.TestCase):
+    def test_function(self):
+        self.assertTrue(callable(total.total))
+"""
+NO_TEST = {"test_total.py": "import unittest\n"}
+SUBTESTS = """\
+import unittest, total
+class Customers(unittest.TestCase):
+    def test_each(self):
+        for name in ("Noor", "Ada"):
+            with self.subTest(customer=name):
+                self.assertEqual(total.total([1]), 2)
+"""
+
+
+class TwoTestsKit(PythonKit):
+    def write_library(self, folder):
+        super().write_library(folder)
+        write_files(folder, {"test_other.py": OTHER_TEST})
+
+
+class RedBaseKit(TwoTestsKit):
+    def write_library(self, folder):
+        super().write_library(folder)
+        write_files(folder, BROKEN)
+
+
+async def read_status(tmp_path, kit, files):
+    """Open a pull request with ``files``, and return the state and the words of its status after the test."""
+    policy = {**CODE_SHARING_POLICY, "test_pull_requests": True}
+    async with open_morning(tmp_path, kit, policy=policy, variant=Variant(poll=PollAs.TOKEN)) as morning:
+        head = morning.get_branch(await morning.open_by_hand(files)).head
+
+        def get_status():
+            return list_shown_results(morning.lab.stage.world.store).get(head, ("", ""))
+
+        await morning.skip_time_until(lambda: get_status()[0] == "pending")
+        await morning.do_jobs()
+        await morning.skip_time_until(lambda: get_status()[0] != "pending")
+        return get_status()
+
+
+@pytest.mark.parametrize(
+    ("kit", "files"),
+    [
+        pytest.param(RedBaseKit, NO_TEST, id="deletes a test that fails on the base"),
+        pytest.param(TwoTestsKit, BROKEN | NO_TEST, id="deletes a test that it breaks"),
+        pytest.param(TwoTestsKit, NO_TEST, id="deletes a test that passes"),
+        pytest.param(
+            RedBaseKit,
+            {"test_total.py": TEST.format(3).replace("    def ", "    @unittest.skip('later')\n    def ")},
+            id="skips a test that fails on the base",
+        ),
+    ],
+)
+async def test_status_does_not_say_that_the_tests_pass_if_the_pull_request_takes_one_away(tmp_path, kit, files):
+    state, words = await read_status(tmp_path, kit, files)
+
+    assert state == "success"
+    assert "earlier tests may have been removed or weakened" in words
+
+
+async def test_status_names_a_test_without_the_parameters_of_its_subtests(tmp_path):
+    status = await read_status(tmp_path, PythonKit, {"test_customers.py": SUBTESTS})
+
+    assert status == ("failure", "Newly failing: test_customers.Customers.test_each")

@@ -45,6 +45,7 @@ _CONCLUSIONS = {
     HeadOutcome.PASSED: Conclusion.SUCCESS,
     HeadOutcome.OLD_FAILURES: Conclusion.SUCCESS,
     HeadOutcome.ONLY_FILES: Conclusion.SUCCESS,
+    HeadOutcome.CHANGED_TESTS: Conclusion.NEUTRAL,
     HeadOutcome.PARTLY_TESTED: Conclusion.NEUTRAL,
     HeadOutcome.PENDING: Conclusion.NEUTRAL,
 }

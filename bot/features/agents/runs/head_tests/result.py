@@ -10,7 +10,7 @@ from bot.findings.finding import Finding
 from bot.findings.foreign_commits import is_head_test_due, list_runner_commits, read_test_proof
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_pull_findings
-from bot.record.proof import BrokenFile, FileFault
+from bot.record.proof import BrokenFile, FileFault, NewFailures
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branches import find_base, is_same_base
 from bot.state.feature_tables.merge_tests import (
@@ -30,6 +30,11 @@ from bot.state.model import State
 _START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)
 """Matches where a path outside the repository, or an address, may begin."""
 _LEADING_DOTS = re.compile(r"^(?:\.\.?/)+")
+_FOLDER_OF_TEST = re.compile(r" \(in [^()]+\)$")
+_START_OF_PARAMETERS = re.compile(r"(?<=\w)[\[(]| [\[({]")
+"""Matches where the values of a case begin, as in ``test_a[1]`` and ``test_a (n=1)``."""
+_TEST_OF_GO = re.compile(r"(?:\S+?\.|(?!\S*\.py\b))(?:Test|Fuzz|Benchmark)(?![a-z])\w*(?=/\S*$)")
+"""Matches the package and the function before the name of a subtest."""
 _KINDS_OF_PARTIAL_TEST = (
     FindingKind.HAD_NO_TEST,
     FindingKind.FAILURES_IGNORED,
@@ -43,6 +48,8 @@ class HeadOutcome(StrEnum):
     PENDING = "pending"
     PASSED = "passed"
     OLD_FAILURES = "old-failures"
+    CHANGED_TESTS = "changed-tests"
+    """No failure is new, but perhaps only because earlier tests were removed, skipped or changed."""
     PARTLY_TESTED = "partly-tested"
     ONLY_FILES = "only-files"
     FAILED = "failed"
@@ -75,9 +82,9 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
         return HeadResult(HeadOutcome.CONFLICT)
     if failure := find_known_failure(pull, head, state):
         proof = read_test_proof(pull, failure, state, get_text)
-        failures = proof.new_failures if proof else None
-        names = tuple(dict.fromkeys(filter(None, map(cut_before_path, failures.tests)))) if failures else ()
-        return HeadResult(HeadOutcome.FAILED, names, failures.count if failures else 0)
+        return (
+            _describe_failures(proof.new_failures) if proof and proof.new_failures else HeadResult(HeadOutcome.FAILED)
+        )
     result = find_commit_result(pull, head, state)
     was_tested_at_push = result is not None or head in list_runner_commits(pull, state)
     if is_due or not (test or (was_tested_at_push and not has_changed_base(pull, head, state))):
@@ -89,7 +96,10 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
         return HeadResult(HeadOutcome.BROKEN_FILES, faults, len(faults))
     if any(finding.kind in _KINDS_OF_PARTIAL_TEST for finding in findings):
         return HeadResult(HeadOutcome.PARTLY_TESTED)
-    return HeadResult(_judge_pass(test or result))
+    outcome = _judge_pass(test or result)
+    if outcome in (HeadOutcome.PASSED, HeadOutcome.OLD_FAILURES) and any(map(_doubts_earlier_tests, findings)):
+        return HeadResult(HeadOutcome.CHANGED_TESTS)
+    return HeadResult(outcome)
 
 
 def is_result_pending(pull: IssueId, state: State) -> bool:
@@ -114,6 +124,28 @@ def _has_reported_conflict(pull: IssueId, head: str, test: MergeTest | None, sta
     is_conflict = pinned.stage is MergeStage.CONFLICT and pinned.note is None and not pinned.is_mended
     is_newer = test is None or test.entry < request.entry or pinned.recheck is not None
     return is_conflict and is_newer and pinned.head == head and is_same_base(pinned.base_digest, find_base(pull, state))
+
+
+def _describe_failures(failures: NewFailures) -> HeadResult:
+    """Return the result for ``failures``, in which all cases of one test count once."""
+    tests = dict.fromkeys(map(_remove_parameters, failures.tests))
+    names = dict.fromkeys(filter(None, map(cut_before_path, tests)))
+    return HeadResult(HeadOutcome.FAILED, tuple(names), failures.count - len(failures.tests) + len(tests))
+
+
+def _remove_parameters(name: str) -> str:
+    """Return the name of a test without its parameters or subtest, which may be data from the runner's machine."""
+    folder = suffix[0] if (suffix := _FOLDER_OF_TEST.search(name)) else ""
+    test = name.removesuffix(folder)
+    if function := _TEST_OF_GO.match(test):
+        test = function[0]
+    return _START_OF_PARAMETERS.split(test, maxsplit=1)[0] + folder
+
+
+def _doubts_earlier_tests(finding: Finding) -> bool:
+    if finding.kind is FindingKind.EARLIER_TESTS_UNKNOWN:  # Without a check, no test is known to have changed.
+        return finding.commit is not None and finding.commit.check is not None
+    return finding.kind in (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS)
 
 
 def _list_file_faults(findings: Iterable[Finding]) -> tuple[str, ...]:

@@ -77,6 +77,33 @@ def test_name_of_a_test_is_cut_where_a_path_of_the_machine_may_begin(name, shown
     assert cut_before_path(name) == shown
 
 
+@pytest.mark.parametrize(
+    ("name", "shown"),
+    [
+        ("test_shop.Orders.test_each (customer='Noor')", "test_shop.Orders.test_each"),
+        ("test_shop.Orders.test_each [Noor] (row=1)", "test_shop.Orders.test_each"),
+        ("tests/test_a.py::test_b[Noor [1] (x)]", "tests/test_a.py::test_b"),
+        ("tests/test_a.py::test_b[Noor] (in web)", "tests/test_a.py::test_b (in web)"),
+        ("test_a.B.test_c (name='Noor (in Paris)')", "test_a.B.test_c"),
+        ("app/[id]-page/test_a.py::test_b (name='Noor')", "app/[id]-page/test_a.py::test_b"),
+        ("TestUtils/test_a.py::test_b[Noor]", "TestUtils/test_a.py::test_b"),
+        ("Tests/Shop.Tests.ps1 > sums", "Tests/Shop.Tests.ps1 > sums"),
+        ("example.org/shop.TestSum/Noor/[1]", "example.org/shop.TestSum"),
+        ("example.org/shop.FuzzSum/Noor::1 (in api)", "example.org/shop.FuzzSum (in api)"),
+        ("TestSum/noor@example.org", "TestSum"),
+        ('cart > sums {"name": "Noor"}', "cart > sums"),
+    ],
+)
+def test_check_names_a_test_once_and_without_its_parameters(name, shown):
+    proof = CommitProof(new_failures=NewFailures((name, name.replace("Noor", "Ada")), count=2))
+    test = MergeTest(MergeTestOutcome.FAILED, (MergedFiles(API, ("base", "head")),), proof="proof")
+    state = build_state((MERGE_TESTS, PULL, (test,)))
+
+    result = judge_head(PULL, "head", state, {"proof": encode_document(proof).decode()}.get)
+
+    assert (result.names, result.count) == ((shown,), 1)
+
+
 @pytest.mark.parametrize(("sibling", "names"), [(DOCS, ("test_vat",)), (WEB, ())])
 def test_check_names_no_command_and_no_test_that_ran_with_hidden_code(sibling, names):
     proof = CommitProof(new_failures=NewFailures(("test_vat",), ("env KEY=hunter2 make",), 2), test_output="hunter2")
