@@ -318,6 +318,16 @@ class ReopenIssue:
 
 
 @dataclass(frozen=True, slots=True)
+class LockIssue:
+    """Locks the conversation of an issue or pull request, or with ``locked`` false unlocks it."""
+
+    by: str
+    repo: RepoName
+    number: int
+    locked: bool = True
+
+
+@dataclass(frozen=True, slots=True)
 class MergePull:
     """Merges with the first method that the repository allows.
 
@@ -528,7 +538,7 @@ class RenameAccount:
 
 
 ItemAct = (
-    CloseIssue | ReopenIssue | MergePull | DeleteIssue | TransferIssue | EditIssue
+    CloseIssue | ReopenIssue | LockIssue | MergePull | DeleteIssue | TransferIssue | EditIssue
     | AddLabel | RemoveLabel | Assign | Unassign | Comment | Review
 )  # fmt: skip
 RepositoryAct = (

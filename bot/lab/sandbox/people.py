@@ -234,6 +234,8 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             return issues.close_item(store, by, item, now, _reason(act))
         case acts.ReopenIssue():
             return issues.reopen_item(store, by, item, now)
+        case acts.LockIssue():
+            return issues.set_lock(store, by, item, now, is_locked=act.locked)
         case acts.MergePull():
             method = "squash" if act.squash else repo.merge_methods[0]
             merge = stacks.merge_stack if item.branch and item.branch.stack else code.merge_pull

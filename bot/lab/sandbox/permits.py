@@ -25,6 +25,7 @@ _NEEDED: dict[type[acts.Act], Permission] = {
     acts.Block: Permission.TRIAGE,
     acts.Unblock: Permission.TRIAGE,
     acts.EditIssue: Permission.TRIAGE,
+    acts.LockIssue: Permission.WRITE,
     acts.Push: Permission.WRITE,
     acts.DeleteBranch: Permission.WRITE,
     acts.MarkReady: Permission.WRITE,

@@ -12,7 +12,7 @@ EffectKind = Literal[
     "comment-created", "comment-edited", "comment-deleted",
     "comment-pinned", "comment-unpinned", "comment-minimized", "review-dismissed", "thread-resolved",
     "issue-opened", "issue-edited", "issue-closed", "issue-reopened", "issue-merged",
-    "issue-deleted", "issue-transferred",
+    "issue-deleted", "issue-transferred", "issue-locked", "issue-unlocked",
     "sub-issue-added", "sub-issue-removed", "blocker-added", "blocker-removed",
     "reaction-created", "reaction-deleted",
     "label-created", "label-added", "label-removed", "assigned", "unassigned",

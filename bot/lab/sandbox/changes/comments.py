@@ -5,13 +5,14 @@ Reviews and review comments are kinds of comments that only pull requests have.
 
 from dataclasses import replace
 
-from bot.basics.vocabulary import CommentId, Instant, ItemKind
+from bot.basics.vocabulary import CommentId, Instant, ItemKind, Permission
 from bot.lab.sandbox.acts import Review
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.issues import check_body
 from bot.lab.sandbox.changes.tell import about
 from bot.lab.sandbox.model.records import REVIEW_STANCES, Comment, Issue, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
+from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.anchors import build_anchor
 from bot.lab.sandbox.shapes.issue import comment as comment_shape
@@ -53,7 +54,17 @@ def _touched(store: Store, item: Issue, now: Instant) -> Store:
     return store.with_issue(replace(item, updated_at=max(item.updated_at, now)))
 
 
+def _check_lock(store: Store, by: By, item: Issue) -> None:
+    """In a locked conversation, only people with write access may comment. An App is not one of them."""
+    if not item.is_locked:
+        return
+    role = role_of(store, store.users[by.user], store.repositories[item.at.repo])
+    if by.app or not role.is_at_least(Permission.WRITE):
+        raise Refusal(403, "Unable to create comment because issue is locked.")
+
+
 def create_comment(store: Store, by: By, item: Issue, now: Instant, body: str) -> Change:
+    _check_lock(store, by, item)
     _check(body)
     store, fresh = store.fresh()
     made = Comment(CommentId(fresh), item.at, by.user, body, now, now, by.app)

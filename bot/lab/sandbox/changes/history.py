@@ -9,7 +9,17 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shapes.json import Json
 
-_LISTED = ("closed", "reopened", "labeled", "unlabeled", "assigned", "unassigned", "ready_for_review")
+_LISTED = (
+    "closed",
+    "reopened",
+    "labeled",
+    "unlabeled",
+    "assigned",
+    "unassigned",
+    "ready_for_review",
+    "locked",
+    "unlocked",
+)
 
 
 def remember(store: Store, happening: Happening, now: Instant) -> Store:

@@ -117,6 +117,15 @@ def reopen_item(store: Store, by: By, item: Issue, now: Instant) -> Change:
     return Change(store, effect, about_item(store, after, "reopened", by.user))
 
 
+def set_lock(store: Store, by: By, item: Issue, now: Instant, *, is_locked: bool) -> Change:
+    effect = _effect("issue-locked" if is_locked else "issue-unlocked", item, "", store.users[by.user].login)
+    if item.is_locked == is_locked:
+        return Change(store, effect)
+    after = replace(item, is_locked=is_locked, updated_at=now)
+    store = store.with_issue(after)
+    return Change(store, effect, about_item(store, after, "locked" if is_locked else "unlocked", by.user))
+
+
 def delete_item(store: Store, by: By, item: Issue) -> Change:
     happenings = about_item(store, item, "deleted", by.user)
     effect = _effect("issue-deleted", item, "", store.users[by.user].login)

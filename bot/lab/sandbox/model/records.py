@@ -168,6 +168,7 @@ class Issue:
     labels: tuple[int, ...] = ()
     assignees: tuple[UserId, ...] = ()
     via_app: bool = False
+    is_locked: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -77,7 +77,7 @@ def issue(store: Store, one: Issue) -> Json:
         "assignee": assignees[0] if assignees else None,
         "assignees": assignees,
         "milestone": None,
-        "locked": False,
+        "locked": one.is_locked,
         "active_lock_reason": None,
         "comments": len(store.conversation(one.at)),
         "closed_at": iso_or_none(one.closed_at),
