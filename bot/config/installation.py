@@ -11,14 +11,16 @@ from pathlib import Path
 from bot.basics.errors import Misconfigured
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path, is_folder_of_server
 from bot.config.plain_text import read_text
-from bot.config.variables import DEFAULT_DATA_DIR
+from bot.config.settings_file import read_settings_file
+from bot.config.variables import BUBBLEWRAP_VARIABLE, DEFAULT_DATA_DIR, is_in_practice
 from bot.system.files import replace_file
 from bot.system.places import get_state_folder
 from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file
 
 IN_AGENT_RUN_VARIABLE = "ECOS_IN_RUN"
 """The variable that the runner sets for every process that it starts: the agent, the set-up and the tests."""
-_OVERRIDING_VARIABLES = ("ECOS_DATA_DIR", "ECOS_URL", "ECOS_TOKEN")
+_CLIENT_VARIABLES = ("ECOS_URL", "ECOS_TOKEN")
+_OVERRIDING_VARIABLES = ("ECOS_DATA_DIR", *_CLIENT_VARIABLES)
 
 
 def get_default_data_folder(environment: Mapping[str, str]) -> Path:
@@ -82,6 +84,20 @@ def add_installation_to_environment(
         if not is_scan or (may_read_scan and _has_stopped_before_scan(folder, local_folder)):
             return environment
     return {**environment, "ECOS_DATA_DIR": str(folder)}
+
+
+def read_bubblewrap_choice(settings: Mapping[str, str]) -> str:
+    """Return the value of ``ECOS_BUBBLEWRAP``, which is empty if nobody has chosen. Raises Misconfigured.
+
+    The choice protects this machine, whichever bot an agent works for. So that of the user's installation also holds
+    where ``ECOS_URL`` or ``ECOS_TOKEN`` keeps its other settings from being read.
+    """
+    choice = settings.get(BUBBLEWRAP_VARIABLE, "").strip()
+    names_own_bot = any(settings.get(name, "").strip() for name in _CLIENT_VARIABLES)
+    if choice or not names_own_bot or is_in_practice(settings):
+        return choice
+    folder = find_installation(settings)
+    return read_settings_file(folder).get(BUBBLEWRAP_VARIABLE, "").strip() if folder else ""
 
 
 def _has_stopped_before_scan(installation: Path, scan_folder: Path) -> bool:

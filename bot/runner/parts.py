@@ -68,12 +68,13 @@ class RunnerParts:
     """Whether a command such as ``ecos merge`` does its own jobs with them, and shows what they leave unchecked."""
 
     def check_programs(self) -> None:
-        """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""
+        """Raise Misconfigured if git or a program of the profile cannot start, before an issue is claimed in vain."""
         check_git_version()
         root = self.folder.root
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
         job.resolve_agent_command()
+        job.build_environment(agent=True)  # This refuses variables with which a denial of the user would be lost.
         for command in first_commands:
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(job.wrap_command(command.words))

@@ -4,6 +4,7 @@ import asyncio
 import json
 import os
 import re
+import shutil
 import sys
 from dataclasses import replace
 from pathlib import Path
@@ -110,3 +111,11 @@ async def test_check_command_runs_every_check_and_pushes_nothing(machine, tmp_pa
     assert [check["subject"] for check in checks] == ["program", "model", "tools", "cost", "push"]
     assert f"{checks[-1]['verdict']}: {checks[-1]['detail']}".startswith(push)
     assert machine.lab.stage.world.store.tips == tips
+
+
+async def test_profile_check_names_the_agent_and_not_only_its_wrapper(tmp_path):
+    profile = AgentLaunchProfile("a", ("sh", "-c", WRITE), wrapper=("env",))
+
+    program, *_ = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
+
+    assert program.detail == f"sh, inside the wrapper {shutil.which('env')}"

@@ -23,7 +23,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
-from bot.config.installation import IN_AGENT_RUN_VARIABLE, add_installation_to_environment
+from bot.config.installation import IN_AGENT_RUN_VARIABLE, add_installation_to_environment, read_bubblewrap_choice
 from bot.config.settings_file import merge_settings_file
 from bot.config.variables import (
     BUBBLEWRAP_VARIABLE,
@@ -105,18 +105,19 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         else:
             print_safe_text(f"{_NO_AGENT_NOTE}\n{KILO_ADVICE}.")
             agent = NO_AGENT
-        variables[BUBBLEWRAP_VARIABLE] = "no" if agent == PROFILE else _read_bubblewrap_choice(terminal.environment)
+        variables[BUBBLEWRAP_VARIABLE] = (
+            "no" if agent == PROFILE else _read_real_bubblewrap_choice(terminal.environment)
+        )
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones or agent == NO_AGENT else example["sentence"])
 
 
-def _read_bubblewrap_choice(environment: Mapping[str, str]) -> str:
+def _read_real_bubblewrap_choice(environment: Mapping[str, str]) -> str:
     """Return what the user's real installation has chosen, since their agent is as real here.
 
     Without a choice, the text is empty, so that ``ecos up`` offers bubblewrap.
     """
-    settings = merge_settings_file(add_installation_to_environment(environment))
-    return settings.get(BUBBLEWRAP_VARIABLE, "").strip()
+    return read_bubblewrap_choice(merge_settings_file(add_installation_to_environment(environment)))
 
 
 def _is_script(name: str, terminal: Terminal) -> bool:

@@ -14,6 +14,7 @@ from bot.runner.agents import environment
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import Fence, FenceRequest, find_clone, find_paths_to_list, plan_fence
+from bot.runner.agents.left_out_denials import refuse_left_out_denials
 from bot.runner.agents.local_sources import list_local_secrets
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, RepositorySteps, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -226,6 +227,15 @@ class LaunchJob:
         command = self.build_agent_command()
         return command and self.resolve_program(command, agent=True)
 
+    def describe_agent_program(self) -> str:
+        """Name the agent's program, and what it runs inside. Raises CannotStart."""
+        started_program = self.resolve_agent_command()[0]
+        name = self.expand_command(self.profile.command, agent=True)[0]
+        if self.profile.wrapper and not self.profile.bubblewrap:  # A container has programs of its own.
+            return f"{name}, inside the wrapper {started_program}"
+        path = self._locate_program(name, os.get_exec_path(self.build_environment(agent=False)))
+        return f"{path}, inside bubblewrap" if self.profile.bubblewrap else path
+
     def describe_test_commands(self) -> list[str]:
         """Return each test command as a line for people, with its placeholders filled in."""
         commands = self.profile.test_commands_for(self.repository)
@@ -348,9 +358,11 @@ class LaunchJob:
             | self._add_to_profile_variables(passed_through | from_profile)
             | dict(self.variables if agent else {})
         )
-        if agent and self.profile.acp:
+        if agent:
             try:
-                variables |= build_unattended_variables(variables)
+                refuse_left_out_denials(self.profile, self.environment, variables)
+                if self.profile.acp:
+                    variables |= build_unattended_variables(variables)
             except Misconfigured as error:
                 raise CannotStart(str(error)) from None
         return variables | {

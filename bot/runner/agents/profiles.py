@@ -13,6 +13,7 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_document
+from bot.config.installation import read_bubblewrap_choice
 from bot.config.values import parse_yes_or_no, quote_for_error
 from bot.config.variables import AGENT_VARIABLE, BUBBLEWRAP_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.github.writes.marker import hash_text
@@ -276,7 +277,7 @@ def build_plain_profile(name: str, environment: Mapping[str, str]) -> AgentLaunc
 
 def _is_bubblewrap_chosen(environment: Mapping[str, str]) -> bool:
     """Return whether the set-up has chosen bubblewrap for all profiles. Raises Misconfigured."""
-    return parse_yes_or_no(BUBBLEWRAP_VARIABLE, environment.get(BUBBLEWRAP_VARIABLE, "").strip() or "no")
+    return parse_yes_or_no(BUBBLEWRAP_VARIABLE, read_bubblewrap_choice(environment) or "no")
 
 
 def _put_into_bubblewrap(profile: AgentLaunchProfile) -> AgentLaunchProfile:

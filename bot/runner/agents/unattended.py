@@ -6,12 +6,13 @@ Every ACP agent gets these variables, since a profile may start either program u
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
-from itertools import takewhile
+from itertools import product, takewhile
 from typing import NamedTuple
 
 from bot.basics.errors import Misconfigured
 from bot.text.jsonc import blank_jsonc_extras
 
+_OPENCODE_RULES = "OPENCODE_PERMISSION"
 _OPENCODE_SETTINGS = "OPENCODE_CONFIG_CONTENT"
 _TOOLS_FOR_PEOPLE = ("question", "suggest", "plan_enter", "plan_exit")
 _SUBAGENT_TOOL = "task"
@@ -26,21 +27,28 @@ class _Rule(NamedTuple):
     pattern: str | None = None
     """The paths or commands that it is for, or ``None`` if it is for the whole tool."""
 
+    def fits(self, tool: str, argument: str) -> bool:
+        return _matches(tool, self.tool) and _matches(argument, self.pattern or "*")
+
 
 def build_unattended_variables(own_variables: Mapping[str, str]) -> dict[str, str]:
     """Return the variables that turn those tools off. They keep the other rules of the user's ``own_variables``.
 
-    Raises Misconfigured if a variable cannot be read, and something of it would be lost.
+    Raises Misconfigured if something of a variable would be lost, since it cannot be read or the other overrules it.
     """
     settings = _parse_settings(own_variables.get(_OPENCODE_SETTINGS, ""))
     settings_rules = [*_list_rules(settings.pop("permission", {})), *_list_rules(settings.pop("permissions", []))]
-    opencode_rules = _build_rules(_parse_rules("OPENCODE_PERMISSION", own_variables), settings_rules)
+    variable_rules = _parse_rules(_OPENCODE_RULES, own_variables)
+    opencode_rules = _build_rules(variable_rules, settings_rules)
+    if variable_rules and settings_rules:
+        _refuse_lifted_denial(_OPENCODE_RULES, variable_rules, [*_list_rules(opencode_rules)])
+        _refuse_lifted_denial(_OPENCODE_SETTINGS, settings_rules, [*_list_rules(opencode_rules)])
     return {
         "KILO_PERMISSION": json.dumps(_build_rules(_parse_rules("KILO_PERMISSION", own_variables))),
         # Kilo sets this itself, but only after it has chosen its tools. It holds even where a rule allows them again.
         "KILO_CLIENT": "acp",
         # OpenCode 2 reads only the second. Version 1 lays the first over it, so both must have the same rules.
-        "OPENCODE_PERMISSION": json.dumps(opencode_rules),
+        _OPENCODE_RULES: json.dumps(opencode_rules),
         _OPENCODE_SETTINGS: json.dumps(settings | {"permission": opencode_rules}),
     }
 
@@ -48,7 +56,7 @@ def build_unattended_variables(own_variables: Mapping[str, str]) -> dict[str, st
 def _build_rules(own_rules: Sequence[_Rule], settings_rules: Sequence[_Rule] = ()) -> dict[str, object]:
     """Return the user's rules of both variables, followed by the denials of ecos.
 
-    What one variable allows does not lift a denial of the other, unless both make exceptions to their denials.
+    What one variable allows comes before the denials of the other, as far as the order of its own rules permits.
     """
     grants = [*takewhile(lambda rule: rule.action != _DENY, own_rules)]
     last_denials = [*takewhile(lambda rule: rule.action == _DENY, reversed(settings_rules))]
@@ -57,6 +65,38 @@ def _build_rules(own_rules: Sequence[_Rule], settings_rules: Sequence[_Rule] = (
     if all(rule.tool != _SUBAGENT_TOOL for rule in own_rules):
         rules.append(_Rule(_SUBAGENT_TOOL, _DENY))
     return _group_by_tool([*rules, *(_Rule(tool, _DENY) for tool in _TOOLS_FOR_PEOPLE)])
+
+
+def _refuse_lifted_denial(variable: str, own_rules: Sequence[_Rule], merged_rules: Sequence[_Rule]) -> None:
+    """Raise Misconfigured if ``merged_rules`` let a call pass that the ``own_rules`` of ``variable`` deny."""
+    denials = [rule for rule in own_rules if rule.action == _DENY]
+    grants = [rule for rule in merged_rules if rule.action != _DENY]
+    for denial, grant in product(denials, grants):
+        tools = _list_common_examples(denial.tool, grant.tool)
+        arguments = _list_common_examples(denial.pattern or "*", grant.pattern or "*")
+        for tool, argument in product(tools, arguments):
+            if _is_denied(tool, argument, own_rules) and not _is_denied(tool, argument, merged_rules):
+                raise Misconfigured(
+                    f"{variable} denies {tool} `{argument}`, which OpenCode's other variable would allow again: "
+                    f"put all rules into {_OPENCODE_RULES}, in the order in which they count"
+                )
+
+
+def _list_common_examples(first: str, second: str) -> list[str]:
+    """Return texts that both patterns match. They are made by putting one in place of a star of the other."""
+    examples = [first, second]
+    for outer, inner in ((first, second), (second, first)):
+        examples += (outer[:index] + inner + outer[index + 1 :] for index, sign in enumerate(outer) if sign == "*")
+    return [text for text in dict.fromkeys(examples) if _matches(text, first) and _matches(text, second)]
+
+
+def _is_denied(tool: str, argument: str, rules: Sequence[_Rule]) -> bool:
+    return next((rule.action for rule in reversed(rules) if rule.fits(tool, argument)), None) == _DENY
+
+
+def _matches(text: str, pattern: str) -> bool:
+    """Return whether ``text`` fits a pattern of OpenCode, in which only ``*`` and ``?`` are special."""
+    return fnmatchcase(text, pattern.replace("[", "[[]"))
 
 
 def _group_by_tool(rules: Iterable[_Rule]) -> dict[str, object]:

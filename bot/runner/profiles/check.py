@@ -68,7 +68,7 @@ async def check_agent(
     job = probe.prepare_probe(job)
     progress = ProgramProgress()
     try:
-        program = job.resolve_agent_command()[0]
+        program = job.describe_agent_program()
         if profile.script:
             return [ProfileDiagnosis("program", "ok", program)]
         outcome = await probe.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)

@@ -1,12 +1,15 @@
 """Which settings keep an agent from waiting for a person, and which of the user's own settings stay."""
 
 import json
+import sys
 from pathlib import Path
 
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.profiles import load_profile
+from bot.runner.folder import Folder
+from bot.runner.parts import RunnerParts
 
 DENIALS = [(tool, "deny") for tool in ("question", "suggest", "plan_enter", "plan_exit")]
 NO_SUBAGENTS = ("task", "deny")
@@ -116,3 +119,98 @@ def test_container_gets_the_variables_that_turn_the_tools_off(tmp_path):
 def test_shipped_profile_has_the_options_that_no_real_agent_tests(tmp_path, name, words):
     command = build_job(tmp_path, {"arguments": ["--model", "mine"]}, name=name).build_agent_command()
     assert words in " ".join(command)
+
+
+DENY_BASH = '{"bash": "deny"}'
+SETTINGS_DENY_BASH = f'{{"permission": {DENY_BASH}}}'
+
+
+@pytest.mark.parametrize(
+    ("name", "settings", "variable", "text"),
+    [
+        ("opencode", {}, "OPENCODE_PERMISSION", DENY_BASH),
+        ("opencode", {}, "OPENCODE_CONFIG_CONTENT", SETTINGS_DENY_BASH),
+        ("opencode", {"variables": ["OPENCODE_PERMISSION"]}, "OPENCODE_CONFIG_CONTENT", SETTINGS_DENY_BASH),
+        ("opencode", {}, "OPENCODE_CONFIG_DIR", "{folder}"),
+        ("kilo", {}, "KILO_PERMISSION", DENY_BASH),
+        ("kilo", {}, "KILO_CONFIG_CONTENT", SETTINGS_DENY_BASH),
+        ("house", {"command": ["C:\\npm\\OpenCode.cmd", "run"]}, "OPENCODE_CONFIG", "{folder}/opencode.jsonc"),
+        ("house", {"command": ["npx", "@kilocode/cli", "acp"], "acp": True}, "KILO_PERMISSION", DENY_BASH),
+        ("house", {"command": ["start-agent"], "acp": True}, "OPENCODE_PERMISSION", DENY_BASH),
+    ],
+)
+def test_agent_starts_only_once_its_profile_passes_a_variable_with_a_denial(tmp_path, name, settings, variable, text):
+    (tmp_path / "opencode.jsonc").write_text(SETTINGS_DENY_BASH, "utf-8")
+    shell = {variable: text.replace("{folder}", str(tmp_path))}
+    job = build_job(tmp_path, settings, shell, name)
+
+    with pytest.raises(CannotStart, match=rf"add {variable} to `variables` of the profile {name}, or unset it"):
+        job.build_environment(agent=True)
+    assert variable not in job.build_environment(agent=False)
+    assert variable in build_job(tmp_path, settings | {"variables": [variable]}, shell, name).build_environment(
+        agent=True
+    )
+
+
+@pytest.mark.parametrize(
+    ("name", "settings", "shell"),
+    [
+        ("opencode", {}, {"OPENCODE_PERMISSION": '{"bash": "allow"}', "OPENCODE_CONFIG_DIR": "missing"}),
+        ("opencode", {}, {"OPENCODE_CONFIG_CONTENT": '{"model": "denying/large"}'}),
+        ("opencode", {"environment": {"OPENCODE_PERMISSION": "{}"}}, {"OPENCODE_PERMISSION": DENY_BASH}),
+        ("kilo", {}, {"OPENCODE_PERMISSION": DENY_BASH}),
+        ("goose", {}, {"OPENCODE_PERMISSION": DENY_BASH}),
+        ("claude", {}, {"KILO_PERMISSION": DENY_BASH}),
+    ],
+)
+def test_variable_that_denies_this_agent_nothing_is_left_out(tmp_path, name, settings, shell):
+    with_shell, without = (build_job(tmp_path, settings, variables, name) for variables in (shell, {}))
+    assert with_shell.build_environment(agent=True) == without.build_environment(agent=True)
+
+
+def build_job_with_both_variables(folder, in_variable, in_settings):
+    variables = {
+        "OPENCODE_PERMISSION": json.dumps(in_variable),
+        "OPENCODE_CONFIG_CONTENT": json.dumps({"permission": in_settings}),
+    }
+    return build_job(folder, {"variables": [*variables]}, variables, name="opencode")
+
+
+@pytest.mark.parametrize(
+    ("in_variable", "in_settings"),
+    [
+        ({"*": "deny", "bash": "allow"}, {"*": "deny", "read": "allow"}),
+        ({"edit": "deny", "bash": "ask"}, {"bash": "deny", "read": "allow"}),
+        ({"bash": {"*": "deny", "git *": "allow"}}, {"bash": {"git push *": "deny", "ls *": "allow"}}),
+        ({"edit": {"*": "deny", "src/*": "allow"}}, {"edit": {"*.env": "deny", "*.md": "allow"}}),
+        ({"*": {"git push *": "deny"}, "bash": {"rm *": "deny"}}, {"bash": {"git *": "allow"}}),
+    ],
+)
+def test_agent_does_not_start_if_one_variable_would_lift_a_denial_of_the_other(tmp_path, in_variable, in_settings):
+    job = build_job_with_both_variables(tmp_path, in_variable, in_settings)
+    with pytest.raises(CannotStart, match="put all rules into OPENCODE_PERMISSION"):
+        job.build_environment(agent=True)
+
+
+@pytest.mark.parametrize(
+    ("in_variable", "in_settings"),
+    [
+        ({"*": "deny", "read": "allow"}, {"*": "deny", "read": "allow"}),
+        ({"bash": {"rm *": "deny", "rm *.tmp": "allow"}}, {"bash": {"git *": "deny", "git log *": "allow"}}),
+    ],
+)
+def test_exceptions_of_both_variables_stay_if_they_lift_no_denial_of_the_other(tmp_path, in_variable, in_settings):
+    rules = dict(list_rules(build_job_with_both_variables(tmp_path, in_variable, in_settings), "OPENCODE_PERMISSION"))
+    for tool, action in (*in_variable.items(), *in_settings.items()):
+        assert action.items() <= rules[tool].items() if isinstance(action, dict) else rules[tool] == action
+
+
+@pytest.mark.slow
+def test_runner_refuses_a_left_out_denial_before_it_claims_an_issue(tmp_path):
+    shell = {"OPENCODE_PERMISSION": DENY_BASH}
+    profile = build_job(tmp_path, {"command": [sys.executable], "acp": True}, name="house").profile
+    unused = dict.fromkeys(("bot", "pulls", "workspaces", "report"))
+    parts = RunnerParts(profile=profile, folder=Folder(tmp_path), environment=shell, **unused)
+
+    with pytest.raises(CannotStart, match="add OPENCODE_PERMISSION to `variables`"):
+        parts.check_programs()

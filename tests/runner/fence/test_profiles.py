@@ -3,9 +3,12 @@
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.runner.agents.profiles import load_profiles
+from bot.config.folder import get_settings_path
+from bot.config.installation import remember_installation
+from bot.runner.agents.profiles import build_plain_profile, load_profiles
 from bot.runner.folder import Folder
 from bot.runner.plan_checkout.profiles import ProfileChooser
+from bot.system.private_files import make_private_folder, write_private_file
 
 TEXT = """
 kilo: {reviewer: codex, fallback: qwen, agent_paths: {read: [~/key]}}
@@ -75,3 +78,26 @@ def test_shipped_agents_name_their_settings_and_may_write_only_a_sign_in():
     assert all(profile.agent_paths.read for profile in agents)
     writable = {path.rpartition("/")[2] for profile in agents for path in profile.agent_paths.write}
     assert writable == {".credentials.json", "auth.json", "oauth_creds.json"}
+
+
+@pytest.mark.parametrize(
+    ("saved", "variables", "is_wrapped"),
+    [
+        ("yes", {"ECOS_URL": "https://ecos.example"}, True),
+        ("yes", {"ECOS_TOKEN": "token"}, True),
+        ("yes", {"ECOS_TOKEN": "token", "ECOS_DATA_DIR": "elsewhere"}, True),
+        ("no", {"ECOS_TOKEN": "token"}, False),
+        ("yes", {"ECOS_TOKEN": "token", "ECOS_BUBBLEWRAP": "no"}, False),
+        ("yes", {"ECOS_TOKEN": "token", "ECOS_DEMO_CONFIG": "demo"}, False),
+    ],
+)
+def test_choice_of_the_set_up_covers_a_runner_with_its_own_address_or_token(tmp_path, saved, variables, is_wrapped):
+    home = dict.fromkeys(("HOME", "XDG_STATE_HOME", "LOCALAPPDATA"), str(tmp_path))
+    make_private_folder(tmp_path / "data")
+    write_private_file(get_settings_path(tmp_path / "data"), f"ECOS_BUBBLEWRAP={saved}\n")
+    assert remember_installation(home, tmp_path / "data")
+
+    profiles = load(tmp_path, **home, **variables)
+
+    for profile in (profiles["kilo"], profiles["script"], build_plain_profile("plain", home | variables)):
+        assert bool(profile.bubblewrap) == is_wrapped

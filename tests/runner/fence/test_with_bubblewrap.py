@@ -150,6 +150,7 @@ async def test_profile_check_warns_of_a_hidden_test_program(tmp_path):
 
     diagnoses = await check_agent(job.profile, environment, tmp_path / "check")
 
+    assert diagnoses[0].detail.endswith("/true, inside bubblewrap")
     assert (diagnoses[1].subject, diagnoses[1].verdict) == ("program", "warning")
     assert "hides the program lint" in diagnoses[1].detail
 
