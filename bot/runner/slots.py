@@ -228,7 +228,7 @@ class AgentRunner:
                 self._work_request,
                 can_join=True,
                 can_repair_persons_pulls=answer.takes_persons_pulls,
-                knows_bases=answer.takes_bases,
+                respects_bases_and_deletions=answer.takes_bases_and_deletions,
             )
             can_say_more = True
         if can_say_more and answer.job is None:

@@ -37,7 +37,7 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     fault: Output = ""
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
     is_script: bool = False
-    knows_bases: bool = False
+    respects_bases_and_deletions: bool = False
     """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
 
     An older bot ignores this field.

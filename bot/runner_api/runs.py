@@ -217,10 +217,10 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
     can_repair_persons_pulls: bool = False
     """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
-    knows_bases: bool = False
+    respects_bases_and_deletions: bool = False
     """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
 
-    See ``NextResult.takes_bases``.
+    See ``NextResult.takes_bases_and_deletions``.
     """
     makes_copies: bool = False
     """Whether the profile is a built-in script, and not a user's of that name on an older runner."""
@@ -398,8 +398,8 @@ class NextResult(Struct, frozen=True, kw_only=True):
     """Whether the bot accepts ``Next.lacks_disk_space``."""
     takes_persons_pulls: bool = False
     """Whether the bot accepts ``Next.can_repair_persons_pulls``."""
-    takes_bases: bool = False
-    """Whether the bot accepts ``Next.knows_bases``."""
+    takes_bases_and_deletions: bool = False
+    """Whether the bot accepts ``Next.respects_bases_and_deletions``."""
 
 
 class BaseBranches(Struct, frozen=True):

@@ -126,7 +126,7 @@ class JobLoop:
         if time.monotonic() < self._paused_until:
             return TakeResult()
         profiles = await self._profiles.list_offered_profiles(self.waiting)
-        offered = tuple(replace(profile, knows_bases=True) for profile in profiles)
+        offered = tuple(replace(profile, respects_bases_and_deletions=True) for profile in profiles)
         request = replace(self._request, profiles=offered, held=tuple(self._tasks))
         try:
             return await self._bot.call(TAKE_JOB, request)

@@ -289,7 +289,7 @@ async def test_copy_is_not_given_to_a_token_that_lacks_its_source(shared):
     async with shared.lab.command("agent", "add", COPY_PROFILE, "--repositories", "shop/web", "--json") as adding:
         token = json.loads((await adding)[1])["token"]
 
-    answer = await shared.machine.parts.bot.call(NEXT, replace(REQUEST, knows_bases=True), token)
+    answer = await shared.machine.parts.bot.call(NEXT, replace(REQUEST, respects_bases_and_deletions=True), token)
 
     assert answer.job is None
     assert "a source that this runner's token does not cover" in answer.message

@@ -50,7 +50,7 @@ class LookHarness(RunHarness):
         return self.list_reply_texts(self.plan)[-1].replace("\\", "")
 
     def _answer_look(self):
-        profile = OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,), knows_bases=True)
+        profile = OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,), respects_bases_and_deletions=True)
         job = self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
         order = convert(job.order.content, LookInput)
         source = order.question.copy and replace(order.question.copy, commit=COMMIT)

@@ -95,8 +95,10 @@ class OrderHarness(RunHarness):
         posted = self.log_calls.ports.job_board.posted
         return self.has_runner and any(one.job.kind == LOOK_KIND and not one.failure for one in posted)
 
-    def take_look(self, *, knows_bases=True):
-        profile = OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,), knows_bases=knows_bases)
+    def take_look(self, *, respects_bases_and_deletions=True):
+        profile = OfferedProfile(
+            name=PROFILE, kinds=(LOOK_KIND,), respects_bases_and_deletions=respects_bases_and_deletions
+        )
         return self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
 
     def answer_look(self):
@@ -142,7 +144,9 @@ class OrderHarness(RunHarness):
     def open_pull(self):
         """Let the script's runner do its next issue, and return the name of the pull request."""
         self.ask(runs.Enroll(self.profile))
-        request = runs.Next(self.profile, "laptop", can_join=True, is_script=True, makes_copies=True, knows_bases=True)
+        request = runs.Next(
+            self.profile, "laptop", can_join=True, is_script=True, makes_copies=True, respects_bases_and_deletions=True
+        )
         job = self.ask(request).job
         name = job.item.partition("/")[2].partition("#")[0]
         number = job.number + 50

@@ -69,7 +69,7 @@ def test_older_runner_neither_begins_nor_resumes_a_copy_and_the_person_is_told_t
     assert "in need of a newer runner" in answer.message
     assert find_turn(harness, harness.list_open_issues()[0]).cause is TurnCause.OLD_RUNNER
 
-    assert harness.ask(replace_fields(older, knows_bases=True)).job.copy
+    assert harness.ask(replace_fields(older, respects_bases_and_deletions=True)).job.copy
     assert harness.ask(older).job is None
 
 
@@ -78,7 +78,7 @@ def test_older_runner_gets_no_look_for_a_copy_and_the_order_says_to_upgrade_it()
     harness.has_runner = False
     harness.now += WEEK
     for _ in range(30):
-        assert harness.take_look(knows_bases=False) is None
+        assert harness.take_look(respects_bases_and_deletions=False) is None
         harness.wait(10_000)
 
     assert "ecos is too old for copies on the runner laptop" in harness.read_brief()

@@ -85,7 +85,9 @@ def test_older_runner_gets_no_revert_since_its_agent_would_find_the_work_untouch
     harness.tell("/ecos repair", issue)
 
     assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
-    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True, knows_bases=True)).job.revert
+    assert harness.ask(
+        Next("coder", "laptop", issue=issue, can_join=True, respects_bases_and_deletions=True)
+    ).job.revert
 
 
 @pytest.mark.guard

@@ -167,7 +167,7 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
     form = parse_form_fields(anna.html(f"/issues/gerivdb/{issue.replace('#', '/')}"), "/actions/send-comments")
     assert anna.post("/actions/send-comments", **form).status_code == 303
     harness.settle()
-    assert harness.ask(Next("coder", "laptop", can_join=True, knows_bases=True, plan=plan)).job.revert
+    assert harness.ask(Next("coder", "laptop", can_join=True, respects_bases_and_deletions=True, plan=plan)).job.revert
 
 
 def test_plan_with_a_private_part_is_opened_where_all_of_it_may_be_named():

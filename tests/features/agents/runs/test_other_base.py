@@ -20,10 +20,10 @@ def start_crew(repository="gerivdb/WAZAA"):
 def test_older_runner_neither_begins_nor_resumes_work_in_a_repository_with_a_base():
     crew = start_crew()
     assert "in need of a newer runner" in crew.next().message
-    job = crew.job(knows_bases=True)
+    job = crew.job(respects_bases_and_deletions=True)
 
     assert crew.next().job is None
-    assert crew.job(knows_bases=True).token == job.token
+    assert crew.job(respects_bases_and_deletions=True).token == job.token
 
 
 def test_older_runner_works_elsewhere_unless_a_blocker_was_merged_into_a_base():

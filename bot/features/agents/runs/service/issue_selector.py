@@ -114,7 +114,7 @@ class IssueSelector:
         self._should_name_issues = is_preview and not params.issue
         runner = describe_runner(caller, params)
         if is_preview:
-            runner = replace(runner, can_join=True, can_repair_persons_pulls=True, knows_bases=True)
+            runner = replace(runner, can_join=True, can_repair_persons_pulls=True, respects_bases_and_deletions=True)
         self.plan = runner.plan
         self.issue = runner.issue
         work = backlog.get_work_view(caller)

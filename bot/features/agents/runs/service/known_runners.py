@@ -42,7 +42,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         declared_limits=convert_limits_to_settings(request.limits),
         can_join=request.can_join,
         can_repair_persons_pulls=request.can_repair_persons_pulls,
-        knows_bases=request.knows_bases,
+        respects_bases_and_deletions=request.respects_bases_and_deletions,
         lacks_disk_space=request.lacks_disk_space,
         is_script=request.is_script,
     )
@@ -85,8 +85,13 @@ class KnownRunners:
             return
         runner = describe_runner(caller, request)
         if not request.wait:  # A new runner says what it can do only after its first answer.
-            knows_bases = request.knows_bases or not request.can_join
-            runner = replace(runner, can_join=True, can_repair_persons_pulls=True, knows_bases=knows_bases)
+            respects_bases_and_deletions = request.respects_bases_and_deletions or not request.can_join
+            runner = replace(
+                runner,
+                can_join=True,
+                can_repair_persons_pulls=True,
+                respects_bases_and_deletions=respects_bases_and_deletions,
+            )
         fallbacks = tuple(
             replace(other, can_join=runner.can_join, can_repair_persons_pulls=runner.can_repair_persons_pulls)
             for other in fallbacks

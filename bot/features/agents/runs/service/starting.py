@@ -42,7 +42,7 @@ from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.turns.live_facts import Runner
-from bot.features.agents.runs.turns.start import needs_knowledge_of_bases
+from bot.features.agents.runs.turns.start import needs_respect_for_bases_or_deletions
 from bot.features.agents.runs.watcher import build_vanished_end_call
 from bot.features.agents.split.filing_pace import Filing, estimate_filing
 from bot.features.agents.tools.backlog import RankedBacklog
@@ -176,7 +176,7 @@ class AttemptStarter:
         if (booking := self._find_slot_booking(caller)) is None:
             return False
         work = caller.build_work_model()
-        if not params.knows_bases and needs_knowledge_of_bases(booking.item, work):
+        if not params.respects_bases_and_deletions and needs_respect_for_bases_or_deletions(booking.item, work):
             return True
         return self._backlog.stale_work.is_stale(booking.item, work)
 
@@ -212,7 +212,7 @@ class AttemptStarter:
                 takes_can_join=True,
                 takes_disk_space=True,
                 takes_persons_pulls=True,
-                takes_bases=True,
+                takes_bases_and_deletions=True,
             )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
@@ -245,7 +245,7 @@ class AttemptStarter:
             takes_can_join=True,
             takes_disk_space=True,
             takes_persons_pulls=True,
-            takes_bases=True,
+            takes_bases_and_deletions=True,
             waiting=waiting_repositories,
         )
 

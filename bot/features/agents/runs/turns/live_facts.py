@@ -29,7 +29,7 @@ class Runner:
     """The limits in the profile's file, or None for those of its last start."""
     can_join: bool = True
     can_repair_persons_pulls: bool = True
-    knows_bases: bool = True
+    respects_bases_and_deletions: bool = True
     lacks_disk_space: bool = False
     passed_over: frozenset[IssueId] = frozenset()
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""

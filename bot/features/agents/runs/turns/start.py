@@ -19,10 +19,10 @@ from bot.work.joint import list_unmerged_prerequisites
 from bot.work.status import WorkModel
 
 
-def needs_knowledge_of_bases(issue: IssueId, work: WorkModel) -> bool:
-    """Return whether a runner that knows no bases would do ``issue`` wrongly.
+def needs_respect_for_bases_or_deletions(issue: IssueId, work: WorkModel) -> bool:
+    """Return whether a runner that respects neither bases nor deletions would do ``issue`` wrongly.
 
-    It would if the policy names a base for the issue's repository or a blocker's. Such a runner also brings back
+    It would if the policy names a base for the issue's repository or a blocker's. It would also bring back
     the files of a copy that their owner has deleted or moved.
     """
     if find_script(issue, work.state) == COPY_PROFILE:
@@ -63,7 +63,7 @@ class StartChecker:
             return obstacle
         if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
             return TurnCause.OLD_RUNNER
-        if not self.runner.knows_bases and self._needs_newer_runner(issue):
+        if not self.runner.respects_bases_and_deletions and self._needs_newer_runner(issue):
             return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
@@ -75,4 +75,4 @@ class StartChecker:
     def _needs_newer_runner(self, issue: IssueId) -> bool:
         """Return whether a runner that knows no bases would do ``issue`` wrongly. It knows no reverts either."""
         is_revert_for_agent = not self.runner.is_script and find_revert_task(issue, self._work.state) is not None
-        return is_revert_for_agent or needs_knowledge_of_bases(issue, self._work)
+        return is_revert_for_agent or needs_respect_for_bases_or_deletions(issue, self._work)

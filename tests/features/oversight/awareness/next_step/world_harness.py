@@ -183,7 +183,7 @@ class World:
                 limits=runs.ProfileLimits(slots=1),
                 can_join=True,
                 can_repair_persons_pulls=True,
-                knows_bases=True,
+                respects_bases_and_deletions=True,
                 is_script=self.is_script,
                 makes_copies=self.profile == COPY_PROFILE,
             )

@@ -60,8 +60,8 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         only=frozenset(request.only),
         stays=request.stays,
         is_script=profile.is_script,
-        unknown_bases=frozenset(() if profile.knows_bases else map_configured_bases(caller.state)),
-        restores_deleted_copies=not profile.knows_bases,
+        unknown_bases=frozenset(() if profile.respects_bases_and_deletions else map_configured_bases(caller.state)),
+        restores_deleted_copies=not profile.respects_bases_and_deletions,
     )
 
 
