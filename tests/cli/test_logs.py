@@ -130,6 +130,7 @@ def test_log_line_about_webhook_has_delivery_id_as_trace_field(
 def test_ecos_up_logs_plain_lines_without_secrets_into_a_pipe(logged, capsys):
     configure_logs_for_person(SecretRedactor(list_secret_settings({})), "told in another way")
     structlog.get_logger().info("routine")
+    structlog.get_logger().info("your change is in force", is_for_person=True)
     structlog.get_logger().warning("told in another way")
     structlog.get_logger().warning("cannot connect to GitHub", attempt=2)
     logging.getLogger("elsewhere").warning("a library says %s", SECRETS["installation token"])
@@ -137,6 +138,7 @@ def test_ecos_up_logs_plain_lines_without_secrets_into_a_pipe(logged, capsys):
     lines = capsys.readouterr().err.splitlines()
 
     assert [line.partition("  ")[2] for line in lines] == [
+        "your change is in force",
         "cannot connect to GitHub  attempt=2",
         f"a library says {SECRET_PLACEHOLDER}",
     ]

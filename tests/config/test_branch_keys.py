@@ -11,7 +11,7 @@ from bot.config.document import parse_document
 from bot.config.file_keys import ConfigFileReader
 from bot.config.policy import find_policy_warnings, parse_policy
 from bot.record.policy import BaseBranch, FileKind, MergeMethod, MergeMethods, Policy
-from bot.replica.policy_changes import describe_loosened_guards
+from bot.replica.loosened_guards import describe_loosened_guards
 
 API = RepoName("acme", "api")
 

@@ -3,6 +3,7 @@
 import asyncio
 import json
 import re
+import sys
 import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
@@ -95,7 +96,10 @@ async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
             live.update(Constrain(build_slot_table(runner), live.console.width - _RIGHT_MARGIN_COLUMNS), refresh=True)
             await asyncio.sleep(REFRESH_SECONDS)
 
-    with Live(console=create_console(), auto_refresh=False, transient=True) as live:
+    # If standard error goes to a file, rich must not draw its lines onto the screen instead.
+    with Live(
+        console=create_console(), auto_refresh=False, transient=True, redirect_stderr=sys.stderr.isatty()
+    ) as live:
         refresh_task = asyncio.create_task(refresh_forever())
         try:
             yield

@@ -67,8 +67,8 @@ def print_safe_text(text: str, *, err: bool = False) -> None:
     err = err or wants_json()
     stream = sys.stderr if err else sys.stdout
     # A live display replaces the stream, to keep new lines above itself. Click would write past that.
-    replaced = getattr(stream, "rich_proxied_file", None)
-    click.echo(replace_hidden_characters(text), file=stream if replaced and replaced.isatty() else None, err=err)
+    is_replaced = hasattr(stream, "rich_proxied_file")
+    click.echo(replace_hidden_characters(text), file=stream if is_replaced else None, err=err)
 
 
 def wants_json() -> bool:

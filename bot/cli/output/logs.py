@@ -7,6 +7,7 @@ import logging
 import re
 import sys
 import time
+from typing import TextIO, cast
 
 import structlog
 from structlog.typing import EventDict, Processor, WrappedLogger
@@ -15,6 +16,16 @@ from bot.cli.output.formatting import replace_hidden_characters
 from bot.cli.output.redaction import SecretRedactor
 
 _DELIVERY_GUID = re.compile(r"\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", re.IGNORECASE)
+
+
+class _CurrentStandardError:
+    """Writes to what ``sys.stderr`` is at that moment. A live table replaces it, to keep new lines above itself."""
+
+    def write(self, text: str) -> int:
+        return sys.stderr.write(text)
+
+    def flush(self) -> None:
+        sys.stderr.flush()
 
 
 def configure_logs(redaction: SecretRedactor) -> None:
@@ -34,31 +45,34 @@ def _send_logs_to_standard_error(redaction: SecretRedactor, render: Processor) -
         _add_trace_id,
         lambda _, __, event: redaction.redact_value(event),
     ]
-    handler = logging.StreamHandler(sys.stderr)
+    stream = cast("TextIO", _CurrentStandardError())
+    handler = logging.StreamHandler(stream)
     handler.setFormatter(
         structlog.stdlib.ProcessorFormatter(
             foreign_pre_chain=steps, processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, render]
         )
     )
     logging.basicConfig(handlers=[handler], level=logging.WARNING, force=True)
-    structlog.configure(processors=[*steps, render], logger_factory=structlog.PrintLoggerFactory(sys.stderr))
+    structlog.configure(processors=[*steps, render], logger_factory=structlog.WriteLoggerFactory(stream))
 
 
 def configure_logs_for_person(redaction: SecretRedactor, *hidden_events: str) -> None:
     """Log only warnings and errors from now on, as plain lines, also into a pipe or a file.
 
-    The ``hidden_events`` are dropped too, since the user is told of them in another way.
+    Other news is logged only if it has the field ``is_for_person``. The ``hidden_events`` are dropped, since the
+    user is told of them in another way.
     """
 
-    def drop_hidden_events(_: WrappedLogger, __: str, event: EventDict) -> EventDict:
-        if event.get("event") in hidden_events:
+    def drop_hidden_events(_: WrappedLogger, level: str, event: EventDict) -> EventDict:
+        is_routine = level == "info" and not event.pop("is_for_person", False)
+        if is_routine or event.get("event") in hidden_events:
             raise structlog.DropEvent
         return event
 
     _send_logs_to_standard_error(redaction, _render_plain_line)
     structlog.configure(
         processors=[drop_hidden_events, *structlog.get_config()["processors"]],
-        wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING),
+        wrapper_class=structlog.make_filtering_bound_logger(logging.INFO),
     )
 
 

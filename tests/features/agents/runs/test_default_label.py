@@ -8,7 +8,7 @@ from bot.features.agents.claims.barriers import list_agent_issues
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.replica.policy_changes import describe_loosened_guards
+from bot.replica.loosened_guards import describe_loosened_guards
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Claim
 from tests.features.agents.runs.requests_harness import LABEL
@@ -33,7 +33,7 @@ def test_runner_needs_a_label_unless_the_policy_says_false(rules, label):
     warnings = [*describe_loosened_guards(build_test_policy(), policy)]
 
     assert policy.agent_rules.runner_label == label
-    assert len(warnings) == (label is None)
+    assert len(warnings) == (label != "agent-ready")
 
 
 def test_runner_starts_only_labelled_and_requested_issues_under_a_policy_without_rules():
