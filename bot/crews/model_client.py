@@ -205,10 +205,9 @@ class ModelClient:
         )
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
-        max_answer_tokens = min(self.model.get_max_answer_tokens(reasons=self.reasons), self.context - prompt_tokens)
         return Request(
             question=question if self._takes_schema else replace(question, schema=None),
-            answer_tokens=max_answer_tokens,
+            answer_tokens=self.model.fit_answer_tokens(self.context - prompt_tokens, reasons=self.reasons),
             timeout=self.budget.cap_time(self.model.get_max_silence_millis(reasons=self.reasons)).millis,
             temperature=None if self.reasons else 0,
             strict_parameters=self._strict_parameters,

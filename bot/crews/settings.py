@@ -77,6 +77,10 @@ class ModelSettings:
         """
         return 4 * self.answer_tokens if reasons else self.answer_tokens
 
+    def fit_answer_tokens(self, free_tokens: int, *, reasons: bool) -> int:
+        """Return how many tokens a call reserves for its answer, if its prompt leaves ``free_tokens`` of context."""
+        return min(self.get_max_answer_tokens(reasons=reasons), free_tokens)
+
     def get_max_silence_millis(self, *, reasons: bool) -> int:
         """Return how many milliseconds the model may be silent.
 

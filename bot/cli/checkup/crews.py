@@ -15,7 +15,7 @@ from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
-from bot.crews.run_budget import format_dollars
+from bot.crews.run_budget import RunBudget, format_dollars
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
 from bot.record.draft import ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
@@ -44,7 +44,7 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
         yield report_warning("crews", f"not checked: {error}")
         return
     if crew_settings.model.name == EXTRACTIVE:
-        interpreter = report_skipped("crews, interpreter", "not needed without a model")
+        interpreter = report_skipped("crews, interpreter", "only CrewAI needs one, and ECOS_LLM names no model for it")
     else:
         interpreter = _check_interpreter(crew_settings.python, is_named=bool(variables["ECOS_CREW_PYTHON"]))
     left_today = crew_settings.day.subtract(ModelUsage() if state is None else get_model_usage_today(state, now))
@@ -121,7 +121,9 @@ def _check_model_key(model: ModelSettings) -> Diagnosis:
 def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagnosis:
     """Check that what is ``left`` of the crews' budget for today (UTC) covers a call of the model."""
     has_dollar_limit = crew_settings.day.micros != UNBOUNDED
-    smallest_call = _compute_smallest_reservation(crew_settings.model)
+    model = crew_settings.model
+    answer_tokens = model.fit_answer_tokens(free_tokens=model.context, reasons=False)
+    smallest_call = RunBudget(left, model.price).compute_usage(prompt_tokens=0, answer_tokens=answer_tokens, millis=1)
     if smallest_call.cap_at(crew_settings.day) != smallest_call:
         cost = f" and {format_dollars(smallest_call.micros)} dollars" if has_dollar_limit else ""
         return report_warning(
@@ -138,13 +140,6 @@ def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagno
             "ECOS_LLM_DAY_BUDGET sets the budget",
         )
     return report_ok("crews, budget", f"left for today: {remaining_text}")
-
-
-def _compute_smallest_reservation(model: ModelSettings) -> ModelUsage:
-    """Return the least that a budget must have left for a call: the cost of the longest answer, without a prompt."""
-    tokens = min(model.answer_tokens, model.context // 2)
-    micros = model.price.compute_cost(0, tokens) if model.price else 0
-    return ModelUsage(calls=1, tokens=tokens, millis=1, micros=micros)
 
 
 def _parse_version(text: str) -> tuple[int, ...]:

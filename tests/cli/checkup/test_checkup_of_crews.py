@@ -94,7 +94,7 @@ def test_supported_crewai_version_range_matches_pyproject() -> None:
 def test_doctor_requires_no_key_or_interpreter_for_built_in_model() -> None:
     assert told()["model"].startswith("ok extractive")
     assert "key" not in told()
-    assert told()["interpreter"] == "skip not needed without a model"
+    assert told()["interpreter"] == "skip only CrewAI needs one, and ECOS_LLM names no model for it"
 
 
 def test_doctor_reports_only_whether_model_key_is_set() -> None:
@@ -156,6 +156,14 @@ def test_doctor_warns_and_asks_no_model_if_the_rest_of_the_daily_budget_covers_n
 
     assert said["budget"].startswith(line)
     assert said["model"].startswith("skip")
+
+
+def test_doctor_counts_the_whole_answer_that_a_call_reserves_in_a_small_context(tmp_path: Path) -> None:
+    settings = {"ECOS_LLM_CONTEXT": "6000", "ECOS_LLM_DAY_BUDGET": "tokens=3500"}
+
+    said = told(State(), **PRICED_MODEL, **settings, ECOS_CREW_PYTHON=interpreter(tmp_path, "echo 1.15.30"))
+
+    assert said["budget"].startswith("warn too small for one call, which may take 4000 tokens")
 
 
 def test_doctor_names_no_path_of_a_missing_interpreter_that_the_user_did_not_name(
