@@ -51,6 +51,7 @@ _OPTIONAL_KEYS = (
     "summary",
     "cites",
     "is_unlinked",
+    "is_reverted",
     "search",
     "refused_count",
     "follows_plan_language",

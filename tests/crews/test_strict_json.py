@@ -1,8 +1,9 @@
 """Briefs, answers and steps round-trip through JSON, and invalid JSON is rejected with a useful one-line error."""
 
 import json
-from dataclasses import replace
-from typing import Any
+from collections.abc import Iterator
+from dataclasses import fields, is_dataclass, replace
+from typing import Any, get_args, get_type_hints
 
 import pytest
 from hypothesis import given
@@ -14,6 +15,7 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.port import Job, Step
 from bot.crews.strict_json import (
     MalformedJson,
+    _is_optional,
     parse_brief,
     parse_dataclass,
     parse_step,
@@ -22,6 +24,7 @@ from bot.crews.strict_json import (
 )
 from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_command, encode_run_message
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS
+from bot.features.plans.drafts.writers.comparison import Comparison
 from tests.crews.briefs import briefs, steps
 from tests.crews.plan import BRIEF, make_work_fact
 
@@ -133,3 +136,40 @@ def test_json_boolean_is_rejected_for_an_integer_field() -> None:
 
     with pytest.raises(MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"):
         parse_step(json.dumps(step))
+
+
+RELEASED_KEYS = {
+    "Brief": "purpose target ref title visibility language theory work omitted",
+    "IssueId": "repo number",
+    "TheoryFact": "id kind words ticked refers under",
+    "WorkFact": "id item ref title state relation inverse visibility pull_request body",
+    "SplitInstructions": "words earlier unticked",
+    "Proposal": "issues left_out",
+    "ProposedIssue": "key repository title body skills needs quote lines",
+    "Passage": "first last",
+    "LeftOut": "line why",
+    "ProposedDependency": "item needs why",
+    "IssueAtWork": "id item state title task summary",
+    "EarlierWish": "words your_reply",
+    "WorkSearch": "item_count repository_count candidates added",
+    "Match": "theory work",
+    "Comparison": "theory work matches engine model names_gaps fault unjudged",
+    "ComparedWork": "id item",
+}
+"""The keys that each stored brief and comparison has, whichever release wrote it."""
+
+
+def list_records(hint: Any) -> Iterator[type]:
+    if is_dataclass(hint):
+        yield hint
+    for inner in get_type_hints(hint).values() if is_dataclass(hint) else get_args(hint):
+        yield from list_records(inner)
+
+
+def test_stored_briefs_and_comparisons_need_no_key_that_a_release_did_not_write() -> None:
+    required_keys = {
+        record.__name__: " ".join(field.name for field in fields(record) if not _is_optional(field))
+        for record in list_records(Brief | Comparison)
+    }
+
+    assert required_keys == RELEASED_KEYS, "Give a new field a default, and add its name to _OPTIONAL_KEYS."
