@@ -10,6 +10,7 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
 from bot.text.bot_address import is_hidden_character
+from bot.text.emoji import is_part_of_emoji
 from bot.text.lazy_pattern import compile_lazily
 
 QUOTE_MARK = "[untrusted quote]"
@@ -39,7 +40,6 @@ These three flags are the only emoji with tag characters, which can otherwise sp
 _IGNORABLE_CHARACTER = compile_lazily("[\u17b4\u17b5\u180b-\u180f\u2065\ufff0-\ufff8\U000e0000-\U000e0fff]")
 _VISIBLE_FORMAT_CHARACTERS = "\u0600\u0601\u0602\u0603\u0604\u0605\u06dd\u070f\u0890\u0891\u08e2"
 """Arabic and Syriac signs that Unicode classifies as format characters, although they are visible."""
-_EMOJI = compile_lazily("[\xa9\xae\u203c\u2049\u2122-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff]")
 _JOINING_SCRIPT_LETTER = compile_lazily("[\u0600-\u0dff\u1000-\u109f\u1780-\u17b3\u17b6-\u17ff]")
 """Matches a letter of a script whose spelling needs joiners: Arabic, Persian, and those of South and Southeast Asia."""
 
@@ -86,13 +86,10 @@ def _is_needed_by_emoji_or_script(source: str, offset: int) -> bool:
     character = source[offset]
     before = source[offset - 1 : offset]
     after = source[offset + 1 : offset + 2]
-    if character in "\ufe0e\ufe0f":
-        return bool(_EMOJI.match(before)) or (after == "\u20e3" and before in "#*0123456789")
+    if is_part_of_emoji(source, offset):
+        return True
     if character in "\u200c\u200d" and _JOINING_SCRIPT_LETTER.match(before):
         return not is_hidden_character(before)
-    if character == "\u200d":
-        base = source[offset - 2 : offset - 1] if before == "\ufe0f" else before
-        return bool(_EMOJI.match(base) and _EMOJI.match(after))
     if character in "\u200e\u200f\u061c":
         neighbours = (neighbour for neighbour in before + after if not is_hidden_character(neighbour))
         return any(unicodedata.bidirectional(neighbour) in ("R", "AL") for neighbour in neighbours)

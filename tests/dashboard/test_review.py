@@ -220,6 +220,16 @@ def test_diff_escapes_html_reveals_hidden_characters_and_explains_omitted_files(
     assert 'too large. <a href="https://github.com/gerivdb/WAZAA/pull/60/files">' in shown
 
 
+def test_diff_marks_no_part_of_an_emoji_even_if_the_lexer_splits_it():
+    harness = RunHarness()
+    open_pull(harness, harness.issue, {"stars.py": "⭐\ufe0f = a\ufe0e\n"})
+
+    shown = Visitor(harness, "rita").html(path_of(harness))
+
+    assert "U+FE0F" not in shown
+    assert "U+FE0E" in shown
+
+
 def test_huge_patch_and_overlong_line_are_truncated():
     patch = "@@ -0,0 +1,100000 @@" + "\n+line" * 100_000
     wide = "@@ -0,0 +1 @@\n+" + "x" * 100_000

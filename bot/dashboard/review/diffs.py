@@ -116,7 +116,7 @@ def _describe_line(
     kind: LineKind, text: str, lexer: "Lexer | None", *, old: int | None = None, new: int | None = None
 ) -> DiffLine:
     styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
-    parts = [part for style, piece in styled for part in mark_hidden_characters(style, piece)]
+    parts = list(mark_hidden_characters(styled))
     is_cut = len(text) > MAX_LINE_LENGTH or len(parts) > MAX_PARTS_PER_LINE
     return DiffLine(kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut)
 
