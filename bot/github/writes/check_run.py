@@ -94,6 +94,8 @@ class CheckRun:
     """Whether it has no ``conclusion`` yet."""
     abandoned: "CheckRun | None" = None
     """The end of the run on an earlier commit that GitHub still shows as running. It is written first."""
+    earlier_digest: str = ""
+    """The digest that an earlier version of ecos gave the same content in other words. It still counts."""
 
     def convert_to_commit_status(self, description: str, address: str) -> "CheckRun":
         """Return a copy that is written as a commit status, with ``description`` and a link to ``address``."""
@@ -102,6 +104,8 @@ class CheckRun:
 
     def compute_digest(self) -> str:
         """Return a digest of the check's whole content."""
+        if self.earlier_digest:
+            return self.earlier_digest
         scalar_fields = (self.name, self.commit, self.conclusion, self.title, self.summary)
         annotations_and_buttons = (*map(astuple, self.annotations), *map(astuple, self.buttons))
         return _compute_json_digest(

@@ -11,10 +11,12 @@ from bot.basics.vocabulary import IssueId, ItemState, Relation, RepoId
 from bot.features.pulls.checks.facts import HEAD_CHECK, CheckWanted, CycleShown
 from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.inputs.upstream import is_upstream
-from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.audience import Audience, get_other_end
+from bot.orchestrator.say.guesses import find_guessed_links
 from bot.orchestrator.say.unresolved import UnresolvedCause, find_dependency_texts, find_unresolved_dependencies
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import RefreshItemAspect
+from bot.record.fact import ItemObserved
 from bot.record.inbound import Inbound, ItemPollDue, ItemRefreshSweepDue, TextRereadDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
@@ -57,7 +59,9 @@ def _list_follow_ups(decided: Decided, state: State) -> Iterator[Inbound]:
         if isinstance(action, RefreshItemAspect) and action.aspect == HEAD_CHECK
     }
     repos_with_branch_changes = {fact.item.repo for fact in decided.facts if isinstance(fact, BranchesObserved)}
+    observed_items = (fact.item.id for fact in decided.facts if isinstance(fact, ItemObserved))
     others = {
+        *(pull for item in observed_items for pull in _list_pulls_that_may_depend_on(item, state)),
         *(_list_members_of_changed_cycles(refreshed, state) if refreshed else ()),
         *_list_stacked_pulls(repos_with_branch_changes, state),
     } - refreshed
@@ -98,6 +102,19 @@ def request_reread_of_missed_dependencies(item: IssueId, audience: Audience) -> 
         reference.cause for reference in find_unresolved_dependencies(item, audience) if reference.origin == origin
     }
     return build_reread_at_origin(origin, state) if causes & {UnresolvedCause.LATE, UnresolvedCause.FOREIGN} else None
+
+
+def _list_pulls_that_may_depend_on(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the open pull requests with a check that have a guessed dependency on ``item``.
+
+    Their checks name it only while it is open.
+    """
+    links = state.links_of.get(item, ())
+    mentions = (link for link in links if (get_other_end(link, item), HEAD_CHECK) in state.written_aspects)
+    for link in find_guessed_links(mentions, state):
+        snapshot = state.items.get(link.source)
+        if link.relation is Relation.DEPENDS_ON and link.target == item and snapshot and snapshot.is_open_pull:
+            yield link.source
 
 
 def _list_stacked_pulls(repos: set[RepoId], state: State) -> Iterator[IssueId]:

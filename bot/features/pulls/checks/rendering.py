@@ -4,6 +4,7 @@ The functions are pure. The wording is in the templates ``texts.*.md``.
 """
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from typing import TypeVar
 
 from bot.basics.vocabulary import CheckLevel, IssueId
@@ -63,7 +64,7 @@ def render_check_run(
         name=DEPENDENCIES_CHECK_NAME,
         commit=commit,
         conclusion=_choose_conclusion(reports, level),
-        title=_render_title(reports, audience),
+        title=_render_title(reports, (), audience),
         summary="\n\n".join((*parts, *_render_level_note(reports, level, say))),
         annotations=tuple(
             _build_annotation(reference, audience)
@@ -73,7 +74,12 @@ def render_check_run(
         ),
         buttons=tuple(_list_buttons(reports, say)),
     )
-    return _convert_to_commit_status(check_run, reports, audience) if audience.uses_commit_statuses else check_run
+    doubtful_run = replace(check_run, title=_render_title(reports, _list_possible_dependencies(reports), audience))
+    if audience.uses_commit_statuses:
+        check_run = _convert_to_commit_status(check_run, reports, audience)
+        doubtful_run = _convert_to_commit_status(doubtful_run, reports, audience)
+    # Up to version 0.5, only the summary had the doubt. That digest still counts, so an upgrade writes nothing.
+    return check_run if doubtful_run == check_run else replace(doubtful_run, earlier_digest=check_run.compute_digest())
 
 
 def _convert_to_commit_status(check_run: CheckRun, reports: Sequence[DependencyReport], audience: Audience) -> CheckRun:
@@ -116,7 +122,16 @@ def _choose_conclusion(reports: Sequence[DependencyReport], level: CheckLevel) -
     return Conclusion.FAILURE if level is CheckLevel.GATE else Conclusion.NEUTRAL
 
 
-def _render_title(reports: Sequence[DependencyReport], audience: Audience) -> str:
+def _list_possible_dependencies(reports: Sequence[DependencyReport]) -> list[IssueId]:
+    """List the open items that the pull requests may depend on, by a guess or by their base, and do not wait for."""
+    guessed = (link.target for report in reports for link, _ in report.guessed)
+    bases = (pull for report in reports for pull in report.based_on)
+    return list(dict.fromkeys((*guessed, *bases)))
+
+
+def _render_title(
+    reports: Sequence[DependencyReport], possible_dependencies: Sequence[IssueId], audience: Audience
+) -> str:
     """Render the title of the check. GitHub shows it as plain text, beside the check's name."""
     say = TEXTS[audience.language]
     open_items = [dependency.item for report in reports for dependency in report.open]
@@ -133,7 +148,11 @@ def _render_title(reports: Sequence[DependencyReport], audience: Audience) -> st
         return str(say.excused(login=waiver.by.login))
     if any(report.may_have_old_pin for report in reports):
         return str(say.old_pin())
-    ready_text = say.free(any=any(report.done for report in reports))
+    if possible_dependencies:
+        first_name = audience.render_short_name(possible_dependencies[0])
+        ready_text = say.may_depend(name=first_name, more=len(possible_dependencies) - 1)
+    else:
+        ready_text = say.free(any=any(report.done for report in reports))
     left_open = [issue for report in reports for issue, _ in report.left_open]
     return str(
         say.warns(free=ready_text, name=audience.render_short_name(left_open[0]), more=len(left_open) - 1)
