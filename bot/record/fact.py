@@ -118,6 +118,11 @@ class ItemBodyTextSeen(Fact):
     planned: bool = False
     """Whether the edit is still to come: ecos is about to edit lines of ``replaced``, which gives ``text``."""
 
+    @property
+    def is_line_edit(self) -> bool:
+        """Whether ecos has edited lines of ``replaced`` for a person. The result counts as that person's text."""
+        return not self.ours and self.replaced is not None
+
 
 @kind("item-removed")
 class ItemRemoved(Fact):

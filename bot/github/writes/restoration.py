@@ -36,7 +36,10 @@ async def restore_overwritten_edit(task: WriteTask) -> WriteResult:
     if action.doubted:
         since = current.at if task.tries.since is None else task.tries.since
         if current.at < since + WEBHOOK_WAIT:
-            reason = "a person's edit may be lost; a webhook that tells may still come"
+            reason = (
+                f"ecos may have overwritten a person's edit of the description of {task.repo}#{action.item.number}. "
+                "Nothing to do yet: it waits for GitHub's webhook, and comments there if the edit is lost"
+            )
             return WritePostponed(reason, Instant(since + WEBHOOK_WAIT), uncertain=False)
         return _build_already_done_result(task) if is_restored else await _post_notice(task)
     if is_restored:

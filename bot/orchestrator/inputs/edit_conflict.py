@@ -34,7 +34,8 @@ def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[I
     if inbound.change is not ItemChange.EDITED:
         return ()
     if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
-        return (ItemBodyTextSeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
+        edited_at = Instant(inbound.item.updated_at + 1)
+        return (ItemBodyTextSeen(inbound.item.id, inbound.item.body, edited_at, replaced=inbound.replaced),)
     item = inbound.item
     is_own_edit = inbound.source.sender.id == own_user
     known_item = state.items.get(item.id)
@@ -116,9 +117,10 @@ def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: 
         return ()  # the edit that ecos read before it wrote is not known yet
     earlier_restores = state.restored_edits.get(item, ())
     deliberate_restores = _list_deliberate_restores(earlier_restores, contents)
-    overwritten_edit = _find_overwritten_edit(current_words, human_edits, own_edits, deliberate_restores)
+    suspects = _drop_writes_of_line_edits(own_edits, edits)
+    overwritten_edit = _find_overwritten_edit(current_words, human_edits, suspects, deliberate_restores)
     superseded_edit = (
-        _find_superseded_lost_edit(human_edits, own_edits, deliberate_restores) if overwritten_edit is None else None
+        _find_superseded_lost_edit(human_edits, suspects, deliberate_restores) if overwritten_edit is None else None
     )
     restores = []
     if superseded_edit is not None:
@@ -126,13 +128,28 @@ def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: 
         # there
         restores.append(Restore(item, superseded_edit.seen.text, superseded_edit.seen.text))
     lost_edit = overwritten_edit or human_edits[-1]
-    if lost_edit.words not in (None, current_words):
+    # An edit of lines is dated back, so its time does not say that it came before ecos's last known write.
+    may_be_lost = overwritten_edit is not None or not lost_edit.seen.is_line_edit
+    if may_be_lost and lost_edit.words not in (None, current_words):
         crossed = any(current_words == text for _, text in deliberate_restores)
         over = own_edits[-1].seen.text
         restores.append(Restore(item, lost_edit.seen.text, over, crossed, doubted=overwritten_edit is None))
     return tuple(
         restore for restore in restores if not any(_is_same_restore(restore, decided) for decided in earlier_restores)
     )
+
+
+def _drop_writes_of_line_edits(own_edits: list[_BodyEdit], edits: list[_BodyEdit]) -> list[_BodyEdit]:
+    """Return ``own_edits`` without those that made an edit of lines and replaced just the text that it was meant for.
+
+    Each edit of lines excuses one write. Another one with the same texts may have overwritten a person's revert.
+    """
+    unexplained = [*own_edits]
+    for line_edit in (edit for edit in edits if edit.seen.is_line_edit):
+        texts = line_edit.replaced, line_edit.words
+        if write := next((write for write in unexplained if (write.replaced, write.words) == texts), None):
+            unexplained.remove(write)
+    return unexplained
 
 
 def _find_overwritten_edit(

@@ -54,6 +54,8 @@ def _describe_repository_observed(fact: RepositoryObserved, log_text: LogFormatt
 
 
 def _describe_body_seen(fact: ItemBodyTextSeen, log_text: LogFormatter) -> str:
+    if fact.is_line_edit:
+        return f"ecos edited lines in the body of {log_text.format_item(fact.item)}"
     writer = "ecos" if fact.ours else "a person"
     return f"{writer} wrote the body of {log_text.format_item(fact.item)}, {format_timestamp(fact.at)}"
 
