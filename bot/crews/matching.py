@@ -11,6 +11,7 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkP
 from bot.crews.item_results import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftAuthorKind
+from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
 
 MIN_PAIR_SCORE = 0.17
@@ -69,7 +70,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
         for line, score in index.search(terms_by_fact[work]):
             if score < MIN_PAIR_SCORE:
                 break
-            if isinstance(line, TheoryFact) and not _has_different_version(line, work):
+            if isinstance(line, TheoryFact) and _may_stand_for(line, work, brief):
                 shared_word_count = len(terms_by_fact[line].keys() & terms_by_fact[work].keys())
                 contradicts_checkbox = line.ticked is (work.state is ItemState.OPEN)
                 if shared_word_count > 1 or not contradicts_checkbox or score >= MIN_SCORE_AGAINST_CHECKBOX:
@@ -78,6 +79,26 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
                         score,
                         len(terms_by_fact[line].keys() & count_terms(work.title)),
                     )
+
+
+def _may_stand_for(line: TheoryFact, work: WorkFact, brief: Brief) -> bool:
+    """Return whether similar words may pair ``line`` with ``work``.
+
+    A heading needs more evidence than a task: it has few words, and often only labels what follows it.
+    """
+    if _has_different_version(line, work):
+        return False
+    if line.kind is not PlanLineKind.HEADING:
+        return True
+    heading_terms, title_terms = count_terms(line.words).keys(), count_terms(work.title).keys()
+    shared_terms = heading_terms & title_terms
+    if shared_terms and shared_terms == title_terms:
+        return True
+    entries = [fact for fact in brief.theory if fact.under == line.id and fact.kind is not PlanLineKind.PASSAGE]
+    if entries:
+        return len(shared_terms) > 1 and not all(entry.names_its_work for entry in entries)
+    is_label = classify_heading(line.words) is not HeadingTopic.OTHER
+    return len(shared_terms) > 1 or (bool(shared_terms) and shared_terms == heading_terms and not is_label)
 
 
 def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...]:

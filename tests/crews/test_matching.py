@@ -112,3 +112,26 @@ def test_word_matching_is_deterministic_and_returns_unique_new_pairs_from_the_br
     for pair in found:
         assert pair.work in {fact.id for fact in brief.work}
         assert pair.work not in items[pair.theory].refers
+
+
+@pytest.mark.parametrize(
+    ("heading", "entry", "title", "is_matched"),
+    [
+        ("Sub-issues, in order", "named", "Export issues nightly", False),
+        ("Sub-issues", "named", "Show sub-issues in the menu", False),
+        ("Open issues", "unnamed", "Export issues nightly", False),
+        ("Billing", "unnamed", "Rename the billing mailbox", False),
+        ("Notes", None, "Translate the release notes", False),
+        ("Payment methods", None, "Sort the methods", False),
+        ("Billing", None, "Billing by the month", True),
+        ("Payment methods", "unnamed", "Payment methods for shops", True),
+        ("Phase 2: billing", "named", "Billing", True),
+    ],
+)
+def test_heading_is_not_matched_by_a_stray_word_or_if_its_entries_name_their_work(heading, entry, title, is_matched):
+    lines = [replace(make_task_fact(1, heading, None, under=0), kind=PlanLineKind.HEADING)]
+    if entry:
+        lines.append(make_task_fact(2, "Colours of buttons", False, *([2] if entry == "named" else [])))
+    works = [make_work_fact(1, "a/b#1", title, ItemState.OPEN), make_work_fact(2, "a/b#2", "Paint", ItemState.OPEN)]
+
+    assert (("T1", "W1") in pairs(lines, works)) is is_matched
