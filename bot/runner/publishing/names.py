@@ -77,19 +77,21 @@ def _render_plan_title(job: RunnerJob) -> str:
 
 
 def render_commit_subject(job: RunnerJob, subject: str = "") -> str:
-    """Return the agent's ``subject``, or else one with the issue's title."""
+    """Return the agent's ``subject``, or else one with the issue's title. A revert has that of its plan."""
     if cleaned := clean_name(subject):
         return cleaned
     if not job.turn:
-        return render_issue_title(job)
+        # The issue of a revert has only numbers in its title, while its plan quotes the title of the reverted work.
+        return (_render_plan_title(job) if job.revert else "") or render_issue_title(job)
     return f"{_TEXTS[Language(job.language)].repair_subject(reasons=job.needs_repair)} {render_issue_title(job)}"
 
 
 def render_pull_title(job: RunnerJob, title: str = "", subject: str = "") -> str:
-    """Return the agent's ``title`` or ``subject``, or else the plan's title if it is short, or the issue's."""
+    """Return the agent's ``title`` or ``subject``, or else the title of a revert, a short plan's, or the issue's."""
     plan_title = _render_plan_title(job)
     is_short = 0 < len(plan_title) <= SHORT_TITLE_LENGTH and not plan_title.endswith("…")
-    return clean_name(title) or clean_name(subject) or (plan_title if is_short else render_issue_title(job))
+    is_fitting = is_short or (job.revert and plan_title)
+    return clean_name(title) or clean_name(subject) or (plan_title if is_fitting else render_issue_title(job))
 
 
 def mark_own_title(description: str, title: str) -> str:

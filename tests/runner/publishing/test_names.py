@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 from msgspec.structs import replace
 
+from bot.record.reverts import RevertTask
 from bot.runner.git import work_folder
 from bot.runner.publishing.description import (
     Report,
@@ -13,7 +14,13 @@ from bot.runner.publishing.description import (
     render_joint_pull_footer,
     render_pull_description,
 )
-from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title, render_pull_title
+from bot.runner.publishing.names import (
+    clean_name,
+    mark_own_title,
+    may_replace_title,
+    render_commit_subject,
+    render_pull_title,
+)
 from bot.runner_api.runs import JointBranchTarget
 from bot.text.agent_reports import split_off_names
 from bot.text.hidden_text import strip_hidden_text
@@ -112,3 +119,28 @@ def test_folder_of_a_workspace_fits_windows_and_its_siblings(monkeypatch, name, 
 def test_constant_that_a_summary_describes_is_no_name():
     summary = "- `TITLE`: the heading of the page\n- `SUBJECT`: that of the mail"
     assert split_off_names(summary) == ("", "", summary)
+
+
+@pytest.mark.parametrize(
+    ("plan_title", "name"),
+    [
+        ('Revert "Round totals"', 'Revert "Round totals"'),
+        (f'Revert "{"word " * 20}…"', f'Revert "{"word " * 20}…"'),
+        ('Revert "Fixes #3\n[skip ci]"', 'Revert "Fixes ＃3 ［skip ci]"'),
+        ("", "Revert pull request 3"),
+    ],
+)
+def test_commit_and_pull_request_of_a_revert_have_the_title_of_its_plan_unless_that_is_hidden(plan_title, name):
+    joint = JointBranchTarget(branch="ecos/9", title=plan_title)
+    job = replace(JOB, title="Revert pull request 3", joint=joint, revert=RevertTask("main", ()))
+
+    assert (render_commit_subject(job), render_pull_title(job)) == (name, name)
+
+
+def test_joint_description_counts_no_commits_since_a_repair_adds_one():
+    job = replace(JOB, joint=JointBranchTarget(branch="ecos/9", title="Menu"))
+
+    description = add_issue_section(render_joint_pull_footer(job, ""), job, Report(profile="kilo"), "")
+
+    assert "`kilo` wrote this change." in description
+    assert "Each issue has its own verdict above." in description

@@ -70,6 +70,7 @@ async def test_all_commits_go_and_a_neighbour_with_the_same_message_stays(tmp_pa
         await repository.merge(number)
 
         assert await repository.revert(f"shop/api#{number}") == ("main", ["D", "a.txt", "D", "b.txt", "M", "old.txt"])
+        assert 'Revert "work"' in repository.plan.run_git("api", "log", "--all", "--format=%s").splitlines()
 
 
 async def test_plan_with_a_stacked_pull_request_and_two_rounds_goes_in_one_pull_request(tmp_path):

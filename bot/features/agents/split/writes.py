@@ -148,6 +148,7 @@ def _find_written_issue(
     if part.revert:
         say = TEXTS[language]
         changes = part.revert.changes
+        # An agent may get this issue as its task, so it quotes no title, which an outsider may have written.
         title = str(say.revert_issue_title(changes=changes))
         body = str(say.revert_issue_body(changes=changes, base=part.revert.base)).strip()
         return comment.WrittenIssue(
