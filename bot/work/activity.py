@@ -10,14 +10,17 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DAY, Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.activity import get_last_activity_time
+from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.claims import CLAIMS
+from bot.state.feature_tables.plans import TRACKING_TIMES
+from bot.state.imports import get_link_times_known_since
 from bot.work.count import count_plan
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 DORMANT_AFTER_WEEKS = 8
-"""A plan is dormant once none of its work has been finished, started or added for this many weeks."""
+"""A plan is dormant once nobody has planned in it, or finished or started work of it, for this many weeks."""
 
 
 class PlanLiveness(StrEnum):
@@ -38,7 +41,7 @@ class PlanActivity:
     progressed_at: Instant | None
     """When work was last finished or started, if ever."""
     planned_at: Instant
-    """When the plan was filed, or last got new work."""
+    """When the plan was last filed, tracked or edited, or got more work."""
 
 
 def sort_plans_by_activity(activities: Mapping[IssueId, PlanActivity]) -> list[IssueId]:
@@ -67,7 +70,7 @@ def assess_plan_activity(plan: IssueId, work: WorkModel) -> PlanActivity:
     )
     snapshot = work.state.items[plan]
     own_progress = compute_progress(plan, work)
-    planned_at = max(item.created_at for item in (snapshot, *items))
+    planned_at = max(_find_planning_times(snapshot, items, work))
     if any(task.ticked for task in own_progress.tasks_without_issue):
         # A tick has no date of its own, so any change of the plan may have been one.
         planned_at = max(planned_at, get_last_activity_time(snapshot, work.state))
@@ -106,6 +109,25 @@ def _collect_items_that_show_plan_activity(plan: IssueId, work: WorkModel) -> li
         items.update(neighbours.closed_by, neighbours.implemented_by)
         items.update(dependency.item for dependency in work.find_direct_dependencies(item))
     return list(filter(None, map(work.state.items.get, items)))
+
+
+def _find_planning_times(plan: ItemSnapshot, items: Iterable[ItemSnapshot], work: WorkModel) -> Iterator[Instant]:
+    """Yield the times at which ``plan`` was tracked or edited, and at which it or its ``items`` were filed,
+    reopened or linked.
+    """
+    state = work.state
+    yield TRACKING_TIMES.of(state).get(plan.id, Instant(0))
+    yield from (edit.at for edit in EDITS.of(state).get(plan.id, ()))
+    for item in (plan, *items):
+        yield item.created_at
+        if work.is_open(item.id):
+            yield state.in_state_since.get(item.id, Instant(0))
+    for item_id in filter(work.is_open, (plan.id, *find_contained_work(plan.id, work))):
+        dependency_links = (dependency.link for dependency in work.find_direct_dependencies(item_id))
+        for link in (*work.find_child_work_items(item_id).values(), *dependency_links):
+            linked_at = state.links[link].began_at
+            if all(linked_at > get_link_times_known_since(state, end.repo) for end in (link.source, link.target)):
+                yield linked_at
 
 
 def _find_progress_times(item: ItemSnapshot, work: WorkModel) -> Iterator[Instant]:

@@ -15,11 +15,12 @@ TODAY = 20_000
 class Plan(RollUpScene):
     """A plan with ten open items and ``weeks`` weeks of history, in each of which two items were finished on one day.
 
-    All items were linked to the plan today.
+    All items were linked to the plan ``linked`` days before today.
     """
 
-    def __init__(self, weeks: int = 20) -> None:
+    def __init__(self, weeks: int = 20, linked: int = 0) -> None:
         super().__init__()
+        self._linked_at = (TODAY - linked) * DAY
         self.item(1)
         self.done = [self.part(closed=7 * (nth // 2)) for nth in range(2 * weeks)]
         self.left = [self.part() for _ in range(10)]
@@ -30,7 +31,7 @@ class Plan(RollUpScene):
         if closed is not None:
             ended = replace(self.state.items[item_id], state=ItemState.CLOSED)
             self.tell(ItemObserved(ended, Instant((TODAY - closed) * DAY)))
-        self.link(item_id, Relation.PART_OF, of, TODAY * DAY)
+        self.link(item_id, Relation.PART_OF, of, self._linked_at)
         return item_id
 
     def compute_forecast(self) -> Forecast:

@@ -212,7 +212,7 @@ def test_dependency_cycle_prevents_a_forecast_but_depending_on_the_parent_does_n
 
 
 def test_idle_plan_has_no_forecast_until_an_item_is_finished_again() -> None:
-    plan = Plan(0)
+    plan = Plan(0, linked=300)
     for closed in range(56, 112, 2):
         plan.part(closed=closed)
     assert plan.refusal().startswith("No date: this plan is dormant.")

@@ -112,7 +112,7 @@ def test_home_page_lists_a_manual_step_among_the_needs() -> None:
     assert "For a person" in visitor.html("/")
 
 
-def test_plan_without_startable_work_is_listed_first_as_stuck() -> None:
+def test_plan_without_startable_work_is_listed_as_stuck() -> None:
     harness = AgentHarness()
     plan = harness.create_issue("anna", "WAZAA", "Second plan")
     part = harness.create_issue("anna", "WAZAA", "Part", f"Part of {plan}")
@@ -121,8 +121,8 @@ def test_plan_without_startable_work_is_listed_first_as_stuck() -> None:
     assert "nothing can start" not in Visitor(harness).html("/")
 
     ask(harness, part, "How?")
-    first = Visitor(harness).json("/")["masters"][0]
-    assert (first["item"]["name"], first["risk"]) == (plan, "stuck")
+    risks = {row["item"]["name"]: row["risk"] for row in Visitor(harness).json("/")["masters"]}
+    assert risks == {plan: "stuck", "WAZAA#29": None}
     assert "nothing can start" in Visitor(harness).html("/")
 
 

@@ -2,14 +2,17 @@
 
 import pytest
 
+from bot.basics.vocabulary import DAY, Instant
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.rows import ScannedPlan
 from bot.cli.scan.screen import show_plans
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
+from bot.work.activity import assess_plan_activity
+from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import AgentHarness
-from tests.replica.harness import ECOSYSTEM, build_seeded_store, parse_issue_name
+from tests.replica.harness import ECOSYSTEM, build_seeded_store, build_test_policy, parse_issue_name
 
 pytestmark = pytest.mark.slow
 
@@ -23,6 +26,9 @@ ISSUES = (
     "title: Phase, body: 'Part of #3'",
     "title: Part, body: 'Part of #6', closed: 2026-02-20",
     "title: Open part, body: 'Part of #1'",
+    "title: Old idea",
+    "title: Old plan, body: '- [ ] #11'",
+    "title: Old task",
 )
 
 
@@ -32,10 +38,9 @@ def harness() -> AgentHarness:
         f"{{number: {number}, by: anna, opened: 2025-06-01, {fields}}}, " for number, fields in enumerate(ISSUES, 1)
     )
     story = ECOSYSTEM.replace("[{number: 20,", f"[{rows}{{number: 20,")
-    harness = AgentHarness(store=build_seeded_store(story))
-    for number in (3, 2, 1):
-        harness.comment_and_settle("anna", f"FLUENCE#{number}", "/ecos track")
-    return harness
+    masters = ["gerivdb/WAZAA#29", *(f"gerivdb/FLUENCE#{number}" for number in (1, 2, 3))]
+    policy = build_test_policy(master_issues=masters)
+    return AgentHarness(store=build_seeded_store(story), policy=policy)
 
 
 def report_plans(harness: AgentHarness) -> list[ScannedPlan]:
@@ -80,6 +85,11 @@ def test_dormant_and_empty_plans_are_collapsed_into_one_summary_line(
         (acts.Comment("anna", HOME, 8, "/ecos claim"), 0, "live"),
         (acts.OpenIssue("anna", HOME, "More", "Part of #1"), 2, "live"),
         (acts.EditIssue("anna", HOME, 1, body="- [x] Ask around"), 2, "live"),
+        (acts.EditIssue("anna", HOME, 1, body="- [ ] Ask around"), 2, "live"),
+        (acts.EditIssue("anna", HOME, 9, body="Part of #1"), 2, "live"),
+        (acts.Comment("anna", HOME, 8, "Depends-On: #9"), 2, "live"),
+        (acts.ReopenIssue("anna", HOME, 4), 0, "live"),
+        (acts.Comment("anna", HOME, 1, "See also #9"), 2, "dormant"),
         (acts.Comment("anna", HOME, 8, "Any news?"), 2, "dormant"),
         (acts.CloseIssue("anna", HOME, 8, completed=False), 2, "dormant"),
     ],
@@ -93,3 +103,16 @@ def test_dormant_plan_wakes_only_when_work_is_finished_started_or_added(
     plan = report_plans(harness)[place_in_list]
 
     assert (plan["title"], plan["activity"]) == ("Asleep", activity)
+
+
+def test_old_plan_is_live_for_eight_weeks_after_somebody_tracks_it(harness: AgentHarness) -> None:
+    def find_activity(weeks_later: int) -> str:
+        now = Instant(harness.state.recorded_at + 7 * weeks_later * DAY)
+        work = build_work_for_readers(harness.state, None, now)
+        return assess_plan_activity(harness.get_item_id("FLUENCE#10"), work).liveness
+
+    harness.comment_and_settle("anna", "FLUENCE#10", "/ecos track")
+
+    assert [find_activity(weeks) for weeks in (0, 7, 8)] == ["live", "live", "dormant"]
+    listed, _ = Visitor(harness, "anna").html("/").split("<summary>1 dormant plan")
+    assert "Old plan" in listed

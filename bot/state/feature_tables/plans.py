@@ -111,6 +111,8 @@ def _update_filed_lines_after_transfer(filed: FiledLines, item: IssueId, new_ite
 FILED_LINES = FeatureTable("served", IssueId, FiledLines, moved=_update_filed_lines_after_transfer)
 TRACKED_MASTERS = FeatureTable("tracked", IssueId, bool, whole=True, carried=prefer_new_item_row)
 """The master issues that were made by ``/ecos track`` or by a split, rather than named in a configuration file."""
+TRACKING_TIMES = FeatureTable("tracked-at", IssueId, Instant, carried=prefer_new_item_row)
+"""When somebody last tracked each issue by command. No rule reads this table, so it supersedes no decision."""
 DIGEST_DUE_TIMES = FeatureTable("digests", IssueId, Instant, carried=prefer_new_item_row)
 """For each thread that gets a periodic digest, when the next digest is due."""
 

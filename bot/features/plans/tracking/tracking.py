@@ -27,7 +27,7 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.feature_tables.plans import TRACKED_MASTERS, TrackingChanged
+from bot.state.feature_tables.plans import TRACKED_MASTERS, TRACKING_TIMES, TrackingChanged
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.repo_settings import list_configured_masters
@@ -136,6 +136,7 @@ def _list_regrouped_items(command: Track | Untrack) -> tuple[ItemMention | None]
 def _store_tracking(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
     if fact.tracked:
         TRACKED_MASTERS.put(branch, fact.item, True, index)
+        TRACKING_TIMES.put(branch, fact.item, now, None)
     else:
         TRACKED_MASTERS.drop(branch, fact.item, index)
 
