@@ -72,10 +72,10 @@ class Planner:
             (self.records / f"answer{number}").write_bytes(content)
         self.machine.configure(command=("sh", "-c", _AGENT + then, str(self.records)))
 
-    async def ask(self, plan=PLAN):
+    async def ask(self, plan=PLAN, wish=()):
         """Ask for a split by the agent, and wait until its job is posted or it has ended."""
         await self.lab.stage.rest()
-        words = ("split", plan, "--agent", PROFILE)
+        words = ("split", plan, *wish, "--agent", PROFILE)
         await asyncio.to_thread(send_to_running_bot, self.lab.environment(), words)
         await self.lab.until(lambda: self.board.posted or not self.is_drafting)
 
@@ -87,8 +87,8 @@ class Planner:
         await self.lab.stage.rest()
         return [text for text in self.lab.comments(PLAN) if "ecos:links" not in text][-1]
 
-    async def split(self):
-        await self.ask()
+    async def split(self, *wish):
+        await self.ask(wish=wish)
         await self.serve()
         return await self.read_reply()
 

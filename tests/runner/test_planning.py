@@ -501,3 +501,12 @@ async def test_failed_split_in_a_terminal_prints_the_whole_command_that_checks_i
                 _, output = await running
 
             assert re.findall(r"ecos run check ?(\w*)", " ".join(output.split())) == ["mine"], output
+
+
+@pytest.mark.long
+async def test_split_that_ends_without_a_proposal_names_its_failed_profile_on_github(planner):
+    planner.script(build_answer(), then="rm ecos-answer.json; exit 1")
+
+    reply = await planner.split("use a ledger")
+
+    assert f"the agent failed. `ecos run check {PROFILE}`" in reply

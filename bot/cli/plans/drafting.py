@@ -150,8 +150,6 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         return {**reply, "ok": False, "message": f"Nothing is proposed: {hint}"}
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
-    if profile:  # The bot's message about a failed draft does not know the profile.
-        reply["message"] = reply["message"].replace("`ecos run check PROFILE`", f"`ecos run check {profile}`")
     if (proposal := find_section(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_checkboxes(proposal.content):

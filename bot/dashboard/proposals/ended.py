@@ -58,14 +58,10 @@ async def build_ended_page(
         if report.fault is CrewFault.EMPTY:
             ended = replace(ended, error=message("ecos found nothing to propose."))
         elif report.body is None:
-            fault = (
-                str(
-                    explain_crew_fault(report.fault, report.flaws, state.policy.language, is_practice=state.is_practice)
-                )
-                if report.fault
-                else ""
+            fault = report.fault and explain_crew_fault(
+                report.fault, report.flaws, state.policy.language, is_practice=state.is_practice, agent=report.agent
             )
-            ended = replace(ended, error=message("No proposal was written."), fault=fault)
+            ended = replace(ended, error=message("No proposal was written."), fault=str(fault or ""))
         if report.body is None:
             ended = replace(ended, wish=_read_wish(name, parts))
     return FormPage("proposal/ended.html", message("Proposal"), ended, 404)

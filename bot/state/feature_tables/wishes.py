@@ -39,7 +39,7 @@ class Wish:
     """When ecos read it."""
     written: Instant
     agent: str = ""
-    """The profile that plans it, if the bot has no planner of its own."""
+    """The profile that plans it, if the bot has no planner of its own, or that has failed to plan it."""
     stage: WishStage = WishStage.WAITING
     draft: DraftId | None = None
     """The split in which the planner reads it."""

@@ -210,7 +210,7 @@ class SplitRunner(DraftRunner):
         lookups = self._lookups[draft_id]
         wish = find_wish_of_draft(plan, draft_id, context.state)
         if wish is None or finished.proposal is None or verified is None:
-            raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble)
+            raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble, agent=finished.agent)
         if wish.stage is not WishStage.PLANNING:  # The answer was logged before a restart.
             return True
         answer = check_answer(finished.proposal, verified, brief, lookups, self._build_audience(plan))
@@ -290,6 +290,7 @@ class SplitRunner(DraftRunner):
             trouble=finished.trouble,
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
             flaws=split.flaws if split.fault else (),
+            agent=finished.agent if split.fault else "",
         )
         is_whole_answer = not (brief.wish or (finished.proposal and finished.proposal.lines_read))
         closes_plan = is_whole_answer and should_close_plan(report, verified, self._build_audience(item))

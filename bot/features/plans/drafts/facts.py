@@ -117,6 +117,8 @@ class DraftAsked(Fact):
     """The value of ``--copy``."""
     looks_first: bool = False
     every: RepeatPeriod | None = None
+    replaces: tuple[DraftId, ...] = ()
+    """The drafts in whose place this one is asked for, and those that they had replaced, the newest last."""
 
 
 @kind("crew-answered")

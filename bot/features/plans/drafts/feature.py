@@ -13,6 +13,7 @@ from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
 from bot.features.plans.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.section_undo import REVERSALS
+from bot.features.plans.drafts.settled_texts import SETTLED_RENDERER
 from bot.features.plans.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
 from bot.features.plans.drafts.texts import MESSAGE_RENDERERS, explain_drafts
 from bot.features.plans.drafts.watchers.master_watcher import MasterWatcher
@@ -31,7 +32,7 @@ DRAFTS = Feature(
     command_handlers=COMMAND_HANDLERS,
     folds=(*FOLDS, draft_runner.FOLD),
     tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, PLANNING_USAGE, *SECTION_TABLES.values()),
-    message_renderers=MESSAGE_RENDERERS,
+    message_renderers=(*MESSAGE_RENDERERS, SETTLED_RENDERER),
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
     write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
     maintained_aspects=MAINTAINED_ASPECTS,

@@ -80,6 +80,7 @@ def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instan
         copy=fact.copy,
         looks_first=fact.looks_first,
         every=fact.every,
+        replaces=fact.replaces,
     )
     OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 

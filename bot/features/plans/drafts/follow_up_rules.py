@@ -11,7 +11,7 @@ from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionEnd, Section
 from bot.features.plans.drafts.handlers import is_draft_stale
 from bot.features.plans.drafts.proposal_closing import CloseProposal
 from bot.features.plans.drafts.purposes import get_purpose_definition
-from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, get_seen_marks
+from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, find_successor, get_seen_marks
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, RefreshItemAspect, WithdrawOwnComment
@@ -65,7 +65,8 @@ def close_ended_proposals(inbound: Inbound, before: Situation, changes: Decision
         elif current_item is not None:
             was_approved = _was_approved(draft_id, ended_draft, after)
             proposal = ended_draft.comment if current_item == ended_draft.item else None
-            yield CloseProposal(current_item, draft_id, ended_draft.purpose, was_approved, proposal)
+            successor = None if was_approved else find_successor(draft_id, after)
+            yield CloseProposal(current_item, draft_id, ended_draft.purpose, was_approved, proposal, successor)
 
 
 def _was_approved(draft_id: DraftId, ended_draft: Draft, state: State) -> bool:

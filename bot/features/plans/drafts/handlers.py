@@ -31,7 +31,7 @@ from bot.features.plans.drafts.messages import (
     TogetherNeedsSplit,
 )
 from bot.features.plans.drafts.purposes import get_purpose_definition
-from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, list_open_drafts
+from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, find_successor, list_open_drafts
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -55,6 +55,8 @@ AUTO_UPDATE_PERMISSION = Permission.MAINTAIN
 """The permission that is needed to start or stop the automatic updates of a section."""
 APPROVAL_PERMISSION = Permission.WRITE
 """The permission that is needed to approve or reject a draft. The same people may edit the issue's body on GitHub."""
+MAX_REPLACED_DRAFTS = 10
+"""How many of the drafts that it has replaced a draft remembers."""
 _COMMAND_NAME_BY_PURPOSE = {DraftPurpose.BIBLIOGRAPHY: "research", DraftPurpose.SPLIT: "split"}
 
 
@@ -132,6 +134,9 @@ def handle_docs(
     new_id = make_draft_id(situation.cause, item)
     if new_id in OPEN_DRAFTS.of(situation.known):  # the same text asked for another purpose
         new_id = make_draft_id(f"{situation.cause}/{command.purpose}", item)
+    replaced_ids = [
+        old_id for open_id in open_ids for old_id in (*OPEN_DRAFTS.of(situation.known)[open_id].replaces, open_id)
+    ]
     if command.purpose is DraftPurpose.BIBLIOGRAPHY:
         open_ids = []  # Open bibliographies stay until the new one is known to differ.
     if wish and open_ids:
@@ -159,6 +164,7 @@ def handle_docs(
         copy=copy,
         looks_first=looks_first,
         every=every,
+        replaces=tuple(replaced_ids[-MAX_REPLACED_DRAFTS:]),
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)
@@ -187,7 +193,7 @@ def _resolve_since_option(since: date | Duration | None, now: Instant) -> Instan
 def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos approve`: approve the draft that is meant, or say why it cannot be approved."""
     draft_id = _resolve_target_draft(command.draft, speaker, situation.known)
-    if isinstance(draft_id, MistakeNoted):
+    if isinstance(draft_id, Message):
         return CommandAnswer(None if speaker.has_run else draft_id)
     if speaker.was_answered:
         return _end_superseded_drafts([draft_id], speaker, situation)
@@ -221,7 +227,7 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
 def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos reject`: end the draft that is meant, unless it was requested after the command was written."""
     draft_id = _resolve_target_draft(command.draft, speaker, situation.known)
-    if isinstance(draft_id, MistakeNoted):
+    if isinstance(draft_id, Message):
         return CommandAnswer(draft_id)
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     if speaker.is_late_and_written_before(draft.at):
@@ -305,12 +311,19 @@ def describe_outdated_draft(draft_id: DraftId, state: State) -> DraftSettled:
     return DraftSettled(draft.item, draft_id, DraftEndReason.STALE, draft.purpose, changed=changed, linked=linked)
 
 
-def _resolve_target_draft(draft_id: DraftId | None, speaker: Speaker, state: State) -> DraftId | MistakeNoted:
+def _resolve_target_draft(draft_id: DraftId | None, speaker: Speaker, state: State) -> DraftId | Message:
     """Return the draft that a command names, or else the newest one in its thread.
 
-    Return a mistake if there is not exactly one such draft, or if it is still being written.
+    Return a message if there is not exactly one such draft, or if it is still being written.
     """
-    candidates = needs.list_candidate_drafts(draft_id, speaker.origin.item if speaker.origin else None, state)
+    thread = speaker.origin.item if speaker.origin else None
+    candidates = needs.list_candidate_drafts(draft_id, thread, state)
+    if draft_id and not candidates and (successor_id := find_successor(draft_id, state)):
+        successor = OPEN_DRAFTS.of(state)[successor_id]
+        if thread in (None, successor.item):
+            return DraftSettled(
+                successor.item, draft_id, DraftEndReason.REPLACED, successor.purpose, successor=successor_id
+            )
     if len(candidates) != 1:
         example = candidates[0] if candidates else None
         return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts", suggestion=example)

@@ -69,6 +69,8 @@ class CrewReported(CrewOutputInbound):
     """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
     flaws: tuple[str, ...] = ()
     """Why ecos refused all that a planner proposed, as the macro ``flaw_name`` names it."""
+    agent: str = ""
+    """The profile whose agent has failed to plan, if that is the ``fault``."""
 
 
 @kind("draft-lapsed")

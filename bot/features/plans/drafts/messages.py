@@ -1,4 +1,4 @@
-"""Defines the messages about drafts. ``texts.py`` renders them, except that splits render ``WishNeedsModel``."""
+"""Defines the messages about drafts. ``texts.py`` and ``settled_texts.py`` render all but ``WishNeedsModel``."""
 
 from typing import ClassVar
 
@@ -50,6 +50,8 @@ class DraftFailed(Message):
     """Which word of ``--repository`` is at fault, from 1. The word itself may be a private name."""
     flaws: tuple[str, ...] = ()
     """Why ecos refused all that a planner proposed, as the macro ``flaw_name`` names it."""
+    agent: str = ""
+    """The profile whose agent has failed to plan, if that is the ``fault``."""
 
 
 @kind("draft-settled")
@@ -67,11 +69,13 @@ class DraftSettled(Message):
     """The work whose new link has made the draft out of date."""
     link_count: int = 0
     """The number of items that the approval has linked."""
+    successor: DraftId | None = None
+    """The draft that has replaced this one."""
 
     @property
     def failed(self) -> bool:  # type: ignore[override]
-        """Whether the approval was refused."""
-        return self.ending is DraftEndReason.STALE
+        """Whether the command was refused."""
+        return self.ending in (DraftEndReason.STALE, DraftEndReason.REPLACED)
 
 
 @kind("drafts-shown")

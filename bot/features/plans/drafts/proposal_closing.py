@@ -34,6 +34,8 @@ class CloseProposal(Action):
     approved: bool
     proposal: CommentId | None = None
     """The proposal's comment, if its receipt is in the log and the issue has not moved since."""
+    successor: DraftId | None = None
+    """The draft that has replaced this one."""
 
 
 @kind("proposal-closed")
@@ -110,7 +112,7 @@ def is_asking_for_approval(draft: DraftId, body: str) -> bool:
 
 def is_marked_closed(draft: DraftId, body: str) -> bool:
     """Return whether, in a comment's ``body``, the line that asked to approve ``draft`` has been replaced."""
-    names_draft = re.search(rf"(?m)^<sub>.*`{draft}`.*</sub>", body) is not None
+    names_draft = re.search(rf"(?m)^<sub>[^`\n]*`{draft}`.*</sub>", body) is not None
     return names_draft and not is_asking_for_approval(draft, body)
 
 
@@ -119,6 +121,8 @@ def _compile_approval_line_pattern(draft: DraftId) -> re.Pattern[str]:
 
 
 def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
+    if action.successor:
+        return TEXTS[audience.language].replaced(draft=action.draft, successor=action.successor)
     return TEXTS[audience.language].closed(draft=action.draft, purpose=action.purpose.value, approved=action.approved)
 
 

@@ -195,7 +195,7 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     if wish := find_wish_of_draft(item, draft_id, situation.known):
         is_routed = wish.stage is not WishStage.PLANNING
         stage = WishStage.UNANSWERED if is_routed else WishStage.FAILED
-        wish = replace(wish, stage=stage, fault=report.fault, flaws=report.flaws)
+        wish = replace(wish, stage=stage, fault=report.fault, flaws=report.flaws, agent=wish.agent or report.agent)
         ended += Decision((WishNoted(item, wish.key, wish),))
         if not is_routed:  # The comment that says who gets it instead has the reason.
             return ended
@@ -207,6 +207,7 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
         choice_problem=report.choice_problem,
         choice_position=report.choice_position,
         flaws=report.flaws,
+        agent=report.agent,
     )
     if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)

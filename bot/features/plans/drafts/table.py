@@ -82,6 +82,7 @@ class Draft:
     copy: Span | str = ""
     looks_first: bool = False
     every: RepeatPeriod | None = None
+    replaces: tuple[DraftId, ...] = ()
 
     @property
     def is_master_issue_update(self) -> bool:
@@ -222,6 +223,20 @@ def find_revision(draft_id: DraftId, state: State) -> DraftId | None:
     """Return the draft that is being written to replace the open draft ``draft_id``, if there is one."""
     drafts = OPEN_DRAFTS.of(state).items()
     return next((other_id for other_id, other in drafts if other.revises == draft_id), None)
+
+
+def find_successor(draft_id: DraftId, state: State) -> DraftId | None:
+    """Return the open draft that has replaced ``draft_id``, if there is one.
+
+    A revision or a bibliography replaces nothing until it has its text.
+    """
+    successors = [
+        (other.at, other_id)
+        for other_id, other in OPEN_DRAFTS.of(state).items()
+        if draft_id in other.replaces
+        and (other.body or not (other.revises or other.purpose is DraftPurpose.BIBLIOGRAPHY))
+    ]
+    return max(successors)[1] if successors else None
 
 
 def find_draft_in_comment(item: IssueId, comment: int, state: State) -> DraftId | None:

@@ -5,14 +5,12 @@ from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import DraftId, IssueId, Language, Visibility
 from bot.crews.proposal import MAX_PROPOSED_ISSUES
-from bot.features.plans.drafts.facts import DraftEndReason
 from bot.features.plans.drafts.messages import (
     AutoUpdateEnded,
     AutoUpdateRefused,
     DraftFailed,
     DraftingConfirmed,
     DraftProposed,
-    DraftSettled,
     DraftsShown,
     NoBibliography,
     NoSessionNotes,
@@ -35,16 +33,12 @@ from bot.features.plans.drafts.table import (
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.mention import render_mention
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES, CrewFault, DraftPurpose
-from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.views import get_issue_ref
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
-from bot.work.batches import MAX_NAMED_OPEN_ISSUES, list_unfinished_issues
 from bot.work.joint import find_other_joint_plan, runs_together_by_default
 
 TEXTS = MessageTemplates(__file__)
 
-MAX_NAMED_CHANGES = 5
 DRAFT_SECTION = "draft"
 """The name of the section of a proposal's comment that contains the draft."""
 
@@ -119,52 +113,6 @@ def has_checkboxes(proposal: str) -> bool:
 def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
     """Return whether ``proposal`` has anything to approve. Only a split can have nothing."""
     return purpose is not DraftPurpose.SPLIT or has_checkboxes(proposal)
-
-
-def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
-    texts = TEXTS[audience.language]
-    if message.ending is None:
-        return texts.approved(
-            draft=message.draft,
-            purpose=message.purpose.value,
-            link_count=message.link_count,
-            is_tracked=message.item in audience.work.masters,
-        )
-    is_empty_split = message.ending is DraftEndReason.EMPTY and message.purpose is DraftPurpose.SPLIT
-    if is_empty_split and (still_open := _describe_open_batch(message.item, audience)):
-        return still_open
-    changes = texts.changes(
-        is_edited=message.item in message.changed,
-        changed=_render_visible_names([item for item in message.changed if item != message.item], audience),
-        linked=_render_visible_names(message.linked, audience),
-    )
-    return texts.ended(draft=message.draft, ending=message.ending.value, purpose=message.purpose.value, changes=changes)
-
-
-def _describe_open_batch(plan: IssueId, audience: Audience) -> str:
-    """Say which issues keep a new round of ``plan`` from beginning. The text is empty if the readers see none."""
-    state = audience.state
-    unfinished = filter(audience.can_see_item, list_unfinished_issues(plan, state))
-    issues = [issue for issue in unfinished if issue in BATCH_ISSUES.of(state)]
-    if not issues:
-        return ""
-    return TEXTS[audience.language].batch_not_ended(
-        names=Markdown(", ").join(map(audience.render_item_link, issues[:MAX_NAMED_OPEN_ISSUES])),
-        more=len(issues[MAX_NAMED_OPEN_ISSUES:]),
-        command="/ecos drop" if audience.where else f"ecos drop '{get_issue_ref(state, plan)}'",
-    )
-
-
-def _render_visible_names(items: Sequence[IssueId], audience: Audience) -> list[Markdown]:
-    """Render the first of ``items`` that still exist for the audience, with their states, and count the others."""
-    texts = TEXTS[audience.language]
-    names = [
-        texts.name_with_state(name=audience.render_item_link(item), state=state.value)
-        for item in items
-        if audience.can_see_item(item) and (state := audience.get_item_state(item))
-    ]
-    rest = names[MAX_NAMED_CHANGES:]
-    return [*names[:MAX_NAMED_CHANGES], texts.other_work(count=len(rest))] if len(rest) > 1 else names
 
 
 def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
@@ -269,7 +217,7 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     reason = message.trouble
     if message.fault:
         reason = explain_crew_fault(
-            message.fault, message.flaws, audience.language, is_practice=audience.state.is_practice
+            message.fault, message.flaws, audience.language, is_practice=audience.state.is_practice, agent=message.agent
         )
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
@@ -319,7 +267,6 @@ MESSAGE_RENDERERS = (
     MessageRenderer(DraftingConfirmed, _render_drafting_confirmed),
     MessageRenderer(DraftProposed, _render_proposal),
     MessageRenderer(DraftFailed, _render_draft_failed),
-    MessageRenderer(DraftSettled, _render_draft_settled),
     MessageRenderer(
         NoSessionNotes, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)
     ),

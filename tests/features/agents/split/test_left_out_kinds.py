@@ -154,7 +154,7 @@ def test_split_instruction_revises_the_proposal_including_manual_edits():
     assert wish.earlier.left_out == first.left_out
     assert [issue.key for issue in comment.parse_proposal(text).issues] == ["N1", "N3"]
     assert "rita" not in text
-    assert sum("was closed without approval" in reply for reply in world.list_reply_texts(HERE)) == 1
+    assert sum("was replaced by" in reply for reply in world.list_reply_texts(HERE)) == 1
 
 
 @long

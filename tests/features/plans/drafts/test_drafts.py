@@ -298,7 +298,7 @@ def test_new_draft_replaces_the_open_draft() -> None:
     assert first not in OPEN_DRAFTS.of(harness.state)
     harness.comment("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.run_until_idle()
-    assert "no such open proposal" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "was replaced by" in harness.list_reply_texts("WAZAA#29")[-1]
 
 
 def test_unanswered_draft_expires() -> None:

@@ -140,6 +140,36 @@ def test_lines_get_the_approved_work_unless_it_covers_them_only_in_part():
     assert "Send invoices" not in proposal
 
 
+@pytest.mark.parametrize(
+    "plan",
+    [
+        "Send invoices by mail, every month.\n\nStore gift cards, with their balance.\n",
+        "Send invoices by mail, every month.\n\n- [x] Store gift cards\n",
+    ],
+)
+def test_approval_does_not_suggest_lines_if_no_task_would_get_a_number(plan):
+    harness = start_with_unlinked_work()
+    harness.edit_body("anna", PLAN, plan)
+    ask_for_draft(harness)
+
+    reply = say(harness, "/ecos approve")
+
+    assert "2 items are now linked" in reply
+    assert "--lines" not in reply
+
+
+@pytest.mark.parametrize(("has_blocker", "link"), [(False, "as a sub-issue"), (True, "as implementing this issue")])
+def test_each_new_link_says_which_link_it_is(has_blocker, link):
+    harness = start_with_unlinked_work()
+    if has_blocker:
+        say(harness, "Depends on DevTools#162", ISSUE)
+
+    proposal = strip_markup(ask_for_draft(harness))
+
+    assert f"{ISSUE} “Store the gift cards” (open) {link}, for" in proposal
+    assert "(merged) as implementing this issue, for" in proposal
+
+
 def test_item_that_the_plan_has_become_a_part_of_is_not_linked():
     harness = start_with_unlinked_work()
     say(harness, "/ecos part of ECOYSTEM#236")

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.features.plans.drafts.proposal_closing import is_marked_closed
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.text.section import list_section_names
 from tests.features.oversight.awareness.team import PLAN, Team
@@ -28,7 +29,7 @@ def asking(team: Team) -> list[str]:
     [
         ("approve", "en", "was approved.", 0),
         ("reject", "fr", "a été close sans approbation.", 0),
-        (SUMMARY, "en", "was closed without approval.", 1),
+        (SUMMARY, "en", "was replaced by", 1),
     ],
 )
 def test_closed_proposal_shows_its_outcome_in_the_footer_and_keeps_manual_edits(
@@ -77,3 +78,33 @@ def test_single_comment_can_request_two_kinds_of_draft() -> None:
     assert "was discarded" in team.ask("reject", PLAN)
     (left,) = OPEN_DRAFTS.of(team.state)
     assert left not in newest
+
+
+@pytest.mark.parametrize("command", ["approve", "reject"])
+def test_command_for_a_replaced_proposal_names_the_open_one_and_leaves_it_open(command: str) -> None:
+    team = planned()
+    drafts = []
+    for _ in range(3):
+        team.ask(THEORY, PLAN)
+        drafts += OPEN_DRAFTS.of(team.state)
+    first, second, third = drafts
+
+    team.ask(f"{command} {first}", PLAN)
+
+    first_proposal, *_, reply = team.list_reply_texts(PLAN)
+    assert f"Nothing was changed. Proposal `{first}` was replaced by `{third}`." in reply
+    assert f"Proposal `{first}` was replaced by `{second}`." in first_proposal
+    assert is_marked_closed(first, first_proposal)
+    assert not is_marked_closed(second, first_proposal)
+    assert [*OPEN_DRAFTS.of(team.state)] == [third]
+
+
+def test_another_thread_is_not_told_what_has_replaced_a_proposal() -> None:
+    team = planned()
+    team.ask(THEORY, PLAN)
+    (first,) = OPEN_DRAFTS.of(team.state)
+    team.ask(THEORY, PLAN)
+
+    team.ask(f"approve {first}", "FLUENCE#20")
+
+    assert "knows no such open proposal here" in team.list_reply_texts("FLUENCE#20")[-1]

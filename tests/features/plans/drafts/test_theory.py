@@ -8,9 +8,12 @@ from html import unescape
 import pytest
 
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
+from bot.cli.output.formatting import strip_github_markup
+from bot.cli.output.styled import print_markdown
 from bot.crews.brief import Brief, Explanation, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, WorkSearch
 from bot.crews.item_results import compute_item_results
 from bot.crews.port import Finished
+from bot.dashboard.markdown import render_markdown
 from bot.features.plans.drafts.writers.plan_comparison import (
     MAX_SECTION_CHARS,
     MAX_UNFOLDED_WORDS,
@@ -159,10 +162,10 @@ def test_section_that_is_too_large_loses_what_is_done_before_links_and_links_bef
     findings = compute_item_results(made, [PlanWorkPair("T1", "W1"), PlanWorkPair("T1", "W2")])
 
     text = render_comparison_section(
-        made, findings, Finished((), DraftAuthorKind.CREW), lambda _: "x", str, max_chars=60
+        made, findings, Finished((), DraftAuthorKind.CREW), lambda _: "x", str, max_chars=90
     )
 
-    assert rows(text) == ["“Gap”", "🔗 x “Part” (closed), for “Done”"]
+    assert rows(text) == ["“Gap”", "🔗 x “Part” (closed) as implementing this issue, for “Done”"]
     assert "… and 2 more" in text
 
 
@@ -298,3 +301,16 @@ def test_long_comparison_folds_what_exceeds_its_words_and_loses_no_task_and_no_l
     assert {f"“{tasks[0]}”", f"“{tasks[40]}”"} <= set(re.findall("“[^”]*”", "".join(unfolded_lines).partition("🔗")[0]))
     assert sum(line.startswith("- 🔗") for line in unfolded_lines) == 40
     assert 200 < sum(len(line.split()) for line in unfolded_lines if "🔗" not in line) <= MAX_UNFOLDED_WORDS
+
+
+@pytest.mark.parametrize("language", Language)
+def test_no_fold_hides_a_single_row_and_views_without_folds_show_one_list(language, capsys) -> None:
+    for count in range(15, 30):
+        text = shown(brief(*(f"Build the part number {nth} of the machine" for nth in range(count)), language=language))
+
+        assert "<summary>1 " not in text
+        assert re.search(rf"\n\n(- .*\n){{{count}}}\n", strip_github_markup(text))
+        assert render_markdown(text, "https://x").count("<ul>") == 1
+    print_markdown(text)
+    assert re.search(rf"( • .*\n){{{count}}}", capsys.readouterr().out)
+    assert "<summary>" in text

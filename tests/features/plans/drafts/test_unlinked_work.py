@@ -30,9 +30,9 @@ def test_draft_lists_the_found_items_unfolded_with_their_passages_and_says_what_
     proposal = ask_for_draft(start_with_unlinked_work())
 
     unfolded = strip_markup(proposal.partition("<details>")[0])
-    assert f"- 🔗 {PULL} “Send invoices by mail as PDF” (merged), for “Send invoices by mail”" in unfolded
-    assert f"- 🔗 {ISSUE} “Store the gift cards” (open), for “Store gift cards”" in unfolded
-    assert "The approval of this section links these as work of this issue" in unfolded
+    assert f"- 🔗 {PULL} “Send invoices by mail as PDF” (merged) as implementing this issue, for “Send" in unfolded
+    assert f"- 🔗 {ISSUE} “Store the gift cards” (open) as a sub-issue, for “Store gift cards”" in unfolded
+    assert "With the approval of this section, these count as work of this issue" in unfolded
     assert "a deleted 🔗 line links nothing" in proposal
     assert "- “Print a logo”\n\nSearched 9 issues and pull requests in 6 repositories" in unfolded
 

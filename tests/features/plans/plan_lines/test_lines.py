@@ -1,13 +1,15 @@
 """ecos edits the lines of a plan either by proposing a diff or by ticking checkboxes automatically."""
 
+import re
 from itertools import count
 
 import pytest
 
-from bot.basics.vocabulary import DAY, Permission
+from bot.basics.vocabulary import DAY, HOUR, Permission
 from bot.features.plans.plan_lines import diff
 from bot.features.plans.plan_lines.diff import LineEdit
 from bot.lab.sandbox import acts
+from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.text.section import set_section, strip_sections
 from tests.features.plans.plan_lines.lines_harness import HERE, Plan
 from tests.features.upkeep.polling.harness import PollingHarness
@@ -239,3 +241,74 @@ def test_line_edit_keeps_a_section_in_the_middle_of_the_body_in_place() -> None:
     new = diff.apply_line_edits(old, [LineEdit(3, tick=True)])
     assert diff.replace_text_in_body(body, old, new) == body.removesuffix("[ ] a\r\n") + "[x] a\r\n"
     assert diff.replace_text_in_body(body + "b", old, new) is None
+
+
+@pytest.mark.parametrize(
+    "steps",
+    [
+        ("docs --tick", "docs --summary", "approve", "first", "second"),
+        ("first", "docs --lines", "approve", "undo lines", "docs --summary", "approve"),
+    ],
+)
+def test_edits_that_only_ecos_has_made_are_never_taken_for_a_lost_edit(steps: tuple[str, ...]) -> None:
+    plan = Plan()
+    # A webhook of ecos's own write may come after ecos has noted the write.
+    plan.harness.world.faults = FaultPlan(webhooks=WebhookRates(delayed=1))
+
+    for step in steps:
+        if step in ("first", "second"):
+            plan.close(getattr(plan, step))
+        else:
+            plan.say(step)
+        plan.harness.wait(HOUR)
+        plan.settle()
+
+    assert plan.now != plan.text
+    assert not plan.harness.state.restored_edits
+
+
+@pytest.mark.long
+def test_edit_that_crosses_the_write_of_a_section_is_kept_after_ecos_has_edited_lines() -> None:
+    restored_count = 0
+    for steps in count():
+        plan = Plan()
+        harness = plan.harness
+        plan.close(plan.first)
+        for command in ("docs --lines", "approve", "undo lines", "docs --summary"):
+            plan.say(command)
+        harness.comment("anna", HERE, "/ecos approve")
+        for _ in range(steps):
+            harness.step()
+        if plan.now != plan.text:
+            break
+        harness.edit_body("anna", HERE, plan.text + "Mine.")
+        plan.settle()
+        assert "Mine." in plan.now, steps
+        restored_count += bool(harness.state.restored_edits)
+    assert restored_count
+
+
+def test_approval_of_lines_names_the_section_that_it_outdates() -> None:
+    plan = Plan()
+    plan.close(plan.first)
+    plan.say("docs --link-theory")
+    assert "The section does not follow later changes" in plan.say("approve")
+    assert re.search(r"## Plan and progress, as of \d{4}-\d\d-\d\d\r\n", plan.now)
+
+    plan.say("docs --lines")
+
+    assert "“Plan and progress” still tells of the lines as they were: `/ecos docs --link-theory`" in plan.say(
+        "approve"
+    )
+
+
+def test_section_that_updates_itself_has_no_date_and_is_not_called_outdated() -> None:
+    plan = Plan()
+    plan.close(plan.first)
+    plan.say("docs --link-theory --auto-update")
+    assert "--link-theory" not in plan.say("approve")
+    assert "## Plan and progress\r\n" in plan.now
+
+    plan.say("docs --lines")
+
+    assert "--link-theory" not in plan.say("approve")

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import FactId, IssueId
+from bot.basics.vocabulary import FactId, IssueId, Relation
 from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.item_results import Found, compute_item_results
@@ -14,10 +14,14 @@ from bot.features.plans.drafts.new_links import choose_work_link, read_listed_it
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
-from bot.features.plans.drafts.writers.plan_comparison import MAX_SECTION_CHARS, render_comparison_section
+from bot.features.plans.drafts.writers.plan_comparison import (
+    MAX_SECTION_CHARS,
+    find_new_links,
+    render_comparison_section,
+)
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import render_link_command
+from bot.orchestrator.say.wording import format_day, render_link_command
 from bot.record.draft import DraftAuthorKind
 from bot.text.section import find_section
 
@@ -35,17 +39,23 @@ def list_item_results(brief: Brief, finished: Finished) -> tuple[Found, ...]:
 
 
 def render_item_results(
+    draft: Draft,
     brief: Brief,
     item_results: Sequence[Found],
     finished: Finished,
     audience: Audience,
+    *,
     unjudged: Collection[FactId] = (),
 ) -> str:
-    """Render ``item_results`` as a section that fits into the description of the plan."""
+    """Render ``item_results`` as a section that fits into the description of the plan.
+
+    A section that will not update itself has the day of its ``draft``.
+    """
     body = audience.state.items[brief.target].body
     description = (audience.words(body) if body else None) or ""
     replaced_section = find_section(description, LINK_THEORY_ASPECT)
     body_chars = len(description) - len(replaced_section.content if replaced_section else "")
+    links = [choose_work_link(work.item, brief.target, audience.work) for work in find_new_links(brief, item_results)]
     return render_comparison_section(
         brief,
         item_results,
@@ -54,6 +64,8 @@ def render_item_results(
         lambda item: render_link_command(choose_work_link(item, brief.target, audience.work), audience),
         max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
         unjudged=unjudged,
+        sub_issues={link.source for link in links if link.relation is Relation.PART_OF},
+        day="" if draft.auto or draft.anew else format_day(draft.at),
     )
 
 
@@ -75,7 +87,7 @@ def render_without_deleted_links(draft: Draft, edited_text: str, audience: Audie
 
     def render_without(items: Collection[IssueId]) -> str:
         finished = drop_work(comparison, items).to_crew_result()
-        return render_item_results(brief, list_item_results(brief, finished), finished, audience)
+        return render_item_results(draft, brief, list_item_results(brief, finished), finished, audience)
 
     proposed_text = render_without(())
     heading = TEXTS[brief.language].new_links()

@@ -28,7 +28,9 @@ class NoDraft(Exception):
         choice_problem: str = "",
         choice_position: int = 0,
         flaws: tuple[str, ...] = (),
+        agent: str = "",
     ) -> None:
+        self.agent = agent
         self.flaws = flaws
         self.choice_problem = choice_problem
         self.choice_position = choice_position
@@ -109,6 +111,7 @@ class DraftWriter(FeatureWorker):
                 choice_problem=failure.choice_problem,
                 choice_position=failure.choice_position,
                 flaws=failure.flaws,
+                agent=failure.agent,
             )
             await self._log_report(failure_report)
 

@@ -16,7 +16,7 @@ def render_lists(rows_by_status: RowsByStatus, max_words: int, say: TemplateMacr
     """Render the rows of each status under its heading.
 
     What is done is always folded. If the others have more than ``max_words``, their notes are folded, and then the
-    last rows of each list.
+    last rows of each list, unless that is only one.
     """
     headings = {status: say.finding(finding=status.value) for status in rows_by_status}
     open_lists: RowsByStatus = {
@@ -32,6 +32,8 @@ def render_lists(rows_by_status: RowsByStatus, max_words: int, say: TemplateMacr
         if not shown_count:
             lists[status] = _render_fold(f"<b>{headings[status]}</b> ({len(rows)})", rows)
             continue
+        if shown_count == len(rows) - 1:  # The line of a fold would only take the place of that row.
+            shown_count += 1
         shown_rows = (row.whole if fits_whole else row.short for row in rows[:shown_count])
         lists[status] = "\n".join((f"**{headings[status]}**\n", *shown_rows))
         if folded_rows := rows[shown_count:]:

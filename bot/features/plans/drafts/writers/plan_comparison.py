@@ -5,7 +5,7 @@ What needs a person comes first. What is done is folded, and so is what would ma
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import FactId, IssueId
+from bot.basics.vocabulary import FactId, IssueId, Relation
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
@@ -43,16 +43,22 @@ def render_comparison_section(
     *,
     max_chars: int = MAX_SECTION_CHARS,
     unjudged: Collection[FactId] = (),
+    sub_issues: Collection[IssueId] = (),
+    day: str = "",
 ) -> str:
     """Render ``item_results`` as a section in the language of ``brief``. Those beyond ``max_chars`` are only counted.
 
     ``render_name`` returns an item's name as a link, and ``render_link_command`` the command that makes it work of
-    the plan. ``unjudged`` has the facts that are newer than the pairs.
+    the plan. ``unjudged`` has the facts that are newer than the pairs. Of the new links, ``sub_issues`` become
+    parts of the plan, and the others implement it. The title has the ``day``, if one is given.
     """
     say = TEXTS[brief.language]
     writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
     # The list of new links is rendered first, since the other rows then need no titles.
-    all_link_rows = [writer.render_new_link(work, line) for work, line in _find_new_links(brief, item_results).items()]
+    all_link_rows = [
+        writer.render_new_link(work, Relation.PART_OF if work.item in sub_issues else Relation.IMPLEMENTS, line)
+        for work, line in find_new_links(brief, item_results).items()
+    ]
     news = [found for found in item_results if not found.is_known_to_readers]
     all_rows: dict[PlanItemStatus, list[ResultRow]] = {}
     for found in sorted(news, key=lambda found: STATUS_SEQUENCE.index(found.finding)):
@@ -60,7 +66,7 @@ def render_comparison_section(
     rows_by_status, link_rows = _keep_what_fits(all_rows, all_link_rows, max_chars)
     omitted_count = len(news) + len(all_link_rows) - sum(map(len, (*rows_by_status.values(), link_rows)))
 
-    title = f"## {say.theory_title()}"
+    title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
     search_note = _describe_search(brief) if PlanItemStatus.MISSING in rows_by_status else ""
     link_list = [f"{say.new_links()}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
@@ -99,7 +105,7 @@ def _keep_what_fits(
     return kept_rows, kept_links
 
 
-def _find_new_links(brief: Brief, item_results: Sequence[Found]) -> dict[WorkFact, TheoryFact]:
+def find_new_links(brief: Brief, item_results: Sequence[Found]) -> dict[WorkFact, TheoryFact]:
     """Return the candidates that have a pair, each with its first passage. A heading counts only without another."""
     candidate_ids = set(brief.search.candidates if brief.search else ())
     pairs = [

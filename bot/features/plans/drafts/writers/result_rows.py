@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
 from bot.basics.frozen import dataclass, field, replace
-from bot.basics.vocabulary import FactId, IssueId, ItemState
+from bot.basics.vocabulary import FactId, IssueId, ItemState, Relation
 from bot.crews.brief import UNSAID, TheoryFact, WorkFact
 from bot.crews.item_results import Found, counts_as_work
 from bot.features.plans.drafts.new_links import NEW_LINK_MARK
@@ -141,11 +141,12 @@ class ResultRenderer:
             self._render_sentence(item_result), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
         )
 
-    def render_new_link(self, work: WorkFact, line: TheoryFact) -> str:
-        """Render the entry for ``work`` in the list of new links, with the ``line`` that it realises."""
+    def render_new_link(self, work: WorkFact, relation: Relation, line: TheoryFact) -> str:
+        """Render the entry for ``work`` in the list of new links: its ``relation``, and the ``line`` it realises."""
         self.titled_ids.add(work.id)
         passage = _trust_as_markdown(_quote_without_names(line.words, (), ()))
-        return f"- {NEW_LINK_MARK} {self.say.new_link(work=self._render_titled_work(work), passage=passage)}"
+        entry = self.say.new_link(work=self._render_titled_work(work), relation=relation.value, passage=passage)
+        return f"- {NEW_LINK_MARK} {entry}"
 
     def _render_titled_work(self, work: WorkFact) -> Markdown:
         title = _trust_as_markdown(_quote_without_names(work.title, (), ()))

@@ -91,7 +91,7 @@ class TheoryRunner(DraftRunner):
         audience = self._build_audience(draft.item)
         comparison = load_comparison(draft.steps, audience.words)
         text = render_item_results(
-            crew_brief, item_results, finished, audience, comparison.unjudged if comparison else ()
+            draft, crew_brief, item_results, finished, audience, unjudged=comparison.unjudged if comparison else ()
         )
         return text, list_cited_items(crew_brief, item_results)
 
