@@ -16,7 +16,7 @@ from bot.findings.foreign_commits import (
 )
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind
-from bot.findings.of_commits import list_commit_findings
+from bot.findings.of_commits import list_commit_findings, needs_no_tests
 from bot.record.codec import decode_document
 from bot.record.plain import from_plain
 from bot.record.proof import BaseComparison, CommitProof, ReviewObjection
@@ -48,8 +48,20 @@ KINDS_WITHOUT_TEST = (FindingKind.NO_RECORD, FindingKind.UNTESTED_COMMITS)
 
 def list_pull_findings(pull: IssueId, state: State, get_text: TextLookup, head: str | None = None) -> list[Finding]:
     """List the findings about the work on all issues of ``pull``, or about the pull request itself if it has none."""
-    issues = sorted(list_issues_worked_on(pull, state, with_inferred=True)) or [pull]
+    issues = _list_judged_issues(pull, state)
     return [finding for issue in issues for finding in list_issue_findings(issue, pull, state, get_text, head)]
+
+
+def _list_judged_issues(pull: IssueId, state: State) -> list[IssueId]:
+    return sorted(list_issues_worked_on(pull, state, with_inferred=True)) or [pull]
+
+
+def is_exempt_from_tests(pull: IssueId, head: str, state: State, get_text: TextLookup) -> bool:
+    """Return whether ``pull`` is known to change only documents at ``head``, and lacks no test that it could have."""
+    works = (list_judged_commits(issue, pull, state, get_text, head) for issue in _list_judged_issues(pull, state))
+    return not has_untested_commits(pull, head, state) and all(
+        needs_no_tests(commits) and not any(row.precedes_foreign_commit for row in commits) for commits in works
+    )
 
 
 def list_issue_findings(

@@ -51,14 +51,15 @@ class MergeSequence:
     """The dependency cycles that are partly merged."""
 
 
-def compute_merge_sequence_around(item: IssueId, audience: Audience) -> MergeSequence:
+def compute_merge_sequence_around(item: IssueId, audience: Audience, others: Iterable[IssueId] = ()) -> MergeSequence:
     """Return the merge order of a pull request and its dependents, or of the pull requests that work on an issue.
 
-    The dependencies of all these are always included.
+    It also has ``others``, and the dependencies of all these.
     """
     work = audience.work
     list_successors = _list_waiting_items if is_pull(item, audience) else list_contributing_items
-    return compute_merge_sequence([item, *find_reachable(item, partial(list_successors, work=work))], audience)
+    successors = find_reachable(item, partial(list_successors, work=work))
+    return compute_merge_sequence([item, *successors, *others], audience)
 
 
 def compute_merge_sequence(

@@ -30,7 +30,7 @@ from bot.features.oversight.review.data import (
 )
 from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import (
-    describe_issue,
+    describe_issues,
     describe_needless_issues,
     describe_test_result,
     judge_pull_without_issue,
@@ -266,7 +266,7 @@ def _describe_pull(
         head_tested=describe_test_result(find_commit_result(pull, head, state), audience),
         has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
         merge=_describe_merge_request(pull, audience, language, keeps_backticks=keeps_backticks),
-        merge_test=strip_markup(announce_test(preview_merge_test(pull, head, state), audience, language)),
+        merge_test=strip_markup(announce_test(pull, head, preview_merge_test(pull, head, state), audience, language)),
         test_gap=strip_markup(announce_gap(find_last_gap(pull, head, state), audience, language)),
         pins=describe_pins(pull, listed, PinReader(audience, language), keeps_backticks=keeps_backticks),
         pin_commits=[
@@ -284,7 +284,7 @@ def _describe_pull(
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
         repairable=may_offer_repair(pull, state),
         is_in_repair=is_in_repair(pull, state),
-        issues=[describe_issue(issue, pull, audience, language) for issue in issues],
+        issues=[*describe_issues(issues, pull, audience, language).values()],
     )
 
 

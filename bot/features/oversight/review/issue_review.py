@@ -29,7 +29,24 @@ from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import find_script
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
-from bot.work.plan import find_contained_work
+from bot.work.plan import find_contained_work, is_pull_request
+from bot.work.status import WorkModel
+
+
+def describe_issues(
+    issues: Iterable[IssueId], pull: IssueId, audience: Audience, language: Language
+) -> dict[IssueId, IssueReview]:
+    """Review the ``issues`` of ``pull``, without a plan whose review would only repeat that of one of its issues."""
+    reviews = {issue: describe_issue(issue, pull, audience, language) for issue in issues}
+
+    def repeats_part(plan: IssueId) -> bool:
+        return _is_share_of_plan(pull, plan, audience.work) and any(
+            (review.verdict, review.deliveries) == (reviews[plan].verdict, reviews[plan].deliveries)
+            for issue, review in reviews.items()
+            if issue in find_contained_work(plan, audience.work)
+        )
+
+    return {issue: review for issue, review in reviews.items() if not repeats_part(issue)}
 
 
 def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: Language) -> IssueReview:
@@ -48,13 +65,22 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
         rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
     _mark_outdated(rows, is_persons=is_persons_pull(pull, state))
     copies = [row.proof for row in commits if row.overwritten_paths is not None]
+    criteria = list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)
     return IssueReview(
         item=item,
         verdict=word_verdict(list_issue_findings(issue, pull, state, audience.words), language),
-        criteria=[*list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)],
+        criteria=[] if _is_share_of_plan(pull, issue, audience.work) else [*criteria],
         deliveries=rows,
         copy_facts=[*word_copy_facts(copies[-1], language)] if copies else [],  # Each copy replaces the earlier ones.
     )
+
+
+def _is_share_of_plan(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
+    """Return whether ``pull`` implements ``issue`` beside other issues, and so need not meet its criteria alone."""
+    neighbours = work.get_neighbours(pull)
+    if issue not in neighbours.implements or issue in neighbours.closes:
+        return False
+    return any(not is_pull_request(part, work) for part in work.find_child_work_items(issue))
 
 
 def _mark_outdated(rows: Sequence[DeliveryReview], *, is_persons: bool) -> None:

@@ -22,11 +22,15 @@ from bot.features.pulls.checks.rendering import (
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
 from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
-from bot.features.pulls.merging.findings.listing import foresee_scope, list_warnings
+from bot.features.pulls.merging.findings.listing import drop_repeated_omissions, foresee_scope, list_warnings
 from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
-from bot.features.pulls.merging.predicting.prediction_texts import ExplainedSequence, explain_sequence
+from bot.features.pulls.merging.predicting.prediction_texts import (
+    ExplainedSequence,
+    describe_merge_condition,
+    explain_sequence,
+)
 from bot.features.pulls.merging.replies import render_pins
 from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
@@ -193,17 +197,22 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
         f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
         for position, step in enumerate(sequence.free, 1)
     ]
-    stopped_lines = [f"- {_render_merge_step(step, explained, audience)}" for step in sequence.stopped]
+    other_lines = {step.item: f"- {_render_merge_step(step, explained, audience)}" for step in sequence.stopped}
+    stopped_lines = [line for pull, line in other_lines.items() if pull not in explained.needing_own_request]
+    left_out_lines = [line for pull, line in other_lines.items() if pull in explained.needing_own_request]
     # The terminal prints the warnings with the rest of the review.
     warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
+    condition = describe_merge_condition({step.item for step in sequence.free}, prediction, audience.language)
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
         merged,
-        say.plan_head(name=name) if free_lines else "",
+        say.plan_head(name=name, condition=condition) if free_lines else "",
         "\n".join(truncate_list(free_lines, audience)),
         _announce_tests(sequence.free, audience) if audience.state.policy.merge else "",
         say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
         "\n".join(truncate_list(stopped_lines, audience)),
+        say.plan_leaves_out(name=name) if left_out_lines else "",
+        "\n".join(truncate_list(left_out_lines, audience)),
         "\n".join(truncate_list(_list_pin_rows(prediction.listed, audience), audience)) if audience.where else "",
         render_warnings(warnings, audience, review_of=message.item).strip(),
         *(CHECK_TEXTS[audience.language].circle(names=_render_cycle_path(path, audience)) for path in sequence.circles),
@@ -218,7 +227,7 @@ def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audienc
     """List the warnings of a merge of ``item``, with the unanswered comments that the plan's comment shows."""
     outlook = find_shown_outlook(item, audience)
     scope = foresee_scope(item, prediction, audience, outlook.comment_findings if outlook else ())
-    return list_warnings(scope, audience)
+    return drop_repeated_omissions(list_warnings(scope, audience), prediction.left_out, audience)
 
 
 def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:

@@ -8,7 +8,7 @@ from bot.basics.frozen import replace
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.in_thread import render_warnings
-from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings
+from bot.features.pulls.merging.findings.listing import MergeScope, drop_repeated_omissions, list_warnings
 from bot.features.pulls.merging.findings.shown import (
     list_named_check_keys,
     list_stop_warning_keys,
@@ -162,7 +162,8 @@ def _render_refusal(message: MergeRefused, audience: Audience) -> str:
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
     left_out = _render_left_out_pulls(message.left_out, audience)
     warnings = list_warnings(MergeScope((), message.caveats), audience)
-    return f"{refusal}\n\n{left_out}{render_warnings(warnings, audience)}".strip()
+    shown_warnings = drop_repeated_omissions(warnings, message.left_out, audience)
+    return f"{refusal}\n\n{left_out}{render_warnings(shown_warnings, audience)}".strip()
 
 
 def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) -> Markdown:
@@ -170,9 +171,10 @@ def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) 
     language = audience.language
     reader = PinReader(audience, language)
     wait = explain_note(pinned.note, pinned.pull, audience, language) if pinned.note else None
+    test = announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, language)
     sentences = (
         announce_unawaited_checks(pinned, language),
-        announce_test(pinned.test_plan, audience, language) if with_test and not pinned.despite_checks else None,
+        test if with_test and not pinned.despite_checks else None,
         announce_pins(pinned, reader),
         announce_update(pinned, language),
         announce_method(pinned, language),
@@ -243,6 +245,7 @@ def render_merge_list(
         rows = _list_many_pulls(taken, audience, with_test=not common_test)
     stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
+    shown_warnings = drop_repeated_omissions(warnings, merge.left_out, audience)
     in_full = review_of is not None
     names_checks = any(pinned.unawaited for pinned in taken)
     blocks = (
@@ -250,7 +253,7 @@ def render_merge_list(
         common_test,
         render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_full),
         _render_left_out_pulls(merge.left_out, audience),
-        render_warnings(warnings, audience, review_of=review_of, in_full=in_full),
+        render_warnings(shown_warnings, audience, review_of=review_of, in_full=in_full),
         render_warning_mark(list_warning_keys(visible, warnings, audience) | _list_shown_check_keys(visible)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
@@ -288,7 +291,7 @@ def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> st
     if len(pulls) < 2 or any(pinned.despite_checks for pinned in pulls):
         return ""
     plans = [pinned.test_plan for pinned in pulls]
-    tests = {announce_test(plan, audience, audience.language) for plan in plans}
+    tests = {announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, audience.language) for pinned in pulls}
     if len(tests) == 1:
         return str(tests.pop())
     are_plain = all(plan.profile and not (plan.gap or plan.comes_late) for plan in plans)

@@ -306,6 +306,8 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
     if row.unreadable:
         is_named = row.unreadable != row.pull and audience.can_see_item(row.unreadable)
         return TEXTS[language].unreadable(dependent=audience.render_item_link(row.unreadable) if is_named else "")
+    if row.inferred_issue and audience.can_see_item(row.inferred_issue):
+        return _explain_inference(row.pull, row.inferred_issue, audience, language)
     if _is_revert_due(row, audience):
         wait = explain_untaken_job(row.pull, audience, language)
         return wait or TEXTS[language].omission(why="dropping", names="", command="")
@@ -316,6 +318,14 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
         return explain_cycle(cycle, audience, language)
     names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))
     return TEXTS[language].omission(why=row.why.value, names=names, command=command)
+
+
+def _explain_inference(pull: IssueId, issue: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say that only its title or branch ties ``pull`` to ``issue``, and which words would state the link."""
+    is_plan = issue in audience.work.masters or audience.work.find_parts(issue)
+    reference = f"#{issue.number}" if issue.repo == pull.repo else get_issue_ref(audience.state, issue)
+    link = f"Part of {reference}" if is_plan else f"Closes {reference}"
+    return TEXTS[language].only_inferred(issue=audience.render_item_link(issue), link=link)
 
 
 def _is_revert_due(row: LeftOut, audience: Audience) -> bool:
@@ -338,7 +348,7 @@ def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language
     if halted.stage is MergeStage.WAITING:
         pins = describe_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
         return pins or TEXTS[language].awaits_github()
-    command = PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, halted.pull)}"'
+    command = PLAN_COMMAND if audience.where else f"ecos plan '{get_issue_ref(audience.state, halted.pull)}'"
     return describe_stage(PinnedPull(halted.pull, head, "", halted.stage), audience, language, command)
 
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.cli.client.ledger import LedgerView
 from bot.cli.main import main
 from bot.cli.plans import merge as cli
 from bot.cli.plans.review import show_review
@@ -13,37 +12,20 @@ from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.needs import describe_entry, list_needs
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.plan_command import PlanShown
-from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
-from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.texts import describe_stage
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.say.replies import render_reply
-from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness, build_store
 from tests.features.pulls.merging.merging_harness import push_to_main
+from tests.features.pulls.merging.views_harness import build_audience, read_plan, read_reply
 
 pytestmark = pytest.mark.slow
 
 FRENCH_POLICY = replace(MERGE_ENABLED_POLICY, language=Language.FRENCH)
-
-
-def build_audience(desk):
-    return LedgerView(desk.history, desk.state).build_audience()
-
-
-def read_plan(desk, item):
-    """Return the opening of ``ecos plan``."""
-    shown = PlanShown(desk.get_item_id(item), from_plain(MergePrediction, desk.ask(JudgeChecks((), item)).prediction))
-    return render_reply((shown,), build_audience(desk))
-
-
-def read_reply(desk, command):
-    desk.comment_and_settle("anna", desk.plan, command)
-    desk.settle()
-    return desk.list_reply_texts(desk.plan)[-1]
 
 
 def read_brief(desk, pull, language=Language.ENGLISH):
@@ -73,15 +55,15 @@ def test_brief_says_to_ask_for_the_plan_again_once_the_stopped_dependent_is_repa
     desk = MergeHarness()
     desk.end_checks(THIRD, conclusion="failure")
     desk.merge()
-    assert f'To merge it alone, run `ecos merge "gerivdb/{FIRST}"`' in read_brief(desk, FIRST)
+    assert f"To merge it alone, run `ecos merge 'gerivdb/{FIRST}'`" in read_brief(desk, FIRST)
 
     desk.do(acts.Push, THIRD)
     desk.settle()
     for language, words in ((Language.ENGLISH, "ask for the merge again"), (Language.FRENCH, "redemandez la fusion")):
         line = read_brief(desk, FIRST, language)
         assert words in line
-        assert f'`ecos merge "gerivdb/{desk.plan}"`' in line
-        assert f'ecos merge "gerivdb/{FIRST}"' not in line
+        assert f"`ecos merge 'gerivdb/{desk.plan}'`" in line
+        assert f"ecos merge 'gerivdb/{FIRST}'" not in line
 
     desk.end_checks(THIRD, conclusion="failure")
     desk.settle()
@@ -95,7 +77,7 @@ def test_plan_shows_a_standing_request(capsys):
     desk.merge()
     opening = read_plan(desk, desk.plan)
     assert "only if you ask" not in opening
-    assert f'`ecos merge "gerivdb/{desk.plan}" --cancel`' in opening
+    assert f"`ecos merge 'gerivdb/{desk.plan}' --cancel`" in opening
     assert "`/ecos merge --cancel`" in read_reply(desk, "/ecos plan")
 
     audience = build_audience(desk)

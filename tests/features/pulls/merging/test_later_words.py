@@ -210,6 +210,30 @@ def test_list_warns_while_a_comment_of_a_person_with_rights_is_unanswered():
     assert not is_warned()
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("writer", "words", "is_linked", "is_warned"),
+    [
+        ("anna", "Depends on {}.", False, False),
+        ("anna", "Needs to wait for {} to land.", True, False),
+        ("anna", "Needs to wait for {} to land.", False, True),
+        ("anna", "Depends on {}. The rounding is still wrong.", False, True),
+        ("anna", "Round it as in {}.", True, True),
+        (REVIEWER, "Depends on {}.", False, True),
+    ],
+)
+def test_authors_sentence_that_has_become_a_dependency_needs_no_answer(writer, words, is_linked, is_warned):
+    desk = make_desk()
+    awaited = desk.create_issue("anna", "WAZAA", "Print labels", "")
+    desk.comment_and_settle(writer, FIRST, words.format(f"gerivdb/{awaited}"))
+    if is_linked:
+        desk.comment_and_settle("anna", FIRST, f"/ecos link gerivdb/{awaited} as depends-on")
+    desk.do(acts.CloseIssue, awaited)
+    desk.settle()
+
+    assert any("nobody has answered" in row.note for row in desk.ask(ListMerge(FIRST)).warnings) is is_warned
+
+
 def test_list_is_not_made_while_github_does_not_show_the_reviews():
     desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/reviews$", 1_000),)))
     with pytest.raises(Outage, match="does not list the comments"):

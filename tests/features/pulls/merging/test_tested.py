@@ -280,7 +280,7 @@ def test_list_and_comment_say_who_tests_or_why_nobody_does():
     desk = RunnerDesk(policy=replace(MERGE_ENABLED_POLICY, agents=(elsewhere,)))
     assert f"where `{PROFILE}` runs" in desk.read_announcement()
     desk.offer((RepositoryPattern("*/devtools", has_tests=False), *EVERYWHERE))
-    assert "no test command" in desk.read_announcement()
+    assert "Without a test command" in desk.read_announcement()
     desk.offer(())
     for profile in (PROFILE, "elsewhere", "unknown"):
         words = desk.read_announcement(offers=(MergeTestRegistration(profile, EVERYWHERE),))

@@ -21,7 +21,7 @@ from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.ended_stops import ends_by_asking_again
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, MergePrediction
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_ask_agent
-from bot.features.pulls.merging.request.selection import list_unmet_dependencies
+from bot.features.pulls.merging.request.selection import list_open_implementations, list_unmet_dependencies
 from bot.findings.finding import Finding
 from bot.findings.kinds import Weight
 from bot.findings.stored import drop_outdated_objections, list_pull_findings
@@ -94,8 +94,10 @@ def _find_step(
     prediction: MergePrediction | None = None,
     visited: set[IssueId],
 ) -> NextStep:
-    def find_other_step(pull: IssueId) -> NextStep | None:
-        if pull in visited or not _is_unmerged_pull(pull, audience):
+    def find_other_step(other: IssueId) -> NextStep | None:
+        pulls = (other, *list_open_implementations(other, audience))
+        pull = next((pull for pull in pulls if pull not in visited and _is_unmerged_pull(pull, audience)), None)
+        if pull is None:
             return None
         return _find_step(_walk_to_first_pull(pull, audience, visited), None, list_turns, audience, visited=visited)
 

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.oversight.awareness.next_step.step import MergeProspect, NextStep, StepKind
 from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanPosition, PlanStage
-from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, OmissionReason
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut
 from bot.features.pulls.merging.request.repair_advice import is_fixable_stop
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
@@ -84,7 +84,10 @@ class StepFacts:
 
 
 FindOtherStep = Callable[[IssueId], NextStep | None]
-"""Returns the next step of a pull request, or None if that is not open or would lead round in a circle."""
+"""Returns the next step of a pull request, or of the one that implements an issue.
+
+It returns None if that is not open or would lead round in a circle.
+"""
 
 
 def choose_next_step(facts: StepFacts, find_other_step: FindOtherStep) -> NextStep:
@@ -252,8 +255,7 @@ class _StepChooser:
         omission = next((row.omission for row in self._facts.pulls if row.omission), None)
         if omission is None:
             return None
-        # An outsider's pull request needs a request of its own.
-        others = (omission.pull,) if omission.why is OmissionReason.OUTSIDER else omission.waits_for
+        others = (omission.pull,) if omission.needs_own_request else omission.waits_for
         return self._follow_pulls(others) or self._build_step(kind=StepKind.MEND, item=omission.pull, omission=omission)
 
     def _follow_pulls(self, pulls: Sequence[IssueId]) -> NextStep | None:

@@ -1,11 +1,12 @@
 """Reports which comments on the work of a plan or a pull request have reached no agent."""
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from bot.api.remarks import is_addressed
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, RepoId
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, Relation, RepoId
 from bot.features.pulls.merging.comments.fetching import ThreadFetcher
 from bot.features.pulls.merging.comments.rule import (
     Recipient,
@@ -19,8 +20,9 @@ from bot.features.pulls.merging.remote.remote_repository import find_remote_repo
 from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS
+from bot.record.link import Origin
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
-from bot.state.feature_tables.repairs import list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repairs import is_persons_pull, list_open_repair_requests, takes_remarks
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
@@ -28,6 +30,7 @@ from bot.text.images import list_image_addresses
 from bot.work.repairs import is_by_script
 
 MAX_SHOWN_CHARS = 2_000
+_SENTENCE_BREAK = re.compile(r"[.!?;]\s|\n")
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +89,29 @@ async def _keep_standing_words(
     writers = dict.fromkeys(comment.by for comment in comments if comment.has_words or author)
     with_rights = {writer for writer in writers if remote and await remote.may_triage(writer)}
     heard = (comment for comment in comments if comment.by in with_rights or comment.by == author)
-    return [comment for comment in list_standing_comments(heard, author) if comment.by in with_rights]
+    return [
+        comment
+        for comment in list_standing_comments(heard, author)
+        if comment.by in with_rights
+        if not (comment.by == author and _only_states_dependency(comment, thread.item, state))
+    ]
+
+
+def _only_states_dependency(comment: ThreadComment, pull: IssueId, state: State) -> bool:
+    """Return whether ``comment`` on a person's ``pull`` is one sentence, which has become a confirmed dependency."""
+    statement = state.statements.get(Origin(pull, comment.id))
+    if statement is None or statement.written_at < comment.at:  # ecos has not read this version yet.
+        return False
+    if not is_persons_pull(pull, state) or _SENTENCE_BREAK.search(comment.body.strip()):
+        return False
+    links = (
+        evidence.guess.make_link(pull, evidence.link.target) if evidence.guess else evidence.link
+        for evidence in statement.evidence
+    )
+    return any(
+        link.relation is Relation.DEPENDS_ON and link in state.links and state.links[link].is_confirmed
+        for link in links
+    )
 
 
 def _is_pull_without_runner(thread: Thread) -> bool:

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.observed.observed_findings import OBSERVED_KINDS
 from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
 from bot.features.pulls.merging.predicting.listing import judge_completion
 from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
-from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import list_issue_findings, read_plan_objections
@@ -130,6 +130,14 @@ def list_warnings(scope: MergeScope, audience: Audience) -> list[Finding]:
     return [finding for finding in list_findings(scope, audience) if finding.kind.weight.is_warning]
 
 
+def drop_repeated_omissions(
+    warnings: Iterable[Finding], left_out: Iterable[LeftOut], audience: Audience
+) -> list[Finding]:
+    """Select the ``warnings`` to show beside ``left_out``, whose rows name some of the missing issues already."""
+    named = {row.inferred_issue for row in left_out if audience.can_see_item(row.pull)}
+    return [warning for warning in warnings if not (warning.kind is FindingKind.MISSING and warning.item in named)]
+
+
 def find_pending_change(pull: IssueId, state: State) -> Finding | None:
     """Find why ``pull`` is still to be changed or tested, such as a running repair or requested changes."""
     if is_repair_running(pull, state):
@@ -164,7 +172,7 @@ def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience:
         yield from list_issue_findings(issue, pinned.pull, audience.state, audience.words, pinned.head)
 
 
-def list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[Finding]:
+def list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[PlanObjection]:
     """Yield the objections to each plan whose review covers one of ``pulls``, also outdated ones."""
     for plan, review in sorted(PLAN_REVIEWS.of(audience.state).items(), key=lambda row: row[0]):
         if not review.findings or all(pull not in pulls for pull, _ in review.heads):

@@ -85,7 +85,7 @@ def _add_circumstances(words: str, warning: Finding, audience: Audience, languag
         case UsersFinding(library=library) if library:
             return describe_outside_users(library, warning.unread, audience, language)
         case PlanObjection(is_outdated=True):
-            return " ".join((str(say.outdated_review()), words))
+            return str(say.outdated_objection())
         case OpenQuestion(item=issue) if issue and has_revert_failed(issue, audience.state):
             return str(TEXTS[language].revert_failed())
         case OpenQuestion(kind=FindingKind.QUESTION, is_left_out=True):

@@ -58,6 +58,7 @@ async def _judge_branch(
     has_ci = bool(checks) or any(run.on_default for run in CI_RUNS.of(state).get(repository, ()))
     depth = MAX_EARLIER_COMMITS if has_ci else 1
     before = await _fetch_earlier_checks(observation.landed_on, failed, depth, remote)
+    # A failure also counts as new if GitHub has deleted the earlier result.
     if turned_red := failed - _select_keys(before, CheckOutcome.FAILED):
         return BranchHealth.RED, [checks[key] for key in turned_red]
     pending = [checks[key] for key in _select_keys(checks, CheckOutcome.RUNNING)]

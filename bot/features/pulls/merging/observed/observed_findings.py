@@ -18,7 +18,7 @@ from bot.orchestrator.say.merge_sequence import is_pull
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.removed_work import list_removed_issues
+from bot.state.feature_tables.removed_work import is_work_removed, list_removed_issues
 from bot.state.model import State
 from bot.work.manual_steps import is_manual_step
 
@@ -112,12 +112,18 @@ def put_removals_first(
 def list_missing_issues(
     parts: Collection[IssueId], pulls: Collection[IssueId], audience: Audience
 ) -> list[ObservedFinding]:
-    """Return a finding for each open issue among ``parts`` that none of ``pulls`` closes.
+    """Return a finding for each open issue among ``parts`` that none of ``pulls`` closes or implements.
 
     A sub-plan with open work gets no finding itself, since its parts stand for it.
     """
     state = audience.state
     included = {issue for pull in pulls for issue in list_issues_of_pull(pull, state)}
+    included.update(
+        issue
+        for pull in pulls
+        for issue in audience.work.get_neighbours(pull).implements
+        if not is_work_removed(issue, pull, state)
+    )
     return [
         ObservedFinding(part, FindingKind.MANUAL_STEP if is_manual_step(part, state) else FindingKind.MISSING)
         for part in sorted(set(parts) - included)

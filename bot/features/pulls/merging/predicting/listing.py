@@ -31,6 +31,7 @@ from bot.features.pulls.merging.request.selection import (
     MergeSelection,
     find_open_pulls,
     find_parts,
+    leave_out_inferred_pulls,
     select_pulls,
     sort_for_merging,
 )
@@ -157,7 +158,8 @@ async def fetch_merge_listing(
     if just_closed := await _find_just_closed(selection, unreadable, audience, send):
         selection = select_pulls(listed, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     pulls = {pull: shown[pull] for pull in selection.taken}
-    missing, is_merged = judge_completion(item, selection.taken, selection.left_out, audience, just_merged)
+    left_out = (*selection.left_out, *leave_out_inferred_pulls(item, audience))
+    missing, is_merged = judge_completion(item, selection.taken, left_out, audience, just_merged)
     updatable = [pull for pull in pulls if pull in trusted and await _may_need_update(pull, pulls[pull], state, send)]
     reaches = {pull: get_change_reach(pull, pulls[pull].head_commit, state) for pull in pulls}
     if compares_files:
@@ -165,7 +167,7 @@ async def fetch_merge_listing(
             reaches[pull] = await fetch_change_reach(pull, pulls[pull], state, send)
     return MergeListing(
         pulls=pulls,
-        left_out=selection.left_out,
+        left_out=left_out,
         observed=tuple(missing),
         is_merged=is_merged,
         dependents=map_dependents([pull for pull in shown if pull not in of_outsiders], audience),

@@ -23,7 +23,13 @@ from bot.features.pulls.merging.request.check_waivers import Waivers, waive_chec
 from bot.features.pulls.merging.request.dependencies import list_just_finished_items, map_dependents
 from bot.features.pulls.merging.request.pin_choice import plan_pins
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
-from bot.features.pulls.merging.request.selection import find_open_pulls, is_by_outsider, select_pulls, sort_for_merging
+from bot.features.pulls.merging.request.selection import (
+    find_open_pulls,
+    is_by_outsider,
+    leave_out_inferred_pulls,
+    select_pulls,
+    sort_for_merging,
+)
 from bot.features.pulls.merging.testing.tested import judge_outcome
 from bot.features.pulls.merging.testing.testers import mark_late_tests, preview_merge_test
 from bot.github.shared_reads import SharedReads
@@ -62,7 +68,8 @@ def predict_from_state(
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
     pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
     merge = _imagine_request(item, pinned_pulls, audience, waivers, is_alone=is_alone)
-    return MergePrediction(selection.taken, selection.left_out, _list_halted_pulls(merge, state))
+    left_out = (*selection.left_out, *leave_out_inferred_pulls(item, audience))
+    return MergePrediction(selection.taken, left_out, _list_halted_pulls(merge, state))
 
 
 async def fetch_prediction(

@@ -3,10 +3,20 @@
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.guards.check_guard import CHECK_CAUSES
 from bot.features.pulls.merging.request.arguments import MergeStepName, MergeStepRow, MergeStepState
+from bot.findings.foreign_commits import has_foreign_commits
+from bot.findings.stored import is_exempt_from_tests, read_pull_proofs
+from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import RunKind
+from bot.record.text import TextLookup
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, is_held_by_library_branch
-from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests, list_tests_of_head
+from bot.state.feature_tables.merge_tests import (
+    MergeTest,
+    MergeTestOutcome,
+    find_fault_since,
+    list_finished_tests,
+    list_tests_of_head,
+)
 from bot.state.feature_tables.merges import MergeCause, MergeRequest, MergeStage, PinnedPull, UntestedReason
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests
 from bot.state.model import State
@@ -27,9 +37,10 @@ _STATE_BY_HEALTH = {
 
 
 def list_merge_steps(
-    pinned: PinnedPull, request: MergeRequest, state: State, language: Language
+    pinned: PinnedPull, request: MergeRequest, audience: Audience, language: Language
 ) -> tuple[MergeStepRow, ...]:
     """List the steps that the merge of ``pinned`` has, in their order."""
+    state = audience.state
     finder = _StepFinder(pinned, request, state)
     states = {
         MergeStepName.TESTS: finder.find_test_state(),
@@ -43,8 +54,13 @@ def list_merge_steps(
         del states[MergeStepName.CHECKS], states[MergeStepName.BRANCH]
     texts = TEXTS[language]
     test = finder.find_own_test()
-    tests_of_head = list_tests_of_head(pinned.pull, pinned.head, state)
-    last_test = test or next(iter(tests_of_head), None)  # A test from before the request may still count.
+    last_test = finder.find_last_test()
+    lacks_command = pinned.test_plan.untested is UntestedReason.NO_COMMAND
+    if lacks_command:
+        needs_no_tests = is_exempt_from_tests(pinned.pull, pinned.head, state, audience.words)
+    else:
+        needs_no_tests = bool(last_test and last_test.needs_no_tests)
+    are_files_checked = finder.are_files_checked(audience.words) if lacks_command or needs_no_tests else None
     return tuple(
         MergeStepRow(
             name=name,
@@ -55,10 +71,10 @@ def list_merge_steps(
                     name=name.value,
                     state=step_state.value,
                     has_old_failures=bool(last_test and last_test.has_old_failures),
-                    needs_no_tests=bool(last_test and last_test.needs_no_tests),
+                    needs_no_tests=needs_no_tests,
                     has_unchecked_commands=bool(test and test.unchecked_commands),
-                    lacks_command=pinned.test_plan.untested is UntestedReason.NO_COMMAND,
-                    has_checked_files=bool(last_test and not last_test.has_unchecked_files),
+                    lacks_command=lacks_command,
+                    are_files_checked=are_files_checked,
                 )
             ),
         )
@@ -92,6 +108,29 @@ class _StepFinder:
         """Return the last test that ran for this request."""
         tests = list_finished_tests(self._pinned.pull, self._state)
         return tests[-1] if tests and tests[-1].entry > self._request.entry else None
+
+    def find_last_test(self) -> MergeTest | None:
+        """Return the request's own test, or else one from before the request, which may still count."""
+        tests_of_head = list_tests_of_head(self._pinned.pull, self._pinned.head, self._state)
+        return self.find_own_test() or next(iter(tests_of_head), None)
+
+    def are_files_checked(self, get_text: TextLookup) -> bool | None:
+        """Return whether all changed files of the merge were checked, or None if that is open or unknown."""
+        pull = self._pinned.pull
+        head = self._pinned.head
+        if self._skips_tests or self._cause in _TEST_CAUSES:
+            return None
+        if find_fault_since(pull, self._request.entry, self._state):
+            return False
+        if test := self.find_last_test():
+            return not test.has_unchecked_files
+        if not (self._is_merged and self._pinned.test_plan.file_checker) or has_foreign_commits(
+            pull, head, self._state
+        ):
+            return None
+        # Nothing had moved, so the merge has relied on the checks at the runner's pushes.
+        checks = [proof.files for proof in read_pull_proofs(pull, self._state, get_text).values()]
+        return all(files and not files.unchecked_count for files in checks) if any(checks) else None
 
     def find_test_state(self) -> MergeStepState:
         pinned = self._pinned

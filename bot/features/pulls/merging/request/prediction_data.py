@@ -39,6 +39,13 @@ class LeftOut:
     """The dropped issues whose work it still has."""
     unreadable: IssueId | None = None
     """The pull request for which GitHub keeps failing: this one, or one that depends on it."""
+    inferred_issue: IssueId | None = None
+    """The issue of the plan to which only its title or branch ties it. It waits for a stated link."""
+
+    @property
+    def needs_own_request(self) -> bool:
+        """Whether a request for this pull request alone may merge it, although that for its plan does not."""
+        return self.why is OmissionReason.OUTSIDER or self.inferred_issue is not None
 
 
 @dataclass(frozen=True, slots=True)

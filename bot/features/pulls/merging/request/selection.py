@@ -8,6 +8,8 @@ from bot.features.pulls.merging.request.dependencies import list_merge_obstacles
 from bot.features.pulls.merging.request.prediction_data import LeftOut, OmissionReason
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeSequence, compute_merge_sequence, is_pull, list_contributing_items
+from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.work.graph import find_reachable
 
@@ -100,6 +102,29 @@ def find_open_pulls(item: IssueId, audience: Audience, before: Instant = FOREVER
     """Find the open pull requests that belong to ``item`` through links that were made before the time ``before``."""
     parts = find_parts(item, audience, before)
     return {pull for pull in parts if is_pull(pull, audience) and audience.is_open(pull)}
+
+
+def leave_out_inferred_pulls(item: IssueId, audience: Audience) -> tuple[LeftOut, ...]:
+    """List, in merge order, the open pull requests that only their title or branch ties to an open issue of ``item``.
+
+    An inference is too weak to have a pull request merged with the plan.
+    """
+    state = audience.state
+    parts = find_parts(item, audience, FOREVER)
+    issue_by_pull = {
+        pull: issue
+        for issue in sorted(filter(audience.is_open, parts))
+        for pull in list_open_implementations(issue, audience)
+        if pull not in parts and pull not in LANDINGS.of(state)
+    }
+    pulls = sort_for_merging(issue_by_pull, audience)
+    return tuple(LeftOut(pull, OmissionReason.WAITS, inferred_issue=issue_by_pull[pull]) for pull in pulls)
+
+
+def list_open_implementations(issue: IssueId, audience: Audience) -> list[IssueId]:
+    """List the open pull requests that implement ``issue``, whether that is stated or inferred."""
+    pulls = filter(audience.is_open, audience.work.get_neighbours(issue).implemented_by)
+    return sorted(pull for pull in pulls if not is_work_removed(issue, pull, audience.state))
 
 
 def find_parts(item: IssueId, audience: Audience, before: Instant) -> set[IssueId]:

@@ -3,7 +3,7 @@
 from bot.basics.vocabulary import IssueId, Language
 from bot.findings.finding import Finding
 from bot.findings.foreign_commits import KINDS_THAT_STOP_ONCE
-from bot.findings.stored import list_pull_findings
+from bot.findings.stored import is_exempt_from_tests, list_pull_findings
 from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
@@ -17,14 +17,15 @@ _MAX_NAME_CHARS = 200
 _MAX_NAMES_PER_DETAIL = 5
 
 
-def announce_test(plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
-    """Return the sentences that say who tests a merge and what that misses, or why nobody does.
+def announce_test(pull: IssueId, head: str, plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
+    """Say who tests the merge of ``pull`` at ``head`` and what that misses, or why nobody does.
 
     Older requests have none.
     """
     say = _TEXTS[language]
     if plan.file_checker:
-        return say.file_check_announced()
+        is_exempt = is_exempt_from_tests(pull, head, audience.state, audience.words)
+        return say.no_test_needed() if is_exempt else say.file_check_announced()
     if plan.untested:
         return say.untested_announced(
             why=plan.untested.value, is_comment=audience.where is not None, is_practice=audience.state.is_practice

@@ -16,6 +16,7 @@ from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, RepoId
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
+    drop_repeated_omissions,
     find_pending_change,
     find_rerun_by_hand,
     list_warnings,
@@ -132,7 +133,7 @@ async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> Merge
         audience,
         Language.ENGLISH,
         prediction=prediction,
-        command=f'ecos plan "{get_issue_ref(audience.state, item)}"',
+        command=f"ecos plan '{get_issue_ref(audience.state, item)}'",
         releases=arguments.releases,
         waived=waived,
         despite_checks=arguments.despite_checks,
@@ -228,7 +229,8 @@ def describe_merge(
     scope = MergeScope(
         waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
-    warnings = word_warnings(list_warnings(scope, audience), audience, language, readable)
+    findings = drop_repeated_omissions(list_warnings(scope, audience), listing.left_out, audience)
+    warnings = word_warnings(findings, audience, language, readable)
     to_merge = [
         replace(
             _make_row(pinned, audience, note=halts.get(pinned.pull, "")),
@@ -243,7 +245,9 @@ def describe_merge(
             method=str(announce_method(pinned, language)),
             trial=digest_side_effects(pinned, state),
             branch_update=str(announce_update(pinned, language)),
-            test="" if pinned.despite_checks else str(announce_test(pinned.test_plan, audience, language)),
+            test=""
+            if pinned.despite_checks
+            else str(announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, language)),
         )
         for pinned in waive_checks(pulls, waived)
     ]
@@ -290,7 +294,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
             _make_row(pinned, audience, pinned.stage.value),
             note=f"{note} {name_unshown_side_effects(current, reader)}".rstrip(),
             short_note=_shorten_note(current, state, language),
-            steps=list_merge_steps(current, request, state, language),
+            steps=list_merge_steps(current, request, audience, language),
             awaits_repair=pinned.has_stopped and _awaits_repair(pinned.pull, audience),
         )
         rows.append(row)
