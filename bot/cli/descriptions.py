@@ -66,6 +66,9 @@ DESCRIPTIONS = {
 
         The work is kept. No agent starts there again until you run `ecos release ITEM`.
     """,
+    "release": """
+        Let agents take the issue or plan ITEM again after `ecos stop`, or give up your own claim of ITEM.
+    """,
     "repair": """
         Have an agent repair ITEM, a pull request or one of its issues.
 

@@ -8,6 +8,8 @@ from html import escape
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
+from bot.text.folds import join_folded_rows
+
 _OWN_LAYOUT_TAGS = re.compile(r"(?<= )<details><summary>[^<]*</summary> |</?(?:details|summary|sub|b)>|<!-- -->")
 """Matches the HTML that ecos puts into drafts. All other HTML is shown as text."""
 _LINE_CLASSES = {"+": "good", "-": "bad"}
@@ -19,7 +21,7 @@ def render_markdown(text: str, github_url: str) -> str:
     Only URLs under ``github_url`` or GitHub's redirect host become links. Others stay as written.
     """
     parser = _get_markdown_parser(github_url)
-    tokens = parser.parse(text)
+    tokens = parser.parse(join_folded_rows(text))
     for token in tokens:
         token.attrs.pop("style", None)  # a column's alignment
         if token.type.startswith("heading_"):

@@ -43,3 +43,10 @@ class MergeTestRegistration:
 
     def find_pattern(self, repository: str) -> RepositoryPattern:
         return find_pattern(self.patterns, repository)
+
+
+def are_all_agents_wrapped(registrations: Iterable[MergeTestRegistration]) -> bool:
+    """Return whether ``registrations`` have an agent, and each agent is known to run in a wrapper."""
+    agents = [registration for registration in registrations if not registration.is_script]
+    # A remote runner is registered with a wrapper whether or not it has one.
+    return bool(agents) and all(agent.has_wrapper and not agent.is_remote for agent in agents)

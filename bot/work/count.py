@@ -26,7 +26,7 @@ class PlanCount:
     also_open: int = 0
     """The number of open tasks that the total does not show. They keep a bar from being full."""
     uncounted_pulls: tuple[IssueId, ...] = ()
-    """The pull requests that name the plan only in their title or branch, if they are not its pieces."""
+    """The pull requests for the plan that are not its pieces, such as one that delivers several of its issues."""
     open_goals: int = 0
     """Those of ``also_open`` that are goals: entries that have neither a checkbox nor an item."""
     open_pulls: tuple[IssueId, ...] = ()
@@ -60,12 +60,10 @@ class PlanCount:
 def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
     """Count the pieces of ``plan``. A master issue without any counts the pull requests that are named after it."""
     progress = compute_progress(plan, work)
-    pulls = list_pieces_named_after_plan(plan, work)
     is_master = plan in work.masters
-    if is_master and not progress.has_work:
-        count = PlanCount((*progress.pieces, *pulls))
-    else:
-        count = PlanCount(progress.pieces, uncounted_pulls=tuple(item for pull in pulls for item in pull.items))
+    named_pulls = list_pieces_named_after_plan(plan, work) if is_master and not progress.has_work else ()
+    count = PlanCount((*progress.pieces, *named_pulls))
+    count = replace(count, uncounted_pulls=_list_uncounted_pulls(plan, count.items, work))
     if not count.total:
         return count
     open_goals = len(work.get_plan_entry_listing(plan).goals)
@@ -84,6 +82,13 @@ def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:
     """List a piece for each pull request that only its title or its branch ties to ``plan``."""
     pulls = work.get_neighbours(plan).implemented_by.keys() - work.find_child_work_items(plan).keys()
     return [Piece((pull,), work.get_final_status(pull)) for pull in sorted(pulls)]
+
+
+def _list_uncounted_pulls(plan: IssueId, counted_items: set[IssueId], work: WorkModel) -> tuple[IssueId, ...]:
+    """List the pull requests for ``plan`` that are no pieces. One that solves a piece is shown as that piece."""
+    neighbours = work.get_neighbours(plan)
+    pulls = {part for part in neighbours.parts if is_pull_request(part, work)}.union(neighbours.implemented_by)
+    return tuple(sorted(pulls - counted_items - find_pulls_that_solve_issues(pulls, counted_items, work)))
 
 
 def _count_open_items(plan: IssueId, work: WorkModel) -> int:

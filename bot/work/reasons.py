@@ -146,6 +146,8 @@ class StatusReason:
     """The plan whose entry states the dependency."""
     asker: str = ""
     """The name of whoever asked the open question."""
+    reference: str = ""
+    """The item itself, as a command in the threads of ``items`` names it."""
     quotes: tuple[Span, ...] = ()
     """The passages in people's texts that the reason is about."""
 

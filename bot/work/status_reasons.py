@@ -80,7 +80,9 @@ def _find_reason_issue_is_not_work(issue: IssueId, work: DependencyGraph) -> Ite
     elif work.is_linked(issue) and no_work.is_finished_epic(issue, work, work.is_item_or_its_original_done):
         yield StatusReason(ReasonKind.PARTS_DONE)
     elif pulls := _find_merged_implementations(issue, work):
-        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls)
+        is_in_same_repo = all(pull.repo == issue.repo for pull in pulls)
+        repository = "" if is_in_same_repo else work.state.repositories[issue.repo].snapshot.name
+        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls, reference=f"{repository}#{issue.number}")
 
 
 def _find_unclaimed_closing_pulls(

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.record.text import Span, TextLookup
-from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, TakenReason
+from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, ClaimStage, TakenReason
 from bot.text.escape import quote_as_code
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
@@ -55,11 +55,17 @@ def describe_why_reference_is_unresolved(language: Language) -> Markdown:
 
 
 def render_reason(
-    reason: StatusReason, name: ItemNamer, language: Language = Language.ENGLISH, words: TextLookup | None = None
+    reason: StatusReason,
+    name: ItemNamer,
+    language: Language = Language.ENGLISH,
+    words: TextLookup | None = None,
+    *,
+    in_thread: bool = True,
 ) -> Markdown:
     """Render ``reason`` as a phrase that follows the name of the item, such as "waits for gear#1".
 
-    If ``words`` is given, it is used to look up people's texts, which the phrase may then quote.
+    If ``words`` is given, it is used to look up people's texts, which the phrase may then quote. Without ``in_thread``,
+    a stop names no comment that ends it, since the next step has the reader's own command.
     """
     templates = TEXTS[language]
     names = Markdown(", ").join(map(name, reason.items[:MAX_NAMED_ITEMS]))
@@ -69,10 +75,13 @@ def render_reason(
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
         taken=render_who_took_issue(reason.taken, language) if reason.taken else "",
+        submitter=reason.taken.by if reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW else "",
         label=reason.label,
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
         asker=reason.asker,
+        reference=reason.reference,
         plan=name(reason.plan) if reason.plan else "",
+        in_thread=in_thread,
     )
 
 
@@ -89,13 +98,15 @@ def render_reasons(
     name: ItemNamer,
     language: Language = Language.ENGLISH,
     words: TextLookup | None = None,
+    *,
+    in_thread: bool = True,
 ) -> Markdown:
     """Render all ``reasons`` as one phrase that follows the name of the item."""
     return Markdown(TEXTS[language].joint() + " ").join(
-        render_reason(reason, name, language, words) for reason in reasons
+        render_reason(reason, name, language, words, in_thread=in_thread) for reason in reasons
     )
 
 
 def list_reason_texts(explained: ExplainedStatus, name: ItemNamer, words: TextLookup | None = None) -> list[str]:
     """Return the reasons for a status in English, as JSON has them."""
-    return [str(render_reason(reason, name, words=words)) for reason in explained.reasons]
+    return [str(render_reason(reason, name, words=words, in_thread=False)) for reason in explained.reasons]

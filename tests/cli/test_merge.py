@@ -17,6 +17,7 @@ from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.features.pulls.merging.request.arguments import MergeList, MergeListRow
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
+from bot.record.merge_tests import MergeTestRegistration, are_all_agents_wrapped
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 from bot.system.clock import wall_clock
@@ -55,6 +56,11 @@ async def test_first_merge_command_offers_to_enable_merging_and_merges_after_con
             assert await merge("y\n", "--yes") == 1
             assert await merge("\n") == 1
             assert "can act as you" in capfd.readouterr().err
+            wrapped = (MergeTestRegistration("kilo", (), has_wrapper=True),)
+            with monkeypatch.context() as patch:
+                patch.setattr("bot.cli.plans.merge.list_local_registrations", lambda *_: wrapped)
+                assert await merge("\n") == 1
+            assert "can act as you" not in capfd.readouterr().err
             assert "merge" not in file.read_text()
             assert await merge("y\n\n") == 1
             assert box.world.store.issues[pull].open
@@ -180,3 +186,19 @@ STORED_LIST = MergeList("acme/api#1", True, True, (ROW,), (), (), is_running=Fal
 )
 def test_answer_to_a_stored_list_holds_only_if_github_gives_the_same_list(changes, is_same):
     assert is_same_list(STORED_LIST, replace(STORED_LIST, **changes)) is is_same
+
+
+@pytest.mark.parametrize(
+    ("other", "are_wrapped"),
+    [
+        ({"has_wrapper": True}, True),
+        ({"has_wrapper": False, "is_script": True}, True),
+        ({"has_wrapper": False}, False),
+        ({"has_wrapper": None}, False),
+        ({"has_wrapper": True, "is_remote": True}, False),
+    ],
+)
+def test_agents_count_as_wrapped_only_if_that_is_known_of_each(other, are_wrapped):
+    registrations = (MergeTestRegistration("kilo", (), has_wrapper=True), MergeTestRegistration("other", (), **other))
+
+    assert are_all_agents_wrapped(registrations) == are_wrapped

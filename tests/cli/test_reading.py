@@ -347,3 +347,27 @@ def test_status_on_a_terminal_begins_without_internal_figures(ecos: Ecos, monkey
 )
 def test_operator_is_not_shown_as_a_github_account(login: str, shown: str) -> None:
     assert format_provenance(Provenance(OPERATOR, login, Permission.ADMIN)) == shown
+
+
+def test_piped_status_keeps_its_figures_and_says_where_they_are_explained(ecos: Ecos) -> None:
+    lines = ecos("status").out.splitlines()
+    explanation = ecos("status", "--help").out
+
+    assert "  help        `ecos status --help` explains these figures, which are for operators" in lines
+    for word in ("undecided", "parked", "batched", "policy", "entry", "term"):
+        assert f'"{word}"' in explanation
+        assert sum(f" {word}" in line for line in lines) == 1
+
+
+@pytest.mark.parametrize("has_ledger", [True, False])
+def test_check_without_a_token_points_to_why_where_that_can_answer(
+    ecos: Ecos, tmp_path: Path, has_ledger: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.config.user_token.read_program_output", lambda *_: "")
+    elsewhere = {} if has_ledger else {"ECOS_DATA_DIR": str(tmp_path / "empty")}
+
+    refused = ecos("check", "gerivdb/WAZAA#30", **elsewhere)
+
+    assert refused.code == 2
+    assert "GITHUB_TOKEN is not set, and this command asks GitHub itself" in refused.err
+    assert ("`ecos why 'gerivdb/WAZAA#30'`" in refused.err) == has_ledger

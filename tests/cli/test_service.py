@@ -65,7 +65,7 @@ async def test_status_shows_github_error_and_next_retry_time(tmp_path: Path) -> 
             told = await status_once(life, lambda report: report["waits"] and "502" in report["waits"][0]["why"])
 
     (wait,) = told["waits"]
-    assert "GitHub answered 502 when asked for comments; tried again at 20" in wait["why"]
+    assert "GitHub answered 502 when asked for comments; next try at 20" in wait["why"]
 
 
 @pytest.mark.long

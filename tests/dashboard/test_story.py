@@ -45,6 +45,7 @@ def test_story_has_the_description_each_criterion_and_the_answered_question():
     assert [(row["criterion"], row["status"]) for row in story["criteria"]] == [("Adds", None), ("Rounds", "not-met")]
     for words in (ESCAPED_WISH, f"/blob/{commit}/a%20b.py#L7", "anna answered:", "&gt;decimals"):
         assert words in page
+    assert "Criterion not met: <q>" in page
     assert "<u>" not in page
 
 

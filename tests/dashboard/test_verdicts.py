@@ -268,7 +268,7 @@ def test_request_for_a_review_counts_the_issues_that_are_worth_a_look():
     night.push(WEAKENED)
 
     [entry] = [entry for entry in read_needs(night) if entry.pulls]
-    assert "(1 issue worth a look)" in describe_entry(entry, view(night))
+    assert "(1 issue worth a look: " in describe_entry(entry, view(night))
     assert "1 issue worth a look" in Visitor(night, "anna").html("/")
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language, RepoId
 from bot.features.agents.runs.plan_review.report import describe_plan_review
+from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
@@ -13,12 +14,13 @@ from bot.record.proof import ModelReview, ReviewFailure
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import PROFILE
-from tests.features.oversight.awareness.needs_harness import view
+from tests.features.oversight.awareness.needs_harness import read_needs, view
 from tests.findings.cases import OBJECTION, start_night
+from tests.findings.surfaces import Surface, read_terminal
 
 pytestmark = pytest.mark.slow
 KIND = FindingKind.PLAN_REVIEWER_OBJECTS
-OUTDATED = "Outdated: this review is about earlier commits."
+OUTDATED = "Outdated: a model objected to earlier commits of this plan."
 
 
 def start_with_outdated_objection():
@@ -35,6 +37,10 @@ def read_objections(night):
     return report.words, warning.note
 
 
+def read_brief(night):
+    return "\n".join(describe_entry(entry, view(night)) for entry in read_needs(night))
+
+
 def test_objection_says_that_it_is_outdated_only_after_a_push():
     night = start_night(KIND)
     assert not any("Outdated" in words for words in read_objections(night))
@@ -42,6 +48,37 @@ def test_objection_says_that_it_is_outdated_only_after_a_push():
     night.act_and_settle(acts.Push, "anna", night.pull, {"more.py": "pass"})
 
     assert all(OUTDATED in words for words in read_objections(night))
+
+
+def test_headline_says_whether_the_findings_are_outdated_and_whether_a_new_review_runs():
+    night = start_night(KIND)
+    assert "The plan's review has findings." in read_terminal(night)[Surface.PLAN_SUMMARY]
+    night.act_and_settle(acts.Push, "anna", night.pull, {"more.py": "pass"})
+    assert "The plan's review had findings about earlier commits." in read_terminal(night)[Surface.PLAN_SUMMARY]
+
+    assert night.take()
+
+    assert "The plan is being reviewed again." in read_terminal(night)[Surface.PLAN_SUMMARY]
+    assert (
+        night.describe().words == f"{OUTDATED} {PROFILE} is reviewing the plan again. A merge does not wait for that."
+    )
+
+
+def test_brief_has_one_parenthesis_that_follows_the_review_of_the_plan():
+    night = start_night(FindingKind.REVIEWER_OBJECTS)
+    night.add_dropped_issue()
+    assert night.take()
+    night.report(ModelReview(PROFILE, findings=(OBJECTION,)))
+    assert f"(1 issue worth a look: {night.issue}; the plan's review has findings): " in read_brief(night)
+
+
+def test_brief_says_whether_the_findings_are_outdated_and_whether_a_new_review_runs():
+    night = start_with_outdated_objection()
+    assert "the plan's review had findings about earlier commits): " in read_brief(night)
+
+    assert night.take()
+
+    assert "the plan is being reviewed again): " in read_brief(night)
 
 
 def test_french_review_has_no_capital_after_a_colon():

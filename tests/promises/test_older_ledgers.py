@@ -171,7 +171,7 @@ PLAN = """The plan of all.
 """
 
 
-@pytest.mark.long
+@pytest.mark.slow
 async def test_unfinished_draft_in_old_ledger_is_completed_and_posted(
     tmp_path: Path, observer: Observer | None
 ) -> None:

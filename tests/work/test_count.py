@@ -103,6 +103,13 @@ def test_pull_request_with_the_plan_in_its_title_is_only_shown_beside_other_work
     assert count_plan(PLAN, scene.work).uncounted_pulls == (pull,)
 
 
+def test_pull_request_for_the_plan_that_closes_one_of_its_issues_is_not_listed_beside_the_total():
+    scene = PlanScene()
+    scene.link(scene.add_pull_with_plan_in_title(2, OPEN), Relation.CLOSES, scene.add_part(3, OPEN))
+
+    assert not count_plan(PLAN, scene.work).uncounted_pulls
+
+
 def test_pull_request_with_the_plan_in_its_title_counts_beside_dropped_work():
     scene = PlanScene()
     scene.add_pull_with_plan_in_title(2, MERGED)

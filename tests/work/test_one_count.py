@@ -46,8 +46,9 @@ def name_one_pull_in_several_sections(harness: PlanHarness) -> None:
 def leave_a_task_beside_a_sub_issue(harness: PlanHarness) -> None:
     harness.edit_body("anna", PLAN, "## Tasks\n- [x] #32\n- [x] Choose a printer\n- [ ] Warn before a card expires")
     harness.act_and_settle(acts.AddSubIssue, "anna", STORE, parse_issue_name(PLAN))
-    pull = merge_pull(harness, "Keep the cards (#29)", "Closes #32")
-    assert f"title or branch: 1</summary>\n\n- [{pull}]" in harness.read_rollup().replace("\\", "")
+    merge_pull(harness, "Store the cards (#29)", "Closes #32")
+    pull = merge_pull(harness, "Keep the cards (#29)")
+    assert f"outside the total: 1</summary>\n\n- [{pull}]" in harness.read_rollup().replace("\\", "")
 
 
 def leave_an_issue_below_a_closed_one(harness: PlanHarness) -> None:
@@ -197,7 +198,7 @@ def test_summary_lists_open_tasks_and_the_pull_requests_that_do_not_count() -> N
     summary = ask(harness, "/ecos docs --summary")
 
     assert "**Open tasks without an issue**\n\n- “Warn before a card expires”" in summary
-    assert re.search(r"in their title or branch\*\*\n\n- .*Keep the cards.* · merged", summary)
+    assert re.search(r"outside the total\*\*\n\n- .*Keep the cards.* · merged", summary)
 
 
 @pytest.mark.parametrize(
@@ -229,3 +230,27 @@ def test_plan_can_be_closed_in_no_view_until_the_pull_request_with_its_name_has_
     assert "can be closed" in harness.read_rollup()
     assert "can be closed" in ask(harness, "/ecos status")
     assert Visitor(harness).json(PAGE)["summary"]["can_be_closed"]
+
+
+@pytest.mark.parametrize("relation", ["Implements", "Part of"])
+def test_merged_pull_request_for_the_whole_plan_is_listed_beside_the_total(relation: str) -> None:
+    harness = PlanHarness("- [ ] #32\n- [ ] #33")
+    pull = merge_pull(harness, "Gift cards", f"{relation} #29. It began in #32 and in #33. See #29 for the reasons.")
+
+    rollup = harness.read_rollup().replace("\\", "")
+
+    assert "0 of 2 done" in rollup
+    assert f"outside the total: 1</summary>\n\n- [{pull}]" in rollup
+    assert "Related" not in rollup
+
+
+def test_related_item_is_shown_with_its_stated_relation_and_not_as_a_mention() -> None:
+    harness = PlanHarness("- [ ] #32")
+    for number in range(4):
+        till = harness.create_issue("anna", "WAZAA", f"Till {number}", "See #29 for the reasons.")
+        harness.comment_and_settle("anna", till, "/ecos link #29 as uses")
+
+    rollup = harness.read_rollup()
+
+    assert "Related: 4" in rollup
+    assert "relates to" not in rollup

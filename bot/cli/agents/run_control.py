@@ -169,7 +169,7 @@ def _describe_run_state(row: runs.RunRow) -> str:
         slot = row.slot.rpartition("-")[2]
         return f"slot {slot}, {describe_activity(row.activity)}" if row.activity else f"running in slot {slot}"
     if row.needs == "stopped":
-        return "stopped until `/ecos release`"
+        return f"stopped until `ecos release '{row.item}'`"
     last_ending = _describe_last_ending(row)
     return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}" if row.needs else last_ending
 
@@ -283,7 +283,7 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
 def stop_command(environment: Mapping[str, str], item: str) -> int:
     """Stop the agent that works on the issue ITEM.
 
-    No agent starts on that issue again until you write `/ecos release` in a comment on it.
+    No agent starts on that issue again until you run `ecos release ITEM`.
     """
     answer = send_operator_request(environment, {"words": ["stop", item]})
     reply = {"ok": bool(answer.get("done")), "message": answer.get("text", "")}

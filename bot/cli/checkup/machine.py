@@ -5,11 +5,11 @@ people's texts or a secret, and whether the bot runs.
 """
 
 import os
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage
-from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, report_wrong
+from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, report_warning, report_wrong
 from bot.cli.client.loopback import fetch_readiness_checks
 from bot.cli.output.formatting import format_count
 from bot.config.crews import KEY_FILE_VARIABLE
@@ -27,6 +27,7 @@ from bot.system.private_files import format_restrict_command, format_restrict_ke
 
 _VALID_SETTINGS = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
+_BOT_SUBJECT = "replica"
 _MODEL_VARIABLES = tuple(row.name for row in VARIABLES if row.name.startswith("ECOS_LLM"))
 """The settings of the model. Each may be valid alone, and wrong beside the others."""
 _CHOICES_OF_NONE = (
@@ -93,13 +94,25 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     try:
         checks = fetch_readiness_checks(environment)
     except (Misconfigured, Outage) as error:
-        yield report_wrong("replica", f"{error}; so GitHub was not asked")
+        yield report_wrong(_BOT_SUBJECT, f"{error}; so GitHub was not asked")
         return
     for name, check in checks.items():
         make_diagnosis: Callable[[str, str], Diagnosis] = report_ok if check.get("ok") is True else report_wrong
         yield make_diagnosis(f"replica, {name}", str(check.get("detail", "")))
     if not all(check.get("ok") is True for check in checks.values()):
         yield report_warning("GitHub", "not asked, since the bot is not ready")
+
+
+def add_wrong_settings(replica: Diagnosis, settings: Iterable[Diagnosis], environment: Mapping[str, str]) -> Diagnosis:
+    """Add to the diagnosis of a bot that does not run which ``settings`` would end its start.
+
+    Those that are only missing are left out, since the set-up supplies them.
+    """
+    wrong_settings = (row.about for row in settings if row.status is DiagnosisStatus.WRONG)
+    names = ", ".join(name for name in wrong_settings if environment.get(name, "").strip())
+    if replica.about != _BOT_SUBJECT or not names:
+        return replica
+    return report_wrong(_BOT_SUBJECT, f"{replica.words}. First correct {names}, or no bot can start")
 
 
 def check_ledger(history: LedgerReader, state: State) -> Iterator[Diagnosis]:

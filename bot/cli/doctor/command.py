@@ -31,6 +31,7 @@ from bot.cli.checkup.policy import check_policy, check_privacy
 from bot.cli.checkup.profiles import check_bubblewrap, check_pauses, check_profiles
 from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
+from bot.cli.checkup.roll_ups import check_roll_ups
 from bot.cli.checkup.runtime import check_messaging, check_runtime, check_start_obstacles
 from bot.cli.client.ledger import find_pbft_member_name, is_scanned, open_ledger_reader
 from bot.cli.client.loopback import send_operator_request
@@ -180,7 +181,9 @@ def _run_checks(
     if settings_fault:
         yield settings_fault
     else:
-        yield from machine.check_settings(environment, running, keyless=keyless, unused=run_mode.unused_variables)
+        settings = [*machine.check_settings(environment, running, keyless=keyless, unused=run_mode.unused_variables)]
+        yield from settings
+        replica_diagnoses = [machine.add_wrong_settings(row, settings, environment) for row in replica_diagnoses]
     ask = cache(partial(_ask_github_via_bot, environment))
     app = None
     with suppress(Outage, UserMistake):  # `_check_github` reports the reason.
@@ -197,6 +200,7 @@ def _run_checks(
             yield from _check_served_accounts(state, report, app)
             yield from _check_bot_report(state, history, report, running=running)
             yield from check_reach(state)
+            yield from check_roll_ups(state)
             yield from check_privacy(state, history, policy_path)
             yield from check_leftovers(state)
     except (Misconfigured, Outage) as error:

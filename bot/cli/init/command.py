@@ -41,7 +41,7 @@ UPDATES_HINT = (
     "To get an update proposed when a linked plan changes, set `propose_updates: true` in that file. "
     "It needs `ecos adopt`."
 )
-"""The line that follows the path of a newly written policy, which has these updates off."""
+"""The line that follows the path of a newly written policy, which has these updates off, if it has a plan."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -275,7 +275,8 @@ def _build_json_result(
 
 def _render_next_steps(outcome: InitOutcome, exported: Mapping[str, str]) -> Iterator[str]:
     yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
-    yield UPDATES_HINT
+    if outcome.answers.masters:
+        yield UPDATES_HINT
     yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
     yield f"Start ecos {where}: `{format_program_invocation()} up`"

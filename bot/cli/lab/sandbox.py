@@ -208,6 +208,7 @@ def _render_instructions(sandbox: shell.Sandbox, options: Options) -> Iterator[s
         if not options.app:
             yield f"\nIn an empty folder, with ECOS_GITHUB_API_URL={sandbox.api_url} and GH_TOKEN from {token}:"
             yield format_command_line(f"init --owner {store.users[repo.owner].login}")
+            yield "Set XDG_STATE_HOME to that folder too, or ecos takes the folder for your real installation."
     yield "\nCtrl-C ends it. What was written to it is lost then."
 
 

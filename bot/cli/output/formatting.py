@@ -17,7 +17,8 @@ from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, Repo
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
-from bot.text.bot_address import is_hidden_character
+from bot.text.emoji import is_hidden_at
+from bot.text.folds import join_folded_rows
 
 MILLISECONDS_PER_UNIT = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
 _SURROUNDING_PUNCTUATION = ".,;:!?()[]<>"
@@ -26,6 +27,9 @@ _GITHUB_MARKUP = re.compile(
     r"|<!--.*?-->"
     r"|(?<= )<details><summary>[^<]*</summary> |</?(?:sub|b|summary)>|<details>|\n*</details>"
     r"|\*\*|\\(?P<escaped>[^\w\s])"
+)
+_CODE_SPAN_OR_QUOTED_LINE = re.compile(
+    r"^ *>.*|(?<!`)(?P<fence>`+)(?!`)(?P<words>.+?)(?<!`)(?P=fence)(?!`)", re.MULTILINE
 )
 
 
@@ -97,7 +101,8 @@ def show_result(result: object, lines: Iterable[str] = ()) -> None:
 
 def replace_hidden_characters(text: str) -> str:
     """Return ``text`` without carriage returns, and with a dot in place of each hidden or control character."""
-    return "".join("·" if is_hidden_character(letter) else letter for letter in text.replace("\r", ""))
+    text = text.replace("\r", "")
+    return "".join("·" if is_hidden_at(text, offset) else letter for offset, letter in enumerate(text))
 
 
 def quote_lines(text: str, margin: str = "") -> str:
@@ -130,8 +135,23 @@ def strip_github_markup(markdown: str) -> str:
     comments.
     """
     return _GITHUB_MARKUP.sub(
-        lambda markup: markup["code"] or strip_github_markup(markup["label"] or "") or markup["escaped"] or "", markdown
+        lambda markup: markup["code"] or strip_github_markup(markup["label"] or "") or markup["escaped"] or "",
+        join_folded_rows(markdown),
     )
+
+
+def requote_code_spans(text: str) -> str:
+    """Put words that contain backticks into quotation marks, in place of the several backticks that Markdown needs.
+
+    Lines that quote somebody's text stay exact, and so do words whose end a quotation mark would blur.
+    """
+
+    def requote(span: re.Match[str]) -> str:
+        words = span["words"] or ""
+        is_plain = "`" not in words or span["fence"] == "`" or "”" in words
+        return span[0] if is_plain else f"“{words.strip()}”"
+
+    return _CODE_SPAN_OR_QUOTED_LINE.sub(requote, text)
 
 
 def show_json(value: Any) -> None:

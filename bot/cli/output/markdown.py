@@ -1,9 +1,9 @@
 """Shows Markdown and tables: with rich on a terminal, and as plain lines in a pipe, where rich is not imported."""
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
-from bot.cli.output.formatting import align_columns, print_safe_text
+from bot.cli.output.formatting import align_columns, print_safe_text, requote_code_spans
 
 
 def is_stdout_terminal() -> bool:
@@ -18,6 +18,12 @@ def show_markdown(text: str) -> None:
         print_markdown(text)
     else:
         print_safe_text(text)
+
+
+def show_sentences(lines: Iterable[str]) -> None:
+    """Print plain sentences of ecos, which have people's words in backticks. A pipe gets them unchanged."""
+    for line in lines:
+        print_safe_text(requote_code_spans(line) if is_stdout_terminal() else line)
 
 
 def show_table(header: Sequence[str], rows: Sequence[Sequence[str]], piped_text: str = "") -> None:

@@ -8,8 +8,9 @@ from rich.table import Table
 from rich.text import Text
 from rich.theme import Theme
 
-from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters
+from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, requote_code_spans
 from bot.system.terminal import get_program_name, shell_join
+from bot.text.folds import join_folded_rows
 
 _STATUS_STYLES = {
     "done": "magenta",
@@ -48,7 +49,9 @@ def create_console(*, err: bool = False) -> Console:
 def print_markdown(text: str) -> None:
     from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
 
-    unfolded = _DETAILS_TAGS.sub(lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(text))
+    unfolded = _DETAILS_TAGS.sub(
+        lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(join_folded_rows(text))
+    )
     without_html = _INLINE_HTML.sub(lambda matched: matched["kept"] or "", unfolded)
     with_shell_hints = _COMMAND_HINT.sub(
         lambda matched: f"`{shell_join((get_program_name(), *matched[1].split()))}`", without_html
@@ -65,7 +68,7 @@ def print_highlighted(words: str, code_pattern: re.Pattern[str], *, bold: bool) 
 
 def build_cell(words: str | None, url: str | None = None) -> Text:
     """Return ``words`` as a one-line table cell that links to ``url``. A status or an item gets its colour."""
-    safe = replace_hidden_characters(collapse_whitespace(words or ""))
+    safe = replace_hidden_characters(collapse_whitespace(requote_code_spans(words or "")))
     text = Text(safe, _STATUS_STYLES.get(safe, "cyan" if _ITEM_REFERENCE.fullmatch(safe) else ""))
     if url:
         text.stylize(f"link {url}")

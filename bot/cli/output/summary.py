@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 import click
 
-from bot.cli.output.formatting import replace_hidden_characters, wants_json
+from bot.cli.output.formatting import replace_hidden_characters, requote_code_spans, wants_json
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.system.terminal import get_program_name, shell_join
 
@@ -48,7 +48,7 @@ def print_wrapped(texts: Iterable[str], *, bold: bool = False) -> None:
 
     width = min(shutil.get_terminal_size().columns, MAX_LINE_CHARS)
     for text in texts:
-        for line in replace_hidden_characters(text).split("\n"):
+        for line in replace_hidden_characters(requote_code_spans(text)).split("\n"):
             print_highlighted("\n".join(wrap_line(line, width)), _CODE_SPAN, bold=bold)
 
 

@@ -53,8 +53,8 @@ from bot.system.sleeps import Sleep, load_sleeps
 def brief_command(environment: Mapping[str, str], since: str | None, everything: bool) -> None:
     """Say in at most seven lines what needs a person, the most urgent first.
 
-    Each line is a reminder, and begins with the name of the rule that raised it. `ecos silence RULE ITEM for 14d`
-    hides a reminder for two weeks. docs/reference/plans.md explains the rules.
+    Each line begins with its kind, such as review or stale. `ecos silence stale ITEM for 14d` hides that reminder
+    for two weeks. docs/reference/plans.md explains the kinds.
     """
     with open_ledger_view(environment) as ledger:
         audience = ledger.build_audience()
@@ -88,9 +88,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
                 }
             )
         elif lines:
-            rows = [_build_row(entry, similar_count, audience) for entry, similar_count in lines]
-            piped_text = "\n".join(_format_piped_line(*row) for row in rows)
-            show_table(("rule", "since", "what"), rows, piped_text)
+            _show_entries(lines, audience)
         else:
             print_safe_text("Nothing new needs a person." if since else "Nothing needs a person.")
         print_gateway_outages(ledger, report)
@@ -113,10 +111,17 @@ def _describe_sleeps(sleeps: Sequence[Sleep]) -> str:
     return localize_times(f"This machine slept {amount}, {period}. Work waits while it sleeps.")
 
 
-def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
-    """Return the table row for ``entry``: its rule, since when it applies, and its description."""
-    since = format_output_time(entry.since, "%Y-%m-%d") if entry.since else ""
-    return entry.rule, since, describe_entry(entry, audience, more)
+def _show_entries(entries: Sequence[tuple[Entry, int]], audience: Audience) -> None:
+    """Print ``entries``, each with its number of omitted ones: as a table on a terminal, and one a line in a pipe."""
+    rows: list[tuple[str, str, str]] = []
+    piped_lines = []
+    for entry, more in entries:
+        since = format_output_time(entry.since, "%Y-%m-%d") if entry.since else ""
+        first_line, *other_lines = describe_entry(entry, audience, more, in_lines=True).split("\n")
+        rows.append((entry.rule, since, first_line))
+        rows += (("", "", line) for line in other_lines if line)
+        piped_lines.append(_format_piped_line(entry.rule, since, describe_entry(entry, audience, more)))
+    show_table(("kind", "since", "what"), rows, "\n".join(piped_lines))
 
 
 def _format_piped_line(rule: str, since: str, text: str) -> str:

@@ -11,6 +11,7 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import CheckLevel, IssueId, IssueRef, ItemKind, RepoName, UserId
 from bot.cli.client.dry_run import DryRun, SendCall, open_read_only_github
 from bot.cli.output.formatting import show_result, strip_github_markup, strip_punctuation
+from bot.cli.output.summary import quote_command
 from bot.cli.plans.thread_reader import ThreadReader
 from bot.cli.plans.workflow import append_job_summary, print_annotation, read_pull_from_event
 from bot.cli.terminal import json_option, pass_settings
@@ -69,8 +70,10 @@ def check_command(environment: Environment, /, pull: str | None, level: CheckLev
     open. docs/reference/checks.md#without-the-app has the GitHub Action.
     """
     settings = _read_settings_without_app(environment)
-    token = _find_token(settings, environment)
     ref = _parse_pull_reference(pull, settings) if pull else read_pull_from_event(environment)
+    token = _find_token(settings, environment)
+    if token is None:
+        raise Misconfigured(_describe_missing_token(ref, settings))
     with open_read_only_github(HttpGitHub(settings.github_api_url, token)) as ask:
         check_runs, notes = _compute_check_runs(ref, level, settings, _with_cache_and_retries(_with_attribution(ask)))
     if github or environment.get("GITHUB_ACTIONS") == "true":
@@ -92,15 +95,21 @@ def _read_settings_without_app(environment: Environment) -> Settings:
     return read_settings({**environment, **overrides}, complete=False)
 
 
-def _find_token(settings: Settings, environment: Environment) -> BearerToken:
+def _find_token(settings: Settings, environment: Environment) -> BearerToken | None:
     """Return the workflow's ``GITHUB_TOKEN``, or else the user's own token, as ``ecos serve --poll`` finds it."""
     refuse_token_redirect(settings, click.get_current_context().obj.environment)
     workflow_token = environment.get("GITHUB_TOKEN", "")
     if workflow_token.strip():
         return parse_configured_token(workflow_token, "GITHUB_TOKEN")
-    return find_user_token(settings.github_host, environment)[0] or parse_configured_token(
-        workflow_token, "GITHUB_TOKEN"
-    )
+    return find_user_token(settings.github_host, environment)[0]
+
+
+def _describe_missing_token(ref: IssueRef, settings: Settings) -> str:
+    """Say why a token is needed, and in an installation's folder which command answers without one."""
+    problem = "GITHUB_TOKEN is not set, and this command asks GitHub itself: set it, or run `gh auth login`"
+    if not settings.ledger_path.is_file():
+        return problem
+    return f"{problem}. {quote_command('why', str(ref))} shows what your ecos knows of it, and needs no token"
 
 
 def _parse_pull_reference(text: str, settings: Settings) -> IssueRef:

@@ -10,7 +10,8 @@ from bot.basics.errors import UserMistake
 from bot.cli.agents.local_jobs import do_own_jobs
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
-from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation, wants_json
+from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result, strip_punctuation
+from bot.cli.output.markdown import show_sentences
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.features.agents.runs.operations import DROP, FOLLOW_DROP
@@ -42,8 +43,8 @@ def drop_command(environment: Mapping[str, str], issue: str, *, yes: bool) -> in
     issue = complete_item(strip_punctuation(issue), environment)
     preview = call_as_operator(environment, DROP, DropIssue(issue))
     if not preview.is_dropped:
-        for line in (f"{preview.item}: {collapse_whitespace(preview.title)}", *preview.sentences):
-            print_safe_text(line, err=wants_json())
+        print_safe_text(f"{preview.item}: {collapse_whitespace(preview.title)}")
+        show_sentences(preview.sentences)
         if not (yes or _confirm_drop(preview)):
             raise UserMistake("nothing was dropped")
         preview = call_as_operator(environment, DROP, DropIssue(issue, confirm=True))

@@ -22,6 +22,7 @@ from bot.cli.output.formatting import (
     strip_punctuation,
     wants_json,
 )
+from bot.cli.output.markdown import show_sentences
 from bot.cli.plans.merge_summary import (
     describe_shared_lines,
     describe_summary,
@@ -49,6 +50,7 @@ from bot.features.pulls.merging.request.arguments import (
     RequestMerge,
     ShownPull,
 )
+from bot.record.merge_tests import MergeTestRegistration, are_all_agents_wrapped
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST
 from bot.state.feature_tables.merges import MergeStage
@@ -65,10 +67,8 @@ POLL_INTERVAL_SECONDS = 1.0
 """The time between two requests to the bot."""
 MAX_POLICY_POLLS = 15
 """How many times the bot is asked whether it has read the changed policy."""
-MERGING_OFF_NOTICE = (
-    "Merging is off. If you turn it on, ecos merges with your token when you ask for it.\n"
-    "An agent that runs without a wrapper can act as you, and so could ask for it too."
-)
+MERGING_OFF_NOTICE = "Merging is off. If you turn it on, ecos merges with your token when you ask for it."
+UNWRAPPED_AGENT_WARNING = "An agent that runs without a wrapper can act as you, and so could ask for it too."
 
 
 @click.command("merge")
@@ -166,7 +166,7 @@ def merge_command(
         hint = (step and step.words) or f"`ecos plan '{merge_list.item}'` shows how far the work is"
         raise UserMistake(f"nothing of {merge_list.item} can be merged now. {hint}")
     if not merge_list.is_on:
-        _offer_to_enable_merging(environment, merge_list, may_ask=has_terminal() and not yes)
+        _offer_to_enable_merging(environment, merge_list, asked.offers, may_ask=has_terminal() and not yes)
     if not yes and _choose_to_wait(merge_list):
         wait_for_pins = True
         merge_list = _show_merge_list(environment, replace(asked, wait_for_pins=True))
@@ -187,7 +187,7 @@ def merge_command(
             without_ci=without_ci,
         ),
     )
-    print_safe_text(f'ecos goes on after Ctrl+C. `ecos merge "{merge_list.item}" --cancel` stops it.', err=True)
+    print_safe_text(f"ecos goes on after Ctrl+C. `ecos merge '{merge_list.item}' --cancel` stops it.", err=True)
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
         final_state = _follow_merge(environment, item, sleep_guard, do_due_jobs)
     exit_code = _report_merge_result(merge_list, final_state, _find_next_step(environment, final_state))
@@ -218,8 +218,7 @@ def _show_merge_list(environment: Mapping[str, str], asked: ListMerge) -> MergeL
 
 
 def _print_merge_list(merge_list: MergeList, asked: ListMerge) -> None:
-    for line in describe_merge_list(merge_list, despite_checks=asked.despite_checks):
-        print_safe_text(line, err=wants_json())
+    show_sentences(describe_merge_list(merge_list, despite_checks=asked.despite_checks))
 
 
 def _compare_with_github(environment: Mapping[str, str], asked: ListMerge, stored: MergeList) -> tuple[MergeList, bool]:
@@ -301,7 +300,9 @@ def _choose_to_wait(merge_list: MergeList) -> bool:
     return click.confirm(f"Wait for your release or update, so that no old version stays in {keeping}?", err=True)
 
 
-def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeList, *, may_ask: bool) -> None:
+def _offer_to_enable_merging(
+    environment: Mapping[str, str], merge_list: MergeList, offers: Iterable[MergeTestRegistration], *, may_ask: bool
+) -> None:
     """Offer to turn merging on in the policy file, and wait until the bot has read the change.
 
     Raises UserMistake if merging stays off.
@@ -311,6 +312,8 @@ def _offer_to_enable_merging(environment: Mapping[str, str], merge_list: MergeLi
     file = read_settings(environment, complete=False).policy_file
     if may_ask:
         print_safe_text(MERGING_OFF_NOTICE, err=True)
+        if not are_all_agents_wrapped(offers):
+            print_safe_text(UNWRAPPED_AGENT_WARNING, err=True)
     if file is None:
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = file.resolve()

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace, format_count, strip_github_markup
 from bot.cli.output.markdown import show_markdown, show_table
@@ -33,7 +34,7 @@ from bot.features.oversight.review.plan_command import (
 )
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
-from bot.features.pulls.merging.predicting.prediction_texts import explain_sequence
+from bot.features.pulls.merging.predicting.prediction_texts import describe_merge_condition, explain_sequence
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.findings.kinds import Verdict
 from bot.findings.wording import MAX_NAMES_PER_REMARK
@@ -60,8 +61,7 @@ class PlanSummary:
         self._stage = find_stage(ledger, report, self._item)
         prediction = message.prediction or predict_from_state(self._item, self._audience)
         self._step = build_step_finder(ledger, report).find_step(self._item, prediction)
-        self._halts = prediction.halted
-        self._has_asked_github = prediction.asked_github
+        self._prediction = prediction
         self._explained = explain_sequence(self._item, prediction, self._audience, self._audience.language)
         self._ending = strip_github_markup(describe_pull_ending(self._item, self._audience))
 
@@ -89,7 +89,7 @@ class PlanSummary:
         print_wrapped([*doubts, *self._describe_pulls()])
         closed_on_agents_word = [issue for issue in self._review.needed_no_change if issue.agent_reason]
         print_wrapped(describe_no_change_reasons(closed_on_agents_word))
-        if self._step.can_merge and not self._has_asked_github:
+        if self._step.can_merge and not self._prediction.asked_github:
             print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
             print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
@@ -122,7 +122,8 @@ class PlanSummary:
         count = len(self._explained.merged)
         merged = f", and {count} {'was' if count == 1 else 'were'} just merged" if count else ""
         total = format_count(len(prospect.pulls) + count, "pull request")
-        return f"{len(prospect.mergeable)} of {total} can merge{merged}."
+        condition = describe_merge_condition(prospect.mergeable, self._prediction, Language.ENGLISH)
+        return f"{len(prospect.mergeable)} of {total} can merge {condition}".rstrip() + f"{merged}."
 
     def _list_open_rows(self) -> Iterator[tuple[str, str, str, str]]:
         """Yield a row for each open issue: those with a pull request first, in merge order."""
@@ -151,7 +152,9 @@ class PlanSummary:
         audience = self._audience
         remarks = {name_item(pull, audience): words for pull, words in self._explained.remarks.items()}
         repeated = {
-            name_item(halted.pull, audience) for halted in self._halts if _repeats_request(halted, audience.state)
+            name_item(halted.pull, audience)
+            for halted in self._prediction.halted
+            if _repeats_request(halted, audience.state)
         }
         notes = {
             pull.item.name: tuple(

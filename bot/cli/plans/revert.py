@@ -8,7 +8,8 @@ import click
 from bot.basics.errors import UserMistake
 from bot.cli.client.checkout import complete_item
 from bot.cli.client.remote import call_as_operator
-from bot.cli.output.formatting import print_safe_text, show_result, strip_punctuation, wants_json
+from bot.cli.output.formatting import show_result, strip_punctuation
+from bot.cli.output.markdown import show_sentences
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.features.agents.reverts.operations import FOLLOW_REVERT, LIST_REVERT, REQUEST_REVERT
@@ -45,8 +46,7 @@ def revert_command(environment: Mapping[str, str], item: str, *, yes: bool) -> i
         environment, LIST_REVERT, ListRevert(complete_item(strip_punctuation(item), environment))
     )
     steps = (f"{position}. {step}" for position, step in enumerate(preview.steps, start=1))
-    for line in (*steps, *preview.sentences):
-        print_safe_text(line, err=wants_json())
+    show_sentences((*steps, *preview.sentences))
     if not (yes or _confirm_revert(preview)):
         raise UserMistake("nothing was reverted")
     progress = call_as_operator(environment, REQUEST_REVERT, RequestRevert(preview.item, preview.version))

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId, Language
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
-from bot.cli.output.markdown import is_stdout_terminal
+from bot.cli.output.markdown import is_stdout_terminal, show_sentences
 from bot.cli.plans.conversation import format_conversation
 from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_side_effect
 from bot.cli.plans.remarks import format_remarks
@@ -95,9 +95,9 @@ def show_review(document: object) -> None:
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
     for pull in pulls.values():
-        print_safe_text("\n".join(("", *_describe_pull(pull))))
+        show_sentences(("", *_describe_pull(pull)))
     for group in groups:
-        print_safe_text("\n".join(("", *_describe_equal_pulls(group))))
+        show_sentences(("", *_describe_equal_pulls(group)))
     _show_work_left_out(review)
 
 
@@ -190,7 +190,7 @@ def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
     yield f"  Read it once: {format_diff_address(first)}"
     yield from describe_shared_lines({pull.item.name: [*_list_facts(pull)] for pull in pulls})
     option = " --all" if is_stdout_terminal() else ""
-    yield f'  `ecos plan "{first.name}"{option}` shows one of them in full.'
+    yield f"  `ecos plan '{first.name}'{option}` shows one of them in full."
 
 
 def format_diff_address(pull: NamedItem) -> str:

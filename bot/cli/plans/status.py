@@ -8,6 +8,7 @@ import click
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import list_invalid_config_files
+from bot.cli.checkup.roll_ups import describe_refused_roll_ups
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.client.service import (
@@ -87,6 +88,11 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
 
     On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
     command works whether the bot runs or not.
+
+    A pipe and --all also get the bot's figures, which you need only to look for a fault. "undecided" counts the events
+    that ecos has yet to handle, and "parked" those at which it failed. "batched" counts the edits on GitHub that it
+    could save. "policy" is a checksum of the settings in force. "entry" is the number of the last entry in its log,
+    and "term" rises when the bot starts or a group changes its leader.
     """
     with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         report = None if at else fetch_bot_report(environment)
@@ -214,6 +220,8 @@ def _render_overview(
     for repo in sorted(find_unreachable_repos(ledger.state)):
         name = ledger.state.repositories[repo].snapshot.name
         yield f"  hidden      {name} is out of the token's reach: see `ecos doctor`", True
+    for warning in describe_refused_roll_ups(ledger.state):
+        yield f"  refused     {warning}", True
     parked = f"  parked      {totals.parked} that ecos could not handle: see `ecos parked`"
     undecided = f"  undecided   {totals.waiting}, and {totals.parked} parked"
     yield parked if is_summary else undecided, bool(totals.parked)
@@ -247,6 +255,8 @@ def _render_overview(
     time = format_timestamp(totals.recorded_at)
     position = f"entry {totals.applied}, {time}, term {totals.term}"
     yield f"  as of       {time if is_summary else position}", stopped
+    # Scripts read the lines above, so these keep their words and their order.
+    yield f"  help        `{get_program_name()} status --help` explains these figures, which are for operators", False
 
 
 def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:

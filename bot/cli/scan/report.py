@@ -50,7 +50,7 @@ from bot.state.views import get_issue_ref, list_parked_causes
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
-from bot.work.reasons import WorkStatus
+from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, WorkStatus
 from bot.work.texts import list_reason_texts
 
 MAX_LISTED_ISSUES = 10
@@ -138,7 +138,25 @@ class PlanReport:
             "dropped": self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DROPPED)),
         }
         activity = assess_plan_activity(item, self._audience.work)
-        return {**self._describe_plan(item, activity), "work": work, "indirect": summary.indirect}
+        plan = self._describe_plan(item, activity)
+        return {
+            **plan,
+            "reasons": self._list_obstacles(item) or plan["reasons"],
+            "work": work,
+            "indirect": summary.indirect,
+        }
+
+    def _list_obstacles(self, plan: IssueId) -> list[str]:
+        """List why ``plan`` is on hold or blocked. That it is a plan and has open parts is no such reason."""
+        explained = self._audience.work.explain_status(plan)
+        reasons = tuple(
+            reason
+            for reason in explained.reasons
+            if STATUS_BY_REASON[reason.why] in (WorkStatus.ON_HOLD, WorkStatus.BLOCKED)
+        )
+        return list_reason_texts(
+            ExplainedStatus(explained.status, reasons), self._audience.render_short_name, self._audience.words
+        )
 
     def _list_plan_files(self) -> list[PlanFileLink]:
         repositories = self._state.repositories

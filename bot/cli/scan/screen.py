@@ -43,7 +43,7 @@ _GROUP_LABELS: dict[_CountedGroup, str] = {
 _FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
     "done": "done",
     "uncounted_ticked": "ticked tasks without an issue",
-    "uncounted_pulls": "pull requests that name the plan in their title or branch",
+    "uncounted_pulls": "pull requests for the plan, outside the total",
 }
 _OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS.items() if key in ("waiting", "in_progress", "ready")}
 _TABLE_GROUP_SEQUENCE: tuple[WorkGroup, ...] = (

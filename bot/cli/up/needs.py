@@ -10,7 +10,12 @@ from collections.abc import Collection
 from bot.app.wiring import Bot
 from bot.basics.vocabulary import RepoId
 from bot.cli.notify.messenger import Messenger
-from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, strip_github_markup
+from bot.cli.output.formatting import (
+    collapse_whitespace,
+    replace_hidden_characters,
+    requote_code_spans,
+    strip_github_markup,
+)
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry, list_needs
 from bot.orchestrator.say.audience import Audience
@@ -60,7 +65,7 @@ class NeedsTracker:
             if entry.rule is NeedKind.REVIEW and entry.item:
                 self._announced_heads[entry.key] = _list_heads(entry, audience)
         lines = [
-            collapse_whitespace(strip_github_markup(describe_entry(entry, audience)))
+            collapse_whitespace(requote_code_spans(strip_github_markup(describe_entry(entry, audience))))
             for entry in new_entries[:MAX_LINES_AT_ONCE]
         ]
         if new_entries[MAX_LINES_AT_ONCE:]:

@@ -123,7 +123,8 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         options = replace(options, file=Path(terminal.load_settings()["ECOS_ECOSYSTEM"]))
     outcome = set_up_installation(terminal, options)
     print_safe_text(f"Your choices are in {outcome.file}")
-    print_safe_text(UPDATES_HINT)
+    if outcome.answers.masters:
+        print_safe_text(UPDATES_HINT)
     for warning in outcome.warnings:
         print_safe_text(f"Now {warning}.")
     if not outcome.answers.adopted:

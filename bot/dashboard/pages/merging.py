@@ -38,7 +38,9 @@ from bot.features.pulls.merging.tools.service import (
     fetch_judged_listing,
     request_merge,
 )
+from bot.record.merge_tests import are_all_agents_wrapped
 from bot.record.proof import clean_record
+from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 POLICY_POLL_ATTEMPTS = 50
 """How often a form checks whether the bot has read the changed policy."""
@@ -72,6 +74,7 @@ class MergePage(TypedDict):
     is_running: bool
     may_write: bool
     may_turn_on: bool
+    are_agents_wrapped: bool
     without_ci: bool
     """Whether the list is that of a merge without CI."""
     reviewed: str | None
@@ -139,6 +142,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "is_running": described.is_running,
         "may_write": may_write,
         "may_turn_on": _may_enable_merging(viewer, request),
+        "are_agents_wrapped": are_all_agents_wrapped(MERGE_TEST_REGISTRATIONS.of(audience.state).values()),
         "without_ci": without_ci,
         "reviewed": reviewed,
     }

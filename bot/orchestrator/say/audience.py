@@ -161,6 +161,21 @@ class Audience:
         links = self.state.links_of.get(item, ())
         return [link for link in links if self.can_see_link(link, item, confirmed=confirmed)]
 
+    def list_strongest_links(self, item: IssueId) -> list[Link]:
+        """Return the visible links at ``item``, without a "relates" to an item that a stronger link also reaches.
+
+        A "relates" stays if it stands for a part that a plan's entry lists.
+        """
+        links = self.list_visible_links(item)
+        strongly_linked = {get_other_end(link, item) for link in links if link.relation is not Relation.RELATES}
+        return [
+            link
+            for link in links
+            if link.relation is not Relation.RELATES
+            or (other := get_other_end(link, item)) not in strongly_linked
+            or self.work.find_part_link(item, other)
+        ]
+
     def can_see_link(self, link: Link, item: IssueId, *, confirmed: bool = True) -> bool:
         """Return whether :meth:`list_visible_links` includes ``link``, which the state has at ``item``."""
         record = self.state.links[link]

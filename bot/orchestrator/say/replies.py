@@ -241,9 +241,8 @@ def _render_status(message: StatusShown, audience: Audience) -> str:
         return texts.unknown(name=audience.render_item_link(item))
     if not links:
         return f"{heading} {notice_text or texts.unlinked()}"
-    rows = "\n".join(
-        truncate_list([*dict.fromkeys(_render_link_row(item, link, audience) for link in links)], audience)
-    )
+    link_rows = (_render_link_row(item, link, audience) for link in audience.list_strongest_links(item))
+    rows = "\n".join(truncate_list([*dict.fromkeys(link_rows)], audience))
     return "\n\n".join(part for part in (heading, rows, _render_guesses(item, links, audience), notice_text) if part)
 
 
@@ -262,7 +261,9 @@ def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
         )
     return TEXTS[language].standing(
         status=render_status(standing.status, language),
-        reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+        reasons=render_reasons(
+            reasons, audience.render_item_link, language, audience.words, in_thread=audience.where is not None
+        ),
         done=count.done,
         total=count.total if shows_total else 0,
         also_open=render_also_open(count.also_open, language),

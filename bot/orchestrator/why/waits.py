@@ -93,7 +93,7 @@ def _explain_wait(group: InstallationBacklog, state: State, history: HistoryRead
     delays = report.get("delays", {})
     matching_delays = [delays[work] for work in (*group.works, SURVEY_WORK_NAME) if work in delays]
     if matching_delays:
-        return f"{matching_delays[0]['why']}; tried again at {_format_to_minute(matching_delays[0]['until'])}"
+        return f"{matching_delays[0]['why']}; next try at {_format_to_minute(matching_delays[0]['until'])}"
     if group.what is BacklogKind.UPDATES:
         return _find_failure_reason(group, state, history) or IN_PROGRESS_REASON
     return IN_PROGRESS_REASON
@@ -107,7 +107,7 @@ def _find_failure_reason(group: InstallationBacklog, state: State, history: Hist
             for committed in reversed([*history.find_entries_by_key(pending.cause)]):
                 payload = codec.decode(committed.entry) if committed.entry.index <= state.applied_index else None
                 if isinstance(payload, Failed) and payload.action == action:
-                    return f"{payload.reason}; tried again at {_format_to_minute(pending.retry_at)}"
+                    return f"{payload.reason}; next try at {_format_to_minute(pending.retry_at)}"
     return None
 
 

@@ -2,15 +2,19 @@
 
 import json
 from contextlib import nullcontext
+from dataclasses import replace
 
 import pytest
 
 from bot.cli.client.ledger import LedgerView
+from bot.features.oversight.awareness.needs import collect_needs
+from bot.findings.kinds import FindingKind
 from bot.runner_api import runs
 from tests.cli.conftest import Ecos
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.digest_harness import add_stalled_dependency
 from tests.features.oversight.awareness.team import Team
+from tests.findings.cases import start_night
 
 pytestmark = pytest.mark.slow
 
@@ -46,3 +50,34 @@ def test_brief_with_since_option_still_lists_paused_agent_profile(ecos, monkeypa
     monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
     assert f"ecos run resume {PROFILE}" in ecos("brief", "--since").out
     assert ecos("brief").out.split()[:3] == ["paused", "The", "agent"], "a pause has no date"
+
+
+@pytest.mark.parametrize(
+    ("kind", "doubt"),
+    [
+        (FindingKind.REVIEWER_OBJECTS, "(1 issue worth a look: WAZAA#"),
+        (FindingKind.PLAN_REVIEWER_OBJECTS, "(the plan's review has findings)"),
+    ],
+)
+def test_brief_names_what_is_in_doubt_and_gives_the_next_step_a_line_only_on_a_terminal(ecos, monkeypatch, kind, doubt):
+    night = start_night(kind)
+    monkeypatch.setattr(
+        "bot.cli.plans.brief.open_ledger_view", lambda _: nullcontext(LedgerView(night.history, night.state))
+    )
+    monkeypatch.setattr(
+        "bot.cli.plans.brief.collect_needs",
+        lambda *given: [replace(entry, page_url="http://127.0.0.1/review") for entry in collect_needs(*given)],
+    )
+    monkeypatch.setenv("COLUMNS", "300")
+    text = json.loads(ecos("brief", "--json").out)["lines"][0]["text"]
+    assert doubt in text
+    assert "\n" not in text
+    assert ecos("brief").out.splitlines()[0].endswith(text)
+
+    monkeypatch.setattr("bot.cli.output.markdown.is_stdout_terminal", lambda: True)
+    header, need, step, hint, *_ = ecos("brief").out.splitlines()
+
+    assert header.split() == ["KIND", "SINCE", "WHAT"]
+    assert need.strip().endswith("http://127.0.0.1/review")
+    assert step.strip().startswith("Next: mend what the reviewer objects to")
+    assert hint.strip() == f"`ecos plan '{night.plan}'` shows the review."

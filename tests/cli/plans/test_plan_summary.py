@@ -8,13 +8,19 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
-from bot.cli.output.summary import wrap_line
+from bot.cli.output.markdown import show_sentences
+from bot.cli.output.styled import build_cell
+from bot.cli.output.summary import print_wrapped, wrap_line
 from bot.cli.plans.proposal_summary import show_proposal_summary
 from bot.cli.plans.proposal_table import show_draft
+from bot.cli.plans.remarks import format_remarks
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.findings.wording import word_answers
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.record.proof import CriterionAnswer, CriterionStatus
 from bot.runner_api.agent_tools import Ask
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from tests.dashboard.night_harness import WEAKENED, Work, play_night
@@ -184,8 +190,9 @@ def test_proposal_keeps_its_warnings_and_loses_its_markup_and_bodies(capsys):
 @pytest.mark.parametrize(
     ("fields", "sentences"),
     [
-        ("repository: api\npassages: 1\noverwrite: a0e5", ("Lines of the plan that it gets too: 1", "local changes")),
-        ("dépôt: api\npassages: 1\nécraser: a0e5", ("Lignes du plan qu'elle reçoit aussi", "modifications locales")),
+        ("repository: api\npassages: 1\noverwrite: a0e5", ("quotes line 1 of the plan", "local changes")),
+        ("dépôt: api\npassages: 1\nécraser: a0e5", ("cite la ligne 1 du plan", "modifications locales")),
+        ("repository: api\npassages: 1-4", ("quotes lines 1-4 of the plan",)),
     ],
 )
 def test_printed_proposal_explains_passages_and_overwrite(fields, sentences, capsys):
@@ -249,3 +256,30 @@ def test_proposal_without_a_ticked_issue_says_where_to_tick(capsys):
     show_proposal_summary(PROPOSAL.replace("[x]", "[ ]"), plan="api#1", draft="1f0c7a2e", closing="")
 
     assert "Next: open the proposal at the address below, tick the" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("markdown", "shown"),
+    [
+        ("revert `` Add `git trash` ``, ``a `b` c``", "revert “Add `git trash`”, “a `b` c”"),
+        ("```a ``b`` c``` and `plain`", "“a ``b`` c” and `plain`"),
+        ("``ends `it`” early``", None),
+        ("  > +a diff with ``a `b` c``", None),
+        ("`a` ``b`` `c`", None),
+    ],
+)
+def test_words_with_backticks_are_in_quotation_marks_only_on_a_terminal(markdown, shown, capsys, monkeypatch):
+    show_sentences([markdown])
+    assert capsys.readouterr().out == f"{markdown}\n"
+
+    monkeypatch.setattr("bot.cli.output.markdown.is_stdout_terminal", lambda: True)
+    show_sentences([markdown])
+    print_wrapped([markdown])
+    assert capsys.readouterr().out == f"{shown or markdown}\n" * 2
+    assert build_cell(markdown).plain == (shown or markdown).strip()
+
+
+def test_unmet_criterion_does_not_read_as_the_models_statement():
+    (remark,) = word_answers([CriterionAnswer("It warns.", CriterionStatus.NOT_MET)], Language.ENGLISH)
+
+    assert [*format_remarks([remark], indent=0)] == ["The model finds this criterion not met: `It warns.`"]

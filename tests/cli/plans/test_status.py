@@ -135,3 +135,16 @@ def test_empty_list_of_a_running_bot_says_that_a_plan_must_be_tracked(show_on_te
 
     assert "Plans none is tracked" in shown
     assert "track ISSUE` makes an issue a plan" in shown
+
+
+def test_stopped_plan_says_once_that_it_was_stopped_and_names_only_the_command_of_the_terminal(show_on_terminal):
+    night = NightHarness([Work("Store it"), Work("Show it", "FLUENCE")])
+    night.run_terminal_command("stop", night.issues[0])
+    night.run_terminal_command("stop", night.plan)
+
+    shown = show_on_terminal(night, night.plan)
+
+    assert "It is on hold: waits, since a person stopped its run. " in shown
+    assert shown.partition("Your turn: ")[2].startswith(f"{night.plan} ")
+    assert shown.endswith(f"was stopped. `ecos release '{night.plan}'` lets agents take it again.")
+    assert "/ecos release" not in shown + show_on_terminal(night, night.issues[0])

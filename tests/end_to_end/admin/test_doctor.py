@@ -78,7 +78,7 @@ async def test_doctor_checks_settings_and_the_ledger_without_a_running_bot(
     assert "ok     log: 3 entries, all intact" in out
     assert "warn   parked: 1 event could not be handled" in out
     assert "none missing" not in out
-    assert "so GitHub was not asked" in out
+    assert "so GitHub was not asked. First correct ECOS_PRIVATE_KEY, ECOS_PORT, or no bot can start" in out
     assert "no key" not in out
 
 

@@ -32,7 +32,7 @@ async def test_first_ecos_up_asks_four_questions_and_opens_a_tested_pull_request
     assert "can read all your files" in before_choice
     assert "Without a label" not in up.output
     assert len(re.findall(r"\? \[", up.output)) == 4
-    assert up.output.count("set `propose_updates: true`") == 1
+    assert "propose_updates" not in up.output, "there is no plan yet"
     assert (laptop.folder / "made").read_text() == "test\n"
     files = [path for path in (laptop.folder / "home").rglob("*") if path.is_file()]
     assert not [path for path in files if KEY.encode() in path.read_bytes()]

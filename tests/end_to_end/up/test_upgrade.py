@@ -4,6 +4,8 @@ import json
 import shlex
 import shutil
 import sqlite3
+import sys
+import time
 from contextlib import closing, suppress
 from dataclasses import replace
 
@@ -59,7 +61,7 @@ def list_default_branch_files(laptop, repo):
 
 
 async def run_released_command(released, *arguments):
-    command = EcosProcess(await spawn_ecos(released.environment, *arguments, command=RELEASED), "")
+    command = EcosProcess(await spawn_ecos(released.environment, *arguments, command=released.command), "")
     assert await command.wait_for_exit_code() == 0, command.out + command.err
     return command.out
 
@@ -158,6 +160,54 @@ async def test_batch_of_a_release_is_finished_and_merged_after_an_upgrade(laptop
     assert begun_pulls <= {library.at, program.at}
     assert all("SECURITY.md" in list_default_branch_files(laptop, pull.at.repo) for pull in (library, program))
     assert count_starts() == (3 if is_script_at_work else 2)
+    assert laptop.git.forbidden == []
+
+
+DAY_NS = 24 * 3600 * 10**9
+RUN_YESTERDAY = f"""
+import runpy, time
+now = time.time_ns
+time.time_ns = lambda: now() - {DAY_NS}
+runpy.run_module("bot", run_name="__main__")
+"""
+RELEASED_YESTERDAY = (sys.executable, "-P", "-c", RUN_YESTERDAY)
+"""Like ``RELEASED``, but the bot's clock is a day behind."""
+
+
+@pytest.mark.long
+async def test_order_of_a_release_has_its_next_round_after_an_upgrade(laptop, monkeypatch):
+    variables = unpack_release(COMMIT_BY_RELEASE["0.5.0"], laptop.folder / "release")
+    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED_YESTERDAY)
+    policy = laptop.folder / "policy.txt"
+    policy.write_text("Write to noor.\n")
+    (laptop.folder / "bin/cp").symlink_to(shutil.which("cp"))
+    laptop.install("write-policy", f"cp '{policy}' SECURITY.md")
+    profiles = laptop.folder / "home/.config/ecos/profiles.yml"
+    profiles.parent.mkdir(parents=True)
+    profiles.write_text(json.dumps({"policy": {"script": True, "command": ["write-policy"]}}))
+    arguments = ("--yes", "--adopt", "--no-browser", "--agent", AGENT)
+
+    with monkeypatch.context() as yesterday:  # The simulated GitHub reads this process's clock.
+        now = time.time_ns
+        yesterday.setattr(time, "time_ns", lambda: now() - DAY_NS)
+        async with released.up(*arguments) as old:
+            await old.says("Ctrl-C")
+            turn_on_merging(next((laptop.folder / "home").rglob("ecosystem.yml")))
+            sentence = "add a policy to core and app"
+            await run_released_command(released, "split", sentence, "--script", "policy", "--every", "day", "--yes")
+            await run_released_command(released, "approve")
+            await old.says("your review")
+            await run_released_command(released, "merge", PLAN, "--yes")
+    policy.write_text("Write to noor or sam.\n")
+
+    async with laptop.up(*arguments) as new:
+        next_round = (await new.says("Needs you: ")).split()[0]
+        code, output = await laptop.run("merge", next_round, "--yes")
+        assert code == 0, output
+
+    for repository in ("core", "app"):
+        first, second = sorted(laptop.list_pulls(repository), key=lambda pull: pull.at.number)
+        assert first.merged_at < second.merged_at
     assert laptop.git.forbidden == []
 
 

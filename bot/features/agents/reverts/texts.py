@@ -10,6 +10,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -68,10 +69,15 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
             names=Markdown(", ").join(map(audience.render_repo_name, forbidden)),
         )
     else:
-        yield say.opens_pulls(count=len(listed.parts))
+        yield say.opens_pulls(count=len(listed.parts), has_moved_pins=_has_moved_pins(listed, audience))
     if names := _name_items(listed.list_issues(), audience):
         yield say.drops_issues(names=names)
     yield from _describe_what_stays(listed, audience, language)
+
+
+def _has_moved_pins(listed: RevertList, audience: Audience) -> bool:
+    pulls = filter(audience.can_see_item, listed.list_pulls())
+    return any(result.moved_pins for pull in pulls for result in get_pull_tests(pull, audience.state).results)
 
 
 def _describe_what_stays(listed: RevertList, audience: Audience, language: Language) -> Iterator[Markdown]:

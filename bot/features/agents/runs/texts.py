@@ -1,6 +1,6 @@
 """Renders the texts about agent runs: questions to people, the reply to ``/ecos stop``, and lines of `ecos why`."""
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs import facts
 from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -88,14 +88,23 @@ def describe_awaited_push(language: Language) -> str:
     return str(TEXTS[language].awaits_push())
 
 
+def _format_command(verb: str, item: IssueId, audience: Audience) -> str:
+    """Return the command ``verb`` as the reader types it: as a comment in a thread, or for ``item`` in a terminal."""
+    if audience.where is not None or not audience.can_see_item(item):
+        return f"/ecos {verb}"
+    return f"ecos {verb} '{audience.render_short_name(item)}'"
+
+
 def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].stopped(name=name)
+    return TEXTS[audience.language].stopped(name=name, release=_format_command("release", message.item, audience))
 
 
 def _render_repair_withdrawn(message: RepairWithdrawn, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].repair_withdrawn(name=name)
+    return TEXTS[audience.language].repair_withdrawn(
+        name=name, repair=_format_command("repair", message.item, audience)
+    )
 
 
 MESSAGE_RENDERERS = (

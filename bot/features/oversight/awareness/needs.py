@@ -18,7 +18,12 @@ from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
 from bot.features.oversight.awareness.merges import HalfMerge, describe_half_merge, find_half_merges
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import NextStep, StepKind
-from bot.features.oversight.awareness.next_step.wording import explain_obstacle, render_step, render_step_reason
+from bot.features.oversight.awareness.next_step.wording import (
+    explain_obstacle,
+    explain_step_elsewhere,
+    render_step,
+    render_step_reason,
+)
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.ranking import (
@@ -33,10 +38,14 @@ from bot.features.oversight.awareness.reviews import (
     count_unfinished_issues,
     find_pulls_awaiting_review,
     group_by_reviewed_item,
+    list_doubtful_issues,
 )
 from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS, AwarenessRuleId, AwarenessSignal
 from bot.features.oversight.awareness.stalls import group_stalls
 from bot.features.plans.drafts.table import OPEN_DRAFTS
+from bot.features.plans.rollup.refusals import list_refused_roll_ups
+from bot.features.plans.rollup.texts import TEXTS as ROLL_UP_TEXTS
+from bot.features.pulls.merging.findings.listing import list_plan_objections
 from bot.features.pulls.merging.harms import find_harmful_landings
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues, list_pulls_with_dropped_work
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
@@ -51,6 +60,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request, find_request_to_show
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, list_repair_causes
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -82,6 +92,7 @@ class NeedKind(StrEnum):
     PROPOSAL = "proposal"
     ORDER = "order"
     """A round of a repeated script or copy has failed or was skipped, or its order has ended by itself."""
+    ROLL_UP_REFUSED = "roll-up-refused"
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,6 +178,7 @@ def collect_needs(
     for item in sorted(AGENT_RUNS.of(state)):
         if is_stopped(item, state) and (within is None or item in within):
             entries.append(_build_stopped_entry(item, state))
+    entries += _find_refused_roll_ups(audience, within)
     entries += _list_due_manual_steps(issues, work)
     entries += _find_untaken_jobs(pulls, audience)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
@@ -259,6 +271,12 @@ def _find_troubled_orders(audience: Audience) -> Iterator[Entry]:
             yield Entry(key, NeedKind.ORDER, plan, order.report.at)
 
 
+def _find_refused_roll_ups(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:
+    for master in list_refused_roll_ups(audience.state):
+        if audience.can_see_item(master) and (within is None or master in within):
+            yield Entry(_build_entry_key(NeedKind.ROLL_UP_REFUSED, master), NeedKind.ROLL_UP_REFUSED, master)
+
+
 def _find_held_up_pins(pulls: Collection[IssueId], state: State) -> Iterator[Entry]:
     """Yield an entry for each of ``pulls`` whose pins wait for a release, or cannot be moved."""
     for pull in sorted(pull for pull in pulls if pull in state.head_commits):
@@ -281,10 +299,13 @@ def select_brief_entries(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
     return [(entries[position], omitted_count) for position, omitted_count in chosen]
 
 
-def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: Language | None = None) -> str:
+def describe_entry(
+    entry: Entry, audience: Audience, more: int = 0, language: Language | None = None, *, in_lines: bool = False
+) -> str:
     """Render ``entry`` as one line that says what waits and what to do.
 
     ``more`` is the number of omitted entries to mention. ``language`` replaces the audience's language.
+    With ``in_lines``, the next step and the command that shows the review each begin a line of their own.
     """
     if entry.signal:
         return render_signal(entry.signal, audience, more, language)
@@ -304,13 +325,23 @@ def describe_entry(entry: Entry, audience: Audience, more: int = 0, language: La
         limit = None if budget.pause else budget.exhausted_daily_limit
         text = texts.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
-        text = _describe_item_entry(entry, audience, language)
+        text = _describe_item_entry(entry, audience, language, before_step=Markdown("\n" if in_lines else ""))
         reviewed = (entry.pulls or (entry.item,)) if entry.rule is NeedKind.REVIEW else ()
         if untried := [pull for pull in reviewed if is_rehearsal_due(pull, state)]:
             text = texts.untried(text=text, name=_name_items(untried, audience, language))
     if entry.item is None:
         text = leave_to_operator(text, audience, language)
-    return str(texts.with_more(text=text, more=more))
+    line = str(texts.with_more(text=text, more=more))
+    if in_lines and entry.item and _lacks_review_command(entry, audience):
+        return f"{line}\n{texts.review_command(name=str(audience.render_short_name(entry.item)))}"
+    return line
+
+
+def _lacks_review_command(entry: Entry, audience: Audience) -> bool:
+    """Return whether ``entry`` gives only the address of a plan's review, or of a pull request that is in doubt."""
+    if entry.rule is not NeedKind.REVIEW or entry.item is None:
+        return False
+    return bool(entry.page_url if entry.pulls else list_doubtful_issues([entry.item], audience))
 
 
 def find_entry_step(entry: Entry, audience: Audience) -> NextStep | None:
@@ -320,7 +351,7 @@ def find_entry_step(entry: Entry, audience: Audience) -> NextStep | None:
     return StepFinder(audience, entry.live).find_step(entry.item)
 
 
-def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
+def _describe_item_entry(entry: Entry, audience: Audience, language: Language, before_step: Markdown) -> Markdown:
     """Render an entry that is about an item, and is no signal."""
     assert entry.item is not None
     texts = TEXTS[language]
@@ -332,11 +363,11 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
     in_thread = audience.where is not None
     if entry.half_merge:
         step = render_step(StepFinder(audience, entry.live).find_step(entry.item), audience, language)
-        text = describe_half_merge(entry.half_merge, step, audience, language)
+        text = describe_half_merge(entry.half_merge, before_step + step, audience, language)
     elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
         text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
     elif entry.rule is NeedKind.REVIEW:
-        text = _describe_review_entry(entry, audience, language)
+        text = _describe_review_entry(entry, audience, language, before_step)
     elif entry.rule is NeedKind.PIN:
         words = describe_pin_stage(entry.item, state.head_commits[entry.item], audience, language)
         text = texts.pin(item=item, words=words or "")
@@ -350,6 +381,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language) -
         text = describe_trouble(entry.item, audience, language)
     elif entry.rule is NeedKind.GATEWAY_DOWN:
         text = texts.gateway_down(item=item)
+    elif entry.rule is NeedKind.ROLL_UP_REFUSED:
+        text = ROLL_UP_TEXTS[language].refused(item=item)
     elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
     elif entry.rule is NeedKind.PROPOSAL and entry.page_url:
@@ -381,7 +414,7 @@ def _find_run_target(issue: IssueId, audience: Audience) -> IssueId:
     return member.plan if member and audience.can_see_item(member.plan) else issue
 
 
-def _describe_review_entry(entry: Entry, audience: Audience, language: Language) -> Markdown:
+def _describe_review_entry(entry: Entry, audience: Audience, language: Language, before_step: Markdown) -> Markdown:
     """Render the line for a plan or pull request in review, and its next step if that comes before the merge."""
     assert entry.item is not None
     item = entry.item
@@ -393,23 +426,38 @@ def _describe_review_entry(entry: Entry, audience: Audience, language: Language)
         repository = audience.state.repositories[item.repo].snapshot.name
         address = Markdown(entry.page_url or f"{audience.pages}/{repository}/pull/{item.number}")
         if is_obstructed and step.item == item and (obstacle := explain_obstacle(step, audience, language)):
-            words = Markdown(" ").join((obstacle, render_step(step, audience, language)))
+            words = Markdown(" ").join((obstacle, before_step + render_step(step, audience, language)))
             return _describe_obstructed_pull(item, words, address, audience, language)
         text = _describe_review(item, address, audience, language)
     if not is_obstructed:
         return text
-    sentences = (text, render_step_reason(step, audience, language), render_step(step, audience, language))
+    sentences = (
+        text,
+        explain_step_elsewhere(step, audience, language),
+        render_step_reason(step, audience, language),
+        before_step + render_step(step, audience, language),
+    )
     return Markdown(" ").join(filter(None, sentences))
 
 
 def _describe_plan_review(plan: IssueId, entry: Entry, audience: Audience, language: Language) -> Markdown:
-    return TEXTS[language].plan_review(
+    doubtful = list_doubtful_issues(entry.pulls, audience)
+    objections = [found for found in list_plan_objections(entry.pulls, audience) if found.item == plan]
+    review = PLAN_REVIEWS.of(audience.state).get(plan)
+    texts = TEXTS[language]
+    remarks = [*describe_left_out_repositories(plan, audience, language)]
+    if doubtful:
+        remarks.append(texts.doubtful_issues(count=len(doubtful), names=_name_items(doubtful, audience, language)))
+    if objections:
+        is_outdated = all(found.is_outdated for found in objections)
+        is_under_review = review is not None and review.stage is PlanReviewStage.RUNNING
+        remarks.append(texts.plan_findings(is_outdated=is_outdated, is_under_review=is_under_review))
+    return texts.plan_review(
         item=audience.render_item_link(plan) + audience.render_title(plan),
         name=str(audience.render_short_name(plan)),
         pulls=_name_items(entry.pulls, audience, language),
         unfinished=entry.unfinished_count,
-        left_out=Markdown("; ").join(describe_left_out_repositories(plan, audience, language)),
-        doubtful=count_doubtful_issues(entry.pulls, audience),
+        remarks=Markdown("; ").join(remarks),
         address=Markdown(entry.page_url),
         in_thread=audience.where is not None,
     )

@@ -26,7 +26,9 @@ from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.reasons import WorkStatus
 from bot.work.repairs import has_revert_failed
+from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
@@ -234,13 +236,15 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
     ``more`` is the number of further signals of the same rule that have no line. ``language`` replaces the
     audience's language.
     """
-    texts = TEXTS[language or audience.language]
+    language = language or audience.language
+    texts = TEXTS[language]
     evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
     if signal.rule in _RULES_WITH_COMMAND:
         values["in_thread"] = audience.where is not None
     if signal.rule is AwarenessRuleId.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
+        values["review_reasons"] = _explain_review(signal.item, audience, language)
         evidence = evidence[1:]
     if signal.rule is AwarenessRuleId.DROPPED:
         values["unlinks"] = list_unlink_commands([signal.item], audience.work, audience.render_short_name)
@@ -273,7 +277,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         need = find_intervention_reason(signal.item, audience.state)
         values["words"] = Markdown(quote_question(question_text, need) if question_text else "")
         if signal.rule is AwarenessRuleId.QUESTION:
-            values["command"] = f'ecos answer "{audience.render_short_name(signal.item)}"'
+            values["command"] = f"ecos answer '{audience.render_short_name(signal.item)}'"
             values["needs_no_change"] = bool(question and question.unchanged_in)
             has_failed = has_revert_failed(signal.item, audience.state)
             values["failed_revert"] = str(audience.render_short_name(signal.item)) if has_failed else ""
@@ -285,6 +289,13 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
     item = audience.render_item_link(signal.item) + audience.render_title(signal.item)
     text = getattr(texts, signal.rule.name.lower())(item=item, **values)
     return str(texts.with_more(text=text, more=more))
+
+
+def _explain_review(item: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say why ``item`` is in review, or nothing if it has another status."""
+    explained = audience.work.explain_status(item)
+    reasons = explained.reasons if explained.status is WorkStatus.IN_REVIEW else ()
+    return render_reasons(reasons, audience.render_item_link, language)
 
 
 def format_silence_command(signal: AwarenessSignal, audience: Audience) -> str:

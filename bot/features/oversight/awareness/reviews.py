@@ -140,13 +140,17 @@ def count_unfinished_issues(plan: IssueId, work: WorkModel) -> int:
 
 
 def count_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> int:
-    """Count the issues of ``pulls`` whose verdict is "worth a look". A pull request without one counts itself."""
+    return len(list_doubtful_issues(pulls, audience))
+
+
+def list_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> list[IssueId]:
+    """List the issues of ``pulls`` whose verdict is "worth a look". A pull request without one stands for itself."""
     state = audience.state
-    verdicts = (
-        decide_verdict(list_issue_findings(issue, pull, state, audience.words))
+    return [
+        issue
         for pull in pulls
         for issue in list_issues_worked_on(pull, state, with_inferred=True) or [pull]
         if find_delivery_item(issue, pull, state) in RUNNER_DELIVERIES.of(state) or pull in MERGE_TESTS.of(state)
         if audience.can_see_item(issue)
-    )
-    return sum(verdict is Verdict.WORTH_A_LOOK for verdict in verdicts)
+        if decide_verdict(list_issue_findings(issue, pull, state, audience.words)) is Verdict.WORTH_A_LOOK
+    ]

@@ -139,7 +139,7 @@ class RollupData(PlanSummary):
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
         super().__init__(item, audience)
-        links = audience.list_visible_links(item)
+        links = audience.list_strongest_links(item)
         counted_items = self.count.items
         links_by_item = {get_other_end(link, item): link for link in reversed(links)}
         mentions = {get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)}

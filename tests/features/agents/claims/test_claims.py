@@ -380,3 +380,17 @@ def test_finished_issue_that_github_refuses_to_close_becomes_free_again(
     harness.wait(DAY)
 
     assert (harness.describe_holder(CHORE), read_inbox_events(harness, "ada")) == ("free", ["expired"])
+
+
+def test_status_reply_says_in_review_once_and_each_linked_item_once(harness: AgentHarness) -> None:
+    token = harness.call("toms", Claim(CHORE))["token"]
+    harness.edit_body("tom", PULL, "Closes #31")
+    harness.call("toms", Done(CHORE, token))
+    harness.comment_and_settle("anna", CHORE, "See #30, and see FLUENCE#20.")
+    harness.comment_and_settle("anna", CHORE, "/ecos status")
+
+    reply = harness.list_reply_texts(CHORE)[-1]
+
+    assert "Status: **in review** (submitted by `toms` in [WAZAA" in reply
+    assert [row for row in reply.splitlines() if row.startswith("- relates to") and "/30)" in row] == []
+    assert reply.count("- relates to [FLUENCE") == 1

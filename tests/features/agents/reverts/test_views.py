@@ -1,16 +1,23 @@
 """All views say that merged work is reverted, once the last of it is out."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import Language
+from bot.features.agents.reverts.facts import RepositoryRevert, RevertList
+from bot.features.agents.reverts.texts import describe_effects
 from bot.features.agents.runs.texts import render_script_question
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.record.clients import AgentAttemptEnding
+from bot.record.reverts import MergedChange, RevertTask
 from bot.runner_api.runs import ScriptFailure
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, MovedPin, PullTests
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.reverts.harness import RevertHarness
+from tests.features.oversight.awareness.needs_harness import view
 from tests.features.pulls.merging.desk import SECOND, THIRD
 
 
@@ -82,3 +89,17 @@ def test_question_of_a_revert_speaks_of_no_script_even_if_its_cause_is_withheld(
     )
 
     assert ("script" in question, "/ecos repair" in question) == (False, True)
+
+
+def test_list_speaks_of_required_versions_only_for_work_that_has_moved_one():
+    harness = RevertHarness()
+    pull = harness.get_item_id(SECOND)
+    listed = RevertList(
+        pull, parts=(RepositoryRevert(pull.repo, RevertTask("main", (MergedChange(pull.number, "a", "b"),))),)
+    )
+    moved = PullTests((CommitResult("b", "a", "coder", moved_pins=(MovedPin("sums", "1.2.0"),)),))
+    tables = harness.state.tables.set(PULL_TESTS.name, PULL_TESTS.of(harness.state).set(pull, moved))
+
+    for state, has_moved_pin in ((harness.state, False), (replace(harness.state, tables=tables), True)):
+        effects = " ".join(describe_effects(listed, replace(view(harness), state=state), Language.ENGLISH))
+        assert ("Required versions" in effects) == has_moved_pin

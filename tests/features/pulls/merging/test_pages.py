@@ -10,6 +10,9 @@ from bot.basics.vocabulary import Permission
 from bot.dashboard.pages import merging
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
+from bot.record.merge_tests import RepositoryPattern
+from bot.runner_api.jobs import OfferedProfile, TakeJob
+from bot.runner_api.runs import Enroll
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness
@@ -65,6 +68,12 @@ def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeyp
     assert visit("tom").post(page, do="turn-on").status_code == 403
     assert "merge" not in file.read_text()
     assert "can act as you" in visit("anna").html(page)
+    desk.ask(Enroll("kilo"))
+    wrapped = OfferedProfile(
+        name="kilo", kinds=("merge_test",), patterns=(RepositoryPattern("*", False),), has_wrapper=True
+    )
+    desk.ask(TakeJob(runner="up", profiles=(wrapped,)))
+    assert "can act as you" not in visit("anna").html(page)
     assert visit("anna").post(page, do="turn-on").status_code == 303
     assert file.read_text() == "owners: [gerivdb]\nmerge: true\n"
 

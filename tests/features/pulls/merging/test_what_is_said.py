@@ -125,7 +125,7 @@ def test_merge_refusal_names_the_unmerged_dependency_or_the_changed_pull_request
     desk = MergeHarness()
     (row,) = desk.ask(ListMerge(SECOND)).left_out
     assert row.note.startswith(f"depends on {FIRST},")
-    assert f'`ecos plan "gerivdb/{SECOND}"`' in row.note
+    assert f"`ecos plan 'gerivdb/{SECOND}'`" in row.note
     shown = desk.list_shown()
     desk.do(acts.Push, SECOND)
     with pytest.raises(UserMistake, match=f": gerivdb/{SECOND} has changed"):
@@ -155,7 +155,7 @@ def test_prompt_to_enable_merging_shows_a_normalized_config_path(tmp_path, monke
     environment = {"ECOS_ECOSYSTEM": str(tmp_path / "data" / ".." / "ecosystem.yml")}
     listed = MergeList("WAZAA#1", False, True, (), (), (), False)
     with pytest.raises(UserMistake, match="Merging is off"):
-        cli._offer_to_enable_merging(environment, listed, may_ask=True)
+        cli._offer_to_enable_merging(environment, listed, (), may_ask=True)
     assert questions == [f"Set `merge: true` in {tmp_path / 'ecosystem.yml'}?"]
 
 

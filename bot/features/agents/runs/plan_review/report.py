@@ -62,12 +62,15 @@ def describe_plan_review(
     visible = {pull: head for pull, head in review.heads if pull in state.items and audience.can_see_item(pull)}
     left_out = [str(get_issue_ref(state, pull)) for pull in visible if pull.repo not in review.repos]
     has_changed = has_outdated_result(plan, review, state, audience.words)
-    objection = word_finding(Finding(FindingKind.PLAN_REVIEWER_OBJECTS), language).words
+    if has_changed:
+        objection = MERGE_TEXTS[language].outdated_objection()
+    else:
+        objection = Markdown(word_finding(Finding(FindingKind.PLAN_REVIEWER_OBJECTS), language).words)
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,
-        objection=Markdown(objection if objections else ""),
-        outdated=MERGE_TEXTS[language].outdated_review() if has_changed else "",
+        objection=objection if objections else "",
+        outdated=MERGE_TEXTS[language].outdated_review() if has_changed and not objections else "",
         only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
         left_out=", ".join(left_out),
         in_thread=audience.where is not None,

@@ -50,7 +50,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
-    TurnCause.STOPPED: "stopped (`/ecos release` on the stopped issue or plan ends that)",
+    TurnCause.STOPPED: "stopped (`ecos release` for the stopped issue or plan ends that)",
     TurnCause.MANUAL_STEP: "for a person (do the step that `ecos brief` names, then close it)",
     TurnCause.WORKFLOWS: "with a changed workflow or local action (`ecos approve --workflows PLAN` shows it)",
     TurnCause.KEPT_ELSEWHERE: "left to the runner that keeps the approved work",

@@ -58,6 +58,7 @@ def _render_refusal(message: SteeringRefused, audience: Audience) -> str:
         item=audience.render_item_link(message.item),
         name=str(audience.render_short_name(message.item)),
         manual_label=MANUAL_STEP_LABEL,
+        in_thread=audience.where is not None,
     )
 
 

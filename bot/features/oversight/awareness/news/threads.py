@@ -39,6 +39,7 @@ def list_thread_events(threads: Mapping[IssueId, IssueId], audience: Audience, l
     ``audience`` must see everything, since hidden work decides too whose turn it is.
     """
     needs = collect_needs(list_need_signals(threads, audience), audience, live, threads)
+    needs = [entry for entry in needs if entry.rule is not NeedKind.ROLL_UP_REFUSED]  # Its thread takes no comment.
     needs = [part for entry in needs for part in _split_stall_by_plan(entry, threads)]
     needs = [part for entry in needs for part in _split_off_hidden_pulls(entry, audience.state)]
     return [

@@ -10,8 +10,13 @@ from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.features.oversight.awareness.next_step.step import NextStep, StepKind, find_step_page
 from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS
-from bot.features.pulls.merging.request.prediction_data import HaltedPull
-from bot.features.pulls.merging.request.selection import list_pulls_in_cycle
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, OmissionReason
+from bot.features.pulls.merging.request.selection import (
+    leave_out_inferred_pulls,
+    list_open_implementations,
+    list_pulls_in_cycle,
+    list_unmet_dependencies,
+)
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     describe_harm,
@@ -28,6 +33,9 @@ from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.reasons import ReasonKind
+from bot.work.stops import find_stopped_plan
+from bot.work.texts import render_reason
 
 TEXTS = MessageTemplates(__file__)
 
@@ -133,15 +141,49 @@ def _can_reader_merge(audience: Audience) -> bool:
 
 def render_alike_turns(turns: Sequence[Turn], audience: Audience, language: Language) -> Markdown:
     """Render the first of ``turns``, and count the others with its cause."""
-    first, *others = turns
+    first, *others = dict.fromkeys(_move_stop_to_plan(turn, audience) for turn in turns)
     more = sum(turn.cause is first.cause for turn in others)
     return TEXTS[language].alike(text=render_turn_with_mover(first, audience, language), more=more)
 
 
+def _move_stop_to_plan(turn: Turn, audience: Audience) -> Turn:
+    """Return the turn at the plan if ``turn`` is a stop within a stopped plan, which must be released first."""
+    if turn.cause is not TurnCause.STOPPED:
+        return turn
+    return Turn(find_stopped_plan(turn.item, audience.work) or turn.item, turn.cause)
+
+
 def render_step_reason(step: NextStep, audience: Audience, language: Language) -> Markdown:
     """Render the sentence that says what stops or delays the merge at ``step.item``, if the step is about that."""
+    if step.kind is StepKind.MERGE:
+        return _name_inferred_pulls(step.scope, audience, language)
     words = explain_obstacle(step, audience, language)
     return TEXTS[language].reason(item=audience.render_item_link(step.item), words=words) if words else Markdown()
+
+
+def explain_step_elsewhere(step: NextStep, audience: Audience, language: Language) -> Markdown:
+    """Say what the item that was asked about waits for, if ``step`` is therefore at another pull request."""
+    pulls = [*step.merge.pulls] if step.is_elsewhere else []
+    needs = {need for pull in pulls for need in list_unmet_dependencies(pull, pulls, audience)}
+    awaited = sorted(filter(audience.can_see_item, needs))
+    if not awaited:
+        return Markdown()
+    implemented = [issue for issue in awaited if step.scope in list_open_implementations(issue, audience)]
+    return TEXTS[language].step_elsewhere(
+        names=Markdown(", ").join(map(audience.render_item_link, implemented or awaited)),
+        implementation=audience.render_item_link(step.scope) if implemented else "",
+    )
+
+
+def _name_inferred_pulls(plan: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Say which pull requests look like the work of ``plan``, although its merge does not take them."""
+    left_out = leave_out_inferred_pulls(plan, audience)
+    if not left_out:
+        return Markdown()
+    texts = TEXTS[language]
+    words = explain_omission(left_out[0], audience, language, "")
+    first = texts.reason(item=audience.render_item_link(left_out[0].pull), words=words)
+    return texts.alike(text=first, more=len(left_out) - 1)
 
 
 def explain_obstacle(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
@@ -168,7 +210,25 @@ def _explain_wait(step: NextStep, audience: Audience, language: Language) -> Mar
         return _explain_halt(halt, step.scope, audience, language) if halt else None
     if cycle := list_pulls_in_cycle(step.item, compute_merge_sequence([step.item], audience), audience):
         return explain_cycle(cycle, audience, language)
-    return explain_omission(step.omission, audience, language, _format_plan_command(step.item, audience))
+    omission = step.omission
+    if omission.why is OmissionReason.WAITS and not (omission.unreadable or omission.inferred_issue):
+        return _name_awaited_items(omission.waits_for, audience, language)
+    return explain_omission(omission, audience, language, _format_plan_command(step.item, audience))
+
+
+def _name_awaited_items(awaited: Sequence[IssueId], audience: Audience, language: Language) -> Markdown:
+    """Say what a pull request waits for. Nobody has asked for a merge, so these words speak of none."""
+    texts = TEXTS[language]
+    visible = [*filter(audience.can_see_item, awaited)]
+    if not visible:
+        return texts.waits_for_unknown()
+    names = Markdown(", ").join(map(audience.render_item_link, visible))
+    for issue in filter(audience.is_open, visible):
+        for reason in audience.work.explain_status(issue).reasons:
+            if reason.why is ReasonKind.IMPLEMENTATION_MERGED:
+                words = render_reason(reason, audience.render_item_link, language)
+                return texts.waits_for_closing(names=names, issue=audience.render_item_link(issue), reason=words)
+    return texts.waits_for(names=names, several=len(visible) > 1)
 
 
 def _explain_halt(halt: HaltedPull, scope: IssueId, audience: Audience, language: Language) -> Markdown:
@@ -179,7 +239,7 @@ def _explain_halt(halt: HaltedPull, scope: IssueId, audience: Audience, language
 
 
 def _format_plan_command(pull: IssueId, audience: Audience) -> str:
-    return PLAN_COMMAND if audience.where else f'ecos plan "{get_issue_ref(audience.state, pull)}"'
+    return PLAN_COMMAND if audience.where else f"ecos plan '{get_issue_ref(audience.state, pull)}'"
 
 
 def _name_flaw(stop: HaltedPull, audience: Audience, language: Language) -> Markdown:

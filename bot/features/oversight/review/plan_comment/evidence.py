@@ -13,7 +13,7 @@ from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.review.data import IssueReview
 from bot.features.oversight.review.groups import find_equal_diffs, keep_doubts, make_verdict_key
 from bot.features.oversight.review.issue_review import (
-    describe_issue,
+    describe_issues,
     describe_needless_issues,
     judge_pull_without_issue,
     map_standing_decisions,
@@ -30,6 +30,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.merge_tests import list_finished_tests
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.text.disarm import quote_disarmed
@@ -89,10 +90,14 @@ class PlanEvidence:
 
     def summarize_doubts(self) -> Markdown:
         """Return the sentences that count what deserves a look."""
+        review = self._plan_review
+        stored = PLAN_REVIEWS.of(self._audience.state).get(self._item)
         return self._say.doubts(
             doubtful=len(self._list_with(Verdict.WORTH_A_LOOK)),
             unchecked=len(self._list_with(Verdict.NOT_CHECKED)),
-            has_findings=bool(self._plan_review and self._plan_review.findings),
+            has_findings=bool(review and review.findings),
+            is_outdated=bool(review and review.is_outdated),
+            is_under_review=bool(stored and stored.stage is PlanReviewStage.RUNNING),
             is_pull=[work.issue for work in self._works] == self._pulls[:1],
         )
 
@@ -122,9 +127,9 @@ class PlanEvidence:
         state = audience.state
         issues = sorted(list_issues_worked_on(pull, state, with_inferred=True))
         issues = [issue for issue in issues if is_visible(issue, audience)]
-        for issue in issues:
-            if issue not in DROPS.of(state):
-                yield _Work(issue, pull, describe_issue(issue, pull, audience, self._language))
+        kept = (issue for issue in issues if issue not in DROPS.of(state))
+        for issue, review in describe_issues(kept, pull, audience, self._language).items():
+            yield _Work(issue, pull, review)
         if not issues and (verdict := judge_pull_without_issue(pull, self._item, audience, self._language)):
             review = IssueReview(item=name_item(pull, audience), verdict=verdict, criteria=[], deliveries=())
             yield _Work(pull, pull, review)
