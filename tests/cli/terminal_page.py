@@ -15,7 +15,17 @@ _HEAD = """\
 # Commands of the terminal
 
 This page describes every command of the program `ecos`, with its options and examples. `ecos help COMMAND`
-prints the same text for one command, and `ecos help --all` lists all of them.
+prints the same text for one command, and `ecos help --all` lists all of them. These take a
+[plan](../concepts.md#plan-and-master-issue) to its merge:
+
+```sh
+ecos up                                      # runs until Ctrl-C; type the others in a second terminal
+ecos split "add dark mode to web and api"    # opens the plan, here api#1, and proposes its issues
+ecos approve                                 # files them, and the agents start
+ecos brief                                   # says what needs you
+ecos plan 'api#1'                            # shows the review
+ecos merge 'api#1'
+```
 
 An *item* is an issue or a pull request. Write it as `'api#12'`, as `'acme/api#12'` or as its URL. The quotes
 keep a shell from taking `#` for the start of a comment. [Concepts](../concepts.md) explains the other terms.
@@ -23,7 +33,9 @@ keep a shell from taking `#` for the start of a comment. [Concepts](../concepts.
 [Commands](commands.md) has the commands that you write in comments on GitHub, and says [which bot a command on
 the terminal talks to](commands.md#on-the-terminal). [Scripts](scripts.md) has the exit codes and the JSON.
 
+On a terminal, the output has tables, colour and links, and `NO_COLOR` turns colour off. A pipe gets plain lines.
 A command whose usage ends with `[--json]` can print its result as one JSON object.
+[`ecos completion`](#ecos-completion) lets your shell complete commands and options.
 """
 _USUAL_JSON_OPTION = ("--json", "Print the result as one JSON object.")
 _CODE_SPAN = re.compile(r"(`[^`]*`)")

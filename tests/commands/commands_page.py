@@ -16,15 +16,66 @@ _HEAD = """\
 
 # Commands
 
-This page describes the commands that you write in comments on GitHub, such as `/ecos status`. The commands of the
-program `ecos` are in [Commands of the terminal](terminal.md). [Concepts](../concepts.md) explains the terms.
+Write a command on a line of its own, in a comment on an issue or pull request. This one stands in WAZAA#31:
+
+```text
+/ecos blocked by FLUENCE#20
+```
+
+> Linked: WAZAA#31 depends on FLUENCE#20.
+
+`/ecos help`, or `/ecos` alone, lists the commands. Those of the program `ecos` are in
+[Commands of the terminal](terminal.md).
+
+| to | write `/ecos` and |
+|---|---|
+| follow a [plan](../concepts.md#plan-and-master-issue) | [`track`](#track), [`status`](#status), [`ready`](#ready) |
+| [link](../concepts.md#link) items | [`link`](#link), [`unlink`](#unlink), [`why`](#why) |
+| compare a plan with its work | [`docs --link-theory`](#docs) |
+| get a [proposal](../concepts.md#proposal) of issues, and accept it | [`split`](#split), [`approve`](#approve) |
+| steer the agents | [`run`](#run), [`repair`](#repair), [`stop`](#stop) |
+| review and merge | [`plan`](#plan), [`merge`](#merge) |
+| take something back | [`undo`](#undo), [`revert`](#revert) |
 
 ## In a comment
 
-Write a command on a line of its own, in a comment or in the description of an issue or pull request
-that you are opening. ecos ignores a command inside a quote, list, table, heading, folded section or
-code block, and refuses a line that contains invisible characters. You can write `@ecos`, with the name
-of your App, in place of `/ecos`. `/ecos` alone means `/ecos help`.
+Each command needs one of [GitHub's roles](../concepts.md#rights-and-the-operator) in the repository, or a higher one.
+From the lowest to the highest, the roles are read, triage, write, maintain and admin.
+
+In the commands below, `<item>` is an issue or pull request. Write it as `#12`, `api#12`, `api #12`,
+`acme/api#12` or its URL. Square brackets mark what you can leave out. You can write an option without
+dashes (`as uses`) or with them (`--as uses`, `--as=uses`).
+
+A command also works in the description of an issue or pull request that you are opening. You can write `@ecos`, with
+the name of your App, in place of `/ecos`. The everyday commands have [French names](#french-names). If nothing
+happens, see [the usual causes](#if-a-command-gets-no-reply).
+
+## On the terminal
+
+Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
+machine where the bot runs; there they need no role on GitHub. Commands that only read ecos's database, the
+[ledger](../concepts.md#data-folder-and-ledger), also work while the bot is stopped. An [agent](agents.md#add-an-agent)
+on another machine sets `ECOS_URL` and `ECOS_TOKEN` to reach the bot.
+
+In a git checkout, a bare number names an item of that repository, as in `ecos status 12`. ecos takes the
+repository from the remote `upstream`, or from `origin` if there is no `upstream`.
+
+While `ecos demo` runs, [most commands talk to the demo](#while-a-demo-runs), and say so.
+"""
+
+_RARE_CASES = """
+## Link several items at once
+
+`link`, `unlink` and `confirm` also take a list of up to 50 items, as in `/ecos blocked by #2, #3 and web#7`.
+Separate them by commas, spaces, "and" or "et". A list counts like one line for each item: a wrong item gets its own
+answer and the others are linked, and an edit runs only the items that it adds. `/ecos undo` takes back all links of
+the comment's commands, and `/ecos undo link #3` one of them. To say that one of two items is enough, write "Blocked
+by #2 or #3" without `/ecos`.
+
+## If a command gets no reply
+
+ecos ignores a command inside a quote, list, table, heading, folded section or code block. It refuses a line that
+contains invisible characters.
 
 When you edit a comment, ecos runs only the command lines that your edit adds or changes. It runs them
 with your rights, even if somebody else wrote the comment.
@@ -33,58 +84,23 @@ ecos replies at most 20 times an hour in one issue or pull request. Beyond that 
 something still work, and ecos shows the result only as a reaction to your comment. When you repeat `status`,
 `ready` or `why`, ecos folds its earlier reply as outdated.
 
-In the commands below, `<item>` is an issue or pull request. Write it as `#12`, `api#12`, `api #12`,
-`acme/api#12` or its URL. Square brackets mark what you can leave out. You can write an option without
-dashes (`as uses`) or with them (`--as uses`, `--as=uses`). WAZAA and FLUENCE in the examples are
-repositories of the demo.
+## While a demo runs
 
-`link`, `unlink` and `confirm` also take a list of up to 50 items, as in `/ecos blocked by #2, #3 and web#7`.
-Separate them by commas, spaces, "and" or "et". A list counts like one line for each item: a wrong item gets its own
-answer and the others are linked, and an edit runs only the items that it adds. `/ecos undo` takes back all links of
-the comment's commands, and `/ecos undo link #3` one of them. To say that one of two items is enough, write "Blocked
-by #2 or #3" without `/ecos`. `/ecos link #2 #3` is refused, since it can mean two things: write
-`/ecos link #2 blocks #3` to link them to each other, or `/ecos link #2, #3` to link this item to both.
-
-Each command needs one of GitHub's roles in the repository, or a higher one. From the lowest to the highest,
-the roles are read, triage, write, maintain and admin.
-
-A line may end in "please", "thanks", "stp", "svp", "s'il te plaît", "s'il vous plaît" or "merci", as in
-`/ecos statut, merci !`. ecos ignores that, except where the command passes your words on, as `repair`, `split`,
-`reject`, `waive` and a session's note do. The everyday commands also have [French names](#french-names).
-
-For an unknown word, ecos suggests the nearest command. It suggests one that closes, opens a gate, approves or
-merges only for an obvious typo, such as `mrege`. For a word that asks to read, such as `summary`, `résumé` or
-`progress`, it names the command that shows this. For a command that only the terminal has, such as `brief`, it says
-so.
-
-## On the terminal
-
-Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
-machine where the bot runs; there they need no role on GitHub. Commands that only read ecos's database, the
-ledger, also work while the bot is stopped. An [agent](agents.md#add-an-agent) on another machine sets `ECOS_URL`
-and `ECOS_TOKEN` to reach the bot.
-
-On a terminal, the output has tables, colour and links. Set `NO_COLOR` to turn colour off. A pipe gets plain
-lines, and a script should use [`--json`](scripts.md). [`ecos completion`](terminal.md#ecos-completion) lets your
-shell complete commands and options.
-
-In a git checkout, a bare number names an item of that repository, as in `ecos status 12`. ecos takes the
-repository from the remote `upstream`, or from `origin` if there is no `upstream`.
-
-While `ecos demo` runs, other commands talk to the demo, and say so on standard error. They do not if
+Commands on the terminal talk to a running demo, and say so on standard error. They do not if
 `ECOS_DATA_DIR` or `ECOS_URL` is set, or if `.ecos` in the current folder is the data folder of a server. If two
-demos run, commands use the newer one. If you have run `ecos scan` since that demo started, `status`, `ready`, `brief`,
-`graph`, `plan`, `why` and `context` read the result of the scan instead.
+demos run, commands use the newer one. If you have run `ecos scan` since that demo started, the commands that can read
+a scan use that instead, and say so.
 
-These commands never use a demo: `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `run` without a subcommand,
-`erase`, `backup`, `rebuild`, `leave`, `setup`, `agent setup`, `group init`, `group add` and `group remove`.
+These commands never use a demo: `up`, `serve`, `executor`, `mcp`, `scan`, `check`, `doctor`, `run` without a
+subcommand, `erase`, `backup`, `rebuild`, `leave`, `setup`, `agent setup`, `group init`, `group add` and `group remove`.
 """
 
 _FRENCH_NAMES = """
 ## French names
 
 These names work in comments, whichever language ecos replies in, and need the same role as the English name. Case does
-not matter, and you can leave out the accent. Options stay in English.
+not matter, and you can leave out the accent. Options stay in English. A line may end in a word such as "merci" or
+"please", as in `/ecos statut, merci !`.
 
 `annuler` takes back what ecos did last. To stop an agent, write `/ecos arrête`. To cancel a merge, write
 `/ecos merge --cancel`. `ferme` is no command, since `ferme #3` also means "this closes #3".
@@ -112,7 +128,8 @@ an item has the relation `relates`. [Links](links.md) has all the rules.
 def render_commands_page() -> str:
     """Render the documentation of all commands and all relation words as Markdown."""
     sections = "".join(map(_render_command_section, list_command_specs()))
-    return _HEAD + sections + _FRENCH_NAMES + _render_french_name_rows() + _RELATIONS + _render_relation_rows()
+    tables = _FRENCH_NAMES + _render_french_name_rows() + _RELATIONS + _render_relation_rows()
+    return _HEAD + sections + tables + _RARE_CASES
 
 
 def _render_french_name_rows() -> str:
