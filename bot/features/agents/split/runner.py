@@ -183,7 +183,8 @@ class SplitRunner(DraftRunner):
             survey = await survey_for_draft(draft, task, choice.repos or [draft.item.repo], self._context)
             draft, brief = self._require_draft_and_brief(draft_id)
             if LOOK_STEP not in dict(draft.steps):
-                await self._log_own_step(draft_id, draft.item, LOOK_STEP, serialize_changes(survey.look), stands=())
+                changes = serialize_changes(survey.look, draft.script)
+                await self._log_own_step(draft_id, draft.item, LOOK_STEP, changes, stands=())
             choice = replace(choice, repos=())  # The survey names them.
         await self._write_without_planning(draft_id, choice, partial(render_batch_proposal, brief, draft, survey))
 
@@ -209,7 +210,7 @@ class SplitRunner(DraftRunner):
         lookups = self._lookups[draft_id]
         wish = find_wish_of_draft(plan, draft_id, context.state)
         if wish is None or finished.proposal is None or verified is None:
-            raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble)
+            raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble, agent=finished.agent)
         if wish.stage is not WishStage.PLANNING:  # The answer was logged before a restart.
             return True
         answer = check_answer(finished.proposal, verified, brief, lookups, self._build_audience(plan))
@@ -289,6 +290,7 @@ class SplitRunner(DraftRunner):
             trouble=finished.trouble,
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
             flaws=split.flaws if split.fault else (),
+            agent=finished.agent if split.fault else "",
         )
         is_whole_answer = not (brief.wish or (finished.proposal and finished.proposal.lines_read))
         closes_plan = is_whole_answer and should_close_plan(report, verified, self._build_audience(item))
