@@ -511,6 +511,7 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
         command=mistake.command or "",
         suggestion=mistake.suggestion or "",
         relations=Markdown(", ").join(Markdown("`{}`").format(word) for word in list_canonical_relation_words()),
+        in_thread=audience.where is not None,
     )
 
 

@@ -57,3 +57,8 @@ def test_hidden_issue_cases_include_link_unlink_and_draft_messages() -> None:
     kinds = {type(message) for message in ABOUT_ITEMS}
 
     assert kinds > {LinkConfirmed, UnlinkConfirmed, DraftSettled}
+
+
+@pytest.mark.parametrize("kind", [kind for kind in MistakeKind if kind is not MistakeKind.NO_THREAD])
+def test_command_error_on_the_terminal_names_no_command_for_comments(kind: MistakeKind) -> None:
+    assert "/ecos" not in said(MistakeNoted(kind, Span(TEXT, 0, 4), "link"))
