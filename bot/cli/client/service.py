@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from typing import cast
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.vocabulary import DAY, Instant
 from bot.cli.client.loopback import send_operator_request
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
@@ -13,6 +14,7 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
 from bot.record.plain import from_plain
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
+from bot.system.clock import wall_clock
 
 REPORT_TIMEOUT_SECONDS = 5.0
 """The time to wait for the running bot's report. It is short, since what the log says is shown without the
@@ -39,6 +41,17 @@ def read_live_facts(report: BotReport | None) -> LiveFacts:
     if not report or "turns" not in report:
         return NO_LIVE_FACTS
     return from_plain(LiveFacts, report["turns"])
+
+
+def find_present_time(report: BotReport, state: State) -> Instant:
+    """Return the time at which the terminal judges waits, since some end or become too long without a new entry.
+
+    That is the running bot's time. Without it, a log that ended over a day ago is shown as of its end.
+    """
+    if "clock" in report:
+        return max(state.recorded_at, report["clock"]["now"])
+    now = wall_clock()
+    return state.recorded_at if now - state.recorded_at > DAY else max(state.recorded_at, now)
 
 
 def find_staleness(report: BotReport | None, state: State) -> str | None:

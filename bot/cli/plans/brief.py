@@ -8,7 +8,7 @@ import click
 
 from bot.basics.vocabulary import DAY, Instant, IssueRef
 from bot.cli.client.ledger import open_ledger_view
-from bot.cli.client.service import fetch_bot_report, find_staleness, read_live_facts
+from bot.cli.client.service import fetch_bot_report, find_present_time, find_staleness, read_live_facts
 from bot.cli.output.formatting import parse_since_option, print_safe_text, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
 from bot.cli.output.times import format_duration, format_output_time, localize_times
@@ -57,14 +57,13 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
     for two weeks. docs/reference/plans.md explains the kinds.
     """
     with open_ledger_view(environment) as ledger:
-        audience = ledger.build_audience()
         now = ledger.state.recorded_at
         start = Instant(0) if since is None else parse_since_option(since, now)
-        if now and wall_clock() - now > DAY:
-            print_safe_text(f"As of {localize_times(format_minute(now))}, when the log ends.", err=True)
-        else:  # Some waits end, or become too long, without a new entry.
-            audience = replace(audience, now=max(now, wall_clock()))
         report = fetch_bot_report(environment)
+        present = find_present_time(report, ledger.state)
+        audience = replace(ledger.build_audience(), now=present)
+        if now and wall_clock() - present > DAY:
+            print_safe_text(f"As of {localize_times(format_minute(now))}, when the log ends.", err=True)
         staleness = find_staleness(report, ledger.state)
         warn_if_stale(staleness)
         all_signals = list_signals(audience)

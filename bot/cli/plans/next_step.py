@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view
-from bot.cli.client.service import fetch_bot_report, read_live_facts
+from bot.cli.client.service import fetch_bot_report, find_present_time, read_live_facts
 from bot.cli.output.formatting import collapse_whitespace, strip_github_markup
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import NextStep
@@ -19,14 +19,12 @@ from bot.features.oversight.awareness.next_step.wording import (
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
-from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name, shell_join
 from bot.text.equal_diffs import group_equal
 
 
 def build_step_finder(ledger: LedgerView, report: BotReport) -> StepFinder:
-    # Some waits end, or become too long, without a new entry.
-    audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
+    audience = replace(ledger.build_audience(), now=find_present_time(report, ledger.state))
     return StepFinder(audience, read_live_facts(report))
 
 

@@ -6,14 +6,13 @@ from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView
-from bot.cli.client.service import read_live_facts
+from bot.cli.client.service import find_present_time, read_live_facts
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, strip_github_markup
 from bot.features.agents.runs.turn import Mover, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.views import get_issue_ref
-from bot.system.clock import wall_clock
 from bot.work.plan import find_remaining_items
 
 
@@ -31,7 +30,7 @@ def list_turn_rows(ledger: LedgerView, report: BotReport | None, item: IssueId) 
     """
     if report is None:
         return []
-    audience = replace(ledger.build_audience(), now=max(ledger.state.recorded_at, wall_clock()))
+    audience = replace(ledger.build_audience(), now=find_present_time(report, ledger.state))
     finder = TurnFinder(audience.work, read_live_facts(report))
     items = finder.asked_work & {item, *find_remaining_items(item, audience.work)}
     return [

@@ -6,15 +6,17 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans import status
+from bot.cli.plans import brief, status
 from bot.cli.scan import screen
 from bot.lab.sandbox import acts
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, OFFLINE_REASON, PendingWork
+from bot.record.draft import PROPOSAL_EXPIRY
 from bot.state.backlog import BacklogKind
 from bot.system.clock import wall_clock
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.night_harness import NightHarness, Work
 from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.split.split_harness import HERE, start_with_split_proposal
 from tests.replica.harness import build_test_policy
 
 pytestmark = pytest.mark.slow
@@ -148,3 +150,17 @@ def test_stopped_plan_says_once_that_it_was_stopped_and_names_only_the_command_o
     assert shown.partition("Your turn: ")[2].startswith(f"{night.plan} ")
     assert shown.endswith(f"was stopped. `ecos release '{night.plan}'` lets agents take it again.")
     assert "/ecos release" not in shown + show_on_terminal(night, night.issues[0])
+
+
+@pytest.mark.parametrize(("bot_is_ahead_by", "awaits_approval"), [(None, True), (1, True), (PROPOSAL_EXPIRY, False)])
+def test_status_and_brief_agree_on_a_proposal_in_an_old_log(ecos, monkeypatch, bot_is_ahead_by, awaits_approval):
+    harness = start_with_split_proposal()
+    report = {} if bot_is_ahead_by is None else {"clock": {"now": harness.state.recorded_at + bot_is_ahead_by}}
+    ledger = nullcontext(LedgerView(harness.history, harness.state))
+    monkeypatch.setattr(status, "open_ledger_view_for", lambda *_: ledger)
+    monkeypatch.setattr(brief, "open_ledger_view", lambda _: ledger)
+    for command in (status, brief):
+        monkeypatch.setattr(command, "fetch_bot_report", lambda _: report)
+
+    assert ("has a proposal" in ecos("brief", "--all").out) == awaits_approval
+    assert (json.loads(ecos("status", HERE, "--json").out)["next_step"]["who"] == "person") == awaits_approval
