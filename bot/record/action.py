@@ -188,6 +188,8 @@ class Restore(Action):
     """Whether the webhook of ecos's write names another text as replaced. Then the body is left alone, and
     the thread is notified.
     """
+    edited_at: Instant | None = None
+    """When the person made a doubted edit, since a later edit may give the same text. Older entries lack it."""
 
 
 ActionKind = tuple[type[Action], Aspect | None]

@@ -126,6 +126,23 @@ def test_overwritten_edit_is_restored_if_a_comment_shows_it_before_its_own_webho
     assert harness.last_stands
 
 
+def test_overwritten_edit_is_reported_although_an_earlier_edit_with_its_text_was_doubted() -> None:
+    harness = Misled(WRONG["wrong"])
+    harness.run_until_idle()
+    harness.approve("first")
+    harness.approve("second")
+    harness.write("")
+    harness.add("One more line.")
+    harness.approve("third")
+    for _ in range(4):
+        harness.step()
+    harness.write("")
+    harness.rest()
+
+    assert not harness.last_stands, "the edit came between"
+    assert harness.list_reply_texts(PLAN) == [CROSSED]
+
+
 deeds = st.sampled_from(("add", "go back", "empty", "approve", "comment"))
 LATE_RESTORE = [("add", 10), ("empty", 5), ("approve", 0), ("comment", 10), ("add", 8), ("comment", 3)]
 """ecos overwrites two edits, and hears of the first one only after the second."""

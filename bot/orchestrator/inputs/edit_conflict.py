@@ -133,7 +133,9 @@ def find_lost_edits(inbound: Inbound, state: State, own_user: UserId, contents: 
     if may_be_lost and lost_edit.words not in (None, current_words):
         crossed = any(current_words == text for _, text in deliberate_restores)
         over = own_edits[-1].seen.text
-        restores.append(Restore(item, lost_edit.seen.text, over, crossed, doubted=overwritten_edit is None))
+        doubted = overwritten_edit is None
+        edited_at = lost_edit.seen.at if doubted else None
+        restores.append(Restore(item, lost_edit.seen.text, over, crossed, doubted, edited_at))
     return tuple(
         restore for restore in restores if not any(_is_same_restore(restore, decided) for decided in earlier_restores)
     )
@@ -213,7 +215,9 @@ def _is_same_restore(candidate: Restore, decided: Restore) -> bool:
     """
     if (candidate.text, candidate.doubted) != (decided.text, decided.doubted):
         return False
-    return candidate.doubted or candidate.over == decided.over
+    if candidate.doubted:
+        return decided.edited_at in (None, candidate.edited_at)
+    return candidate.over == decided.over
 
 
 def is_latest_human_text(restore: Restore, state: State) -> bool:
