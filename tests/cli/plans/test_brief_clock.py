@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.client import service
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans import brief
 from bot.lab.sandbox import acts
@@ -28,7 +29,7 @@ def test_issue_that_stays_open_after_its_merge_is_reported_once_github_had_time_
     harness.wait(5_000)
     ledger = nullcontext(LedgerView(harness.history, harness.state))
     monkeypatch.setattr(brief, "open_ledger_view", lambda _: ledger)
-    monkeypatch.setattr(brief, "wall_clock", lambda: harness.state.recorded_at + elapsed)
+    monkeypatch.setattr(service, "wall_clock", lambda: harness.state.recorded_at + elapsed)
 
     lines = json.loads(ecos("brief", "--all", "--json").out)["lines"]
 
