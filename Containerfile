@@ -28,6 +28,6 @@ USER 10001
 WORKDIR /data
 VOLUME /data
 EXPOSE 8000
-HEALTHCHECK --start-period=60s CMD ["python", "-c", "import httpx; httpx.get('http://127.0.0.1:8000/readyz', trust_env=False).raise_for_status()"]
+HEALTHCHECK --start-period=60s CMD ["python", "-c", "import httpx2; httpx2.get('http://127.0.0.1:8000/readyz', trust_env=False).raise_for_status()"]
 ENTRYPOINT ["ecos"]
 CMD ["serve"]

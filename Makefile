@@ -1,9 +1,10 @@
-# Everything a newcomer runs. Needs Python 3.11 to 3.15, make and git; all else goes to .venv and .venv-crew.
+# Everything a newcomer runs. Needs Python 3.15 (or 3.13 or 3.14), make and git; all else goes to folders named .venv*.
 # The installers and the rarer targets are in make/.
 
 VENV := .venv
 BIN := $(VENV)/bin
 CREW := .venv-crew
+RELEASE := .venv-release
 PYTHON ?=
 # Many slow and long tests wait for processes and sockets, so three test processes suit two cores. Quick ones rarely wait.
 JOBS ?= 3
@@ -22,9 +23,9 @@ unexport PYTHONDONTWRITEBYTECODE
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@echo 'PYTHON=python3.12 make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
+	@echo 'PYTHON=python3.14 make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
 
-setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-crew (the tests make what they need themselves)
+setup: chosen-python $(VENV)/.installed $(CREW)/.locked $(RELEASE)/.locked ## make .venv, .venv-crew and .venv-release (the tests make what they need themselves)
 
 demo: chosen-python $(VENV)/.demo ## try ecos on a simulated GitHub; it installs only what ecos needs to run
 	@$(BIN)/ecos demo
@@ -50,8 +51,8 @@ test-slow: setup ## the slow tests, which must also pass before a change lands
 	@$(TRY_SERVERS)
 	@MAKEFLAGS= $(PYTEST) --tier slow
 
-clean: ## remove .venv, .venv-crew and every cache
-	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
+clean: ## remove the three environments and every cache
+	rm -rf $(VENV) $(CREW) $(RELEASE) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 include make/environments.mk make/tools.mk make/tests.mk

@@ -11,7 +11,7 @@ from itertools import takewhile
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from benchmarks.harness import machine
 from benchmarks.harness.process import Process, free_port, python
@@ -58,7 +58,7 @@ def run(size: Size) -> dict[str, Any]:
     with (
         _bot(size, adopted=True) as (bot, url, owner),
         Process(python("bare_page", port)),
-        httpx.Client(timeout=TIMEOUT, trust_env=False) as client,
+        httpx2.Client(timeout=TIMEOUT, trust_env=False) as client,
     ):
         pages = {name: (url + path, owner) for name, path in PAGES.items()}
         pages |= {f"{name}, hidden repositories": (url + PAGES[name], {}) for name in HIDDEN}
@@ -159,13 +159,13 @@ def _watched(bot: Process, rows: Rows, name: str) -> Iterator[Measures]:
     rows.add(name, measures | {"bot_cpu_s": bot.cpu_seconds() - cpu})
 
 
-def _get(client: httpx.Client, asked: Asked) -> float:
+def _get(client: httpx2.Client, asked: Asked) -> float:
     start = time.perf_counter()
     client.get(asked[0], headers=asked[1]).raise_for_status()
     return (time.perf_counter() - start) * 1000
 
 
-def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> float:
+def _shown(client: httpx2.Client, asked: Asked, bot: Process, title: str) -> float:
     """Milliseconds from a change of a title until an open page has it. It is fetched as ``live.js`` does."""
     address, headers = asked
     with client.stream("GET", address, headers=headers | {"accept": "text/event-stream"}) as stream:
@@ -179,7 +179,7 @@ def _shown(client: httpx.Client, asked: Asked, bot: Process, title: str) -> floa
     return (time.perf_counter() - start) * 1000
 
 
-def _compare_homes(client: httpx.Client, url: str, owner: dict[str, str], rows: Rows, size: Size) -> None:
+def _compare_homes(client: httpx2.Client, url: str, owner: dict[str, str], rows: Rows, size: Size) -> None:
     """Time the home page with and without hidden repositories, each time after many changes without a request."""
     viewers = [("", owner), (", hidden repositories", {})]
     times = defaultdict[str, list[float]](list)
@@ -197,7 +197,7 @@ def _compare_homes(client: httpx.Client, url: str, owner: dict[str, str], rows: 
     assert "private-" not in client.get(url).text
 
 
-def _in_turn(client: httpx.Client, pages: dict[str, Asked], rows: Rows, size: Size) -> None:
+def _in_turn(client: httpx2.Client, pages: dict[str, Asked], rows: Rows, size: Size) -> None:
     """The first round is counted apart: after a pause, the cache has no result that is recent enough."""
     first = {name: _get(client, asked) for name, asked in pages.items()}
     times: dict[str, list[float]] = {name: [] for name in pages}

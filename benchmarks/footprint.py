@@ -10,7 +10,7 @@ from collections import Counter
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from benchmarks.harness import machine, peers
 from benchmarks.harness.process import TIMEOUT, Process, free_port
@@ -103,12 +103,12 @@ async def wait_until_quiet(world: World) -> None:
 
 
 async def wait_until_ready(url: str) -> None:
-    async with asyncio.timeout(TIMEOUT), httpx.AsyncClient(trust_env=False) as client:
+    async with asyncio.timeout(TIMEOUT), httpx2.AsyncClient(trust_env=False) as client:
         while True:
             try:
                 if (await client.get(url)).status_code == 200:
                     return
-            except httpx.TransportError:
+            except httpx2.TransportError:
                 pass  # not yet
             await asyncio.sleep(GLANCE)
 

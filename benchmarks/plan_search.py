@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import apsw
-import httpx
+import httpx2
 
 from benchmarks.footprint import wait_until_quiet, wait_until_ready
 from benchmarks.harness import machine
@@ -136,14 +136,14 @@ class _WebhookSender:
     async def send_during(self, work: Awaitable[object]) -> list[float]:
         """Send webhooks until ``work`` is done, and return the milliseconds until each was answered."""
         waiting, posts = asyncio.ensure_future(work), list[asyncio.Task[float]]()
-        limits = httpx.Limits(max_keepalive_connections=0)
-        async with httpx.AsyncClient(limits=limits, timeout=TIMEOUT_SECONDS, trust_env=False) as client:
+        limits = httpx2.Limits(max_keepalive_connections=0)
+        async with httpx2.AsyncClient(limits=limits, timeout=TIMEOUT_SECONDS, trust_env=False) as client:
             while not waiting.done():
                 posts.append(asyncio.create_task(self._time_webhook(client)))
                 await asyncio.sleep(1 / WEBHOOKS_PER_SECOND)
             return await asyncio.gather(*posts)
 
-    async def _time_webhook(self, client: httpx.AsyncClient) -> float:
+    async def _time_webhook(self, client: httpx2.AsyncClient) -> float:
         nth = next(self.numbers)
         body, headers = self.deliveries.body(nth), self.deliveries.headers(nth)
         start = time.perf_counter()

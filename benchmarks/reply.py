@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from benchmarks.harness import machine
 from benchmarks.harness.process import Process, free_port, python
@@ -109,7 +109,7 @@ class Play:
     async def round(self, first: int, count: int, tempo: float) -> tuple[list[float], list[float]]:
         """Open loop: each command is sent on time, whether or not the last one was answered."""
         floor, start = [], time.perf_counter()
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx2.AsyncClient(trust_env=False) as client:
             for nth in range(count):
                 await _until(start + nth * tempo)
                 self._say(first + nth)
@@ -127,7 +127,7 @@ class Play:
     def _taken(self, number: int) -> float:
         return (self.watch.answered[number] - self.watch.asked[number]) * 1000
 
-    async def _post(self, client: httpx.AsyncClient) -> float:
+    async def _post(self, client: httpx2.AsyncClient) -> float:
         at = time.perf_counter()
         await client.post(f"http://127.0.0.1:{self.floor}/", content=bytes(14_000))
         return (time.perf_counter() - at) * 1000

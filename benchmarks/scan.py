@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 
 from benchmarks import against
 from benchmarks.harness import machine
@@ -41,7 +41,7 @@ class Served:
 
     shape: Shape
     url: str
-    client: httpx.Client
+    client: httpx2.Client
 
     @property
     def items(self) -> int:
@@ -187,7 +187,7 @@ def _megabytes(folder: Path) -> float:
 def _github(shape: Shape, delay: float = 0) -> Iterator[Served]:
     port = free_port()
     command = python("github", port, json.dumps(asdict(shape)), delay)
-    with Process(command, core=machine.LOAD_CORE), httpx.Client(trust_env=False, timeout=STALLED) as client:
+    with Process(command, core=machine.LOAD_CORE), httpx2.Client(trust_env=False, timeout=STALLED) as client:
         yield Served(shape, f"http://127.0.0.1:{port}", client)
 
 

@@ -1,19 +1,19 @@
-# Makes .venv and .venv-crew from the locks in requirements/, and writes those locks.
+# Makes .venv, .venv-crew and .venv-release from the locks in requirements/, and writes those locks.
 
 .PHONY: chosen-python lock
 
-# The first of these that is 3.11–3.15 and can make environments; PYTHON=… is taken at its word or refused.
+# The first of these that is 3.13–3.15 and can make environments; PYTHON=… is taken at its word or refused.
 $(BIN)/python:
-	@suits='import sys, venv, ensurepip; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 15))'; \
-	for python in $(or $(PYTHON),$(PREFERRED_PYTHON) python3 python3.13 python3.12 python3.11 python3.14 python3.15 python); do \
+	@suits='import sys, venv, ensurepip; sys.exit(not (3, 13) <= sys.version_info[:2] <= (3, 15))'; \
+	for python in $(or $(PYTHON),python3.15 python3 python3.14 python3.13 python); do \
 	  if "$$python" -c "$$suits" >/dev/null 2>&1; then \
 	    echo "Making $(VENV) with $$("$$python" --version) ($$python)"; \
 	    exec "$$python" -m venv --clear $(VENV); \
 	  fi; \
 	  echo "$$python will not do: $$("$$python" --version 2>&1 | head -n 1)" >&2; \
 	done; \
-	echo "ecos needs Python 3.11 to 3.15 with its venv module (Debian: python3-venv);" \
-	  "name one with PYTHON=/path/to/python3.12 make setup" >&2; \
+	echo "ecos needs Python 3.13 to 3.15 with its venv module (Debian: python3-venv);" \
+	  "name one with PYTHON=/path/to/python3.15 make setup" >&2; \
 	exit 1
 
 chosen-python: | $(BIN)/python
@@ -39,7 +39,8 @@ $(UV): requirements/crew.txt | $(BIN)/python
 define INSTALL
 @$(UV) pip install --python $(@D)/bin/python --system-certs $(LOCKED) -r $< $(1) || \
   $(BIN)/python -m pip --python $(@D)/bin/python install --no-compile $(LOCKED) -r $< $(1)
-@$(BIN)/python -m pip --python $(@D)/bin/python check --quiet
+@conflicts=$$($(BIN)/python -m pip --python $(@D)/bin/python check) || { \
+  echo "$$conflicts" >&2; echo "The packages in $(@D) do not fit together. After an upgrade, run make clean first" >&2; exit 1; }
 @touch $@
 endef
 
@@ -62,26 +63,36 @@ $(VENV)/.demo: requirements/base.txt $(METADATA) | $(UV)
 	$(call INSTALL,--no-cache-dir -r $(VENV)/build.txt)
 	@$(INSTALL_ECOS)
 
+# CrewAI and the releases up to 0.5.0 run on nothing newer than Python 3.13. pyenv hides a version unless it is asked for.
+FIND_OLDER_PYTHON := $(UV) python find --no-project 3.13 2>/dev/null
+define MAKE_OLDER_ENVIRONMENT
+@python=$$($(FIND_OLDER_PYTHON) --system || PYENV_VERSION=3.13 $(FIND_OLDER_PYTHON)) || { \
+  echo "$(@D) needs Python 3.13, and the machine has none. Run: $(UV) python install 3.13 && make setup" >&2; \
+  exit 1; }; \
+"$$python" -m venv --clear --without-pip $(@D)
+endef
+
 # What crews run in: CrewAI asks for older libraries than ecos needs to, and four times as many.
-# If the Python of .venv is too new for CrewAI, uv looks for an older one on the machine.
 $(CREW)/.locked: requirements/crew.txt | $(UV)
-	@if $(BIN)/python -c 'import sys; sys.exit(sys.version_info >= (3, 14))'; then python=$(BIN)/python; \
-	else python=$$($(UV) python find --no-project --system '>=3.11,<3.14' 2>/dev/null) || { \
-	  echo "CrewAI needs Python 3.11 to 3.13, and the machine has none. Run: $(UV) python install 3.13 && make setup" >&2; \
-	  exit 1; }; \
-	fi; "$$python" -m venv --clear --without-pip $(CREW)
+	$(MAKE_OLDER_ENVIRONMENT)
 	@echo "Installing $$(grep -c == $<) locked packages for crews"
+	$(INSTALL)
+
+# What the tests of upgrades start earlier releases in, since those do not work with today's libraries.
+$(RELEASE)/.locked: requirements/release.txt | $(UV)
+	$(MAKE_OLDER_ENVIRONMENT)
+	@echo "Installing $$(grep -c == $<) locked packages for earlier releases"
 	$(INSTALL)
 
 # One resolution of everything first, so that the three files agree on every version.
 # The override takes out the entry of the extra `crew` that is meant to fail with a newer Python.
-UV_COMPILE = "$$tools/bin/uv" pip compile pyproject.toml --quiet --universal --python-version 3.11 --no-build \
+UV_COMPILE = "$$tools/bin/uv" pip compile pyproject.toml --quiet --universal --python-version 3.13 --no-build \
   --no-emit-index-url --no-annotate --system-certs --override "$$tools/crewai.txt"
 UV_LOCK = $(UV_COMPILE) --generate-hashes --constraint "$$tools/all.txt" --custom-compile-command 'make lock'
 
 lock: | $(BIN)/python ## choose the newest allowed versions again and write requirements/
 	@set -e; tools=$$(mktemp -d); trap 'rm -rf "$$tools"' EXIT; mkdir -p requirements; \
-	$(BIN)/python -m venv "$$tools"; "$$tools/bin/pip" install --quiet 'uv>=0.13,<0.14'; \
+	$(BIN)/python -m venv "$$tools"; "$$tools/bin/pip" install --quiet 'uv>=0.14,<0.15'; \
 	grep -o 'crewai>=[^"]*' pyproject.toml > "$$tools/crewai.txt"; \
 	$(UV_COMPILE) --extra crew --extra bus --group dev --output-file "$$tools/all.txt" >/dev/null; \
 	$(UV_LOCK) --upgrade --extra bus --output-file requirements/base.txt >/dev/null; \

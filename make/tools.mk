@@ -53,29 +53,26 @@ endif
 
 clients: $(CLIENTS)/.installed $(CLIENTS)/browser/.installed $(CLIENTS)/mcp/.installed $(CLIENTS)/mini/.installed $(CLIENTS)/pnpm/.installed ## install clients of GitHub, MCP and Yjs, Mermaid, mini-swe-agent, pnpm and Go, which some long tests use (needs npm)
 
-# They run on Node 20 and later.
 $(CLIENTS)/.installed: $(VERSIONS) | $(BIN)/python
-	@command -v npm >/dev/null || { echo 'make clients needs Node.js 20 or later with npm' >&2; exit 1; }
+	@command -v npm >/dev/null || { echo 'make clients needs Node.js 26 with npm' >&2; exit 1; }
 	@echo 'Installing PyGithub, octokit, mermaid and Yjs into $(CLIENTS)'
-	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@11.17.2 \
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(CLIENTS) octokit@5.0.7 mermaid@13.0.0 \
 	  yjs@13.6.33 y-websocket@3.1.0 ws@8.23.4
 	@$(BIN)/python -m venv $(CLIENTS)/venv
 	@$(CLIENTS)/venv/bin/python -m pip install --quiet PyGithub==2.11.0
 	@touch $@
 
 $(CLIENTS)/browser/.installed: $(VERSIONS)
-	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) playwright-core@1.64.1 axe-core@4.14.1
+	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) playwright-core@1.66.1 axe-core@4.14.2
 	@touch $@
 
-# The clients of both eras, the conformance suite, and a tokenizer. The suite needs Node 22, else its test is skipped.
+# The clients of both eras, the conformance suite, and a tokenizer.
 $(CLIENTS)/mcp/.installed: $(VERSIONS) | $(CLIENTS)/.installed
 	@echo 'Installing clients of MCP into $(@D)'
 	@npm install --silent --no-save --no-audit --no-fund --prefix $(@D) js-tiktoken@1.0.21 \
 	  $(addprefix @modelcontextprotocol/,sdk@1.32.3 client@2.6.0 conformance@0.2.0-alpha.12)
 	@$(BIN)/python -m venv $(@D)/venv
 	@$(@D)/venv/bin/python -m pip install --quiet mcp==2.4.1
-	@node -e 'process.exit(parseInt(process.versions.node) < 22 ? 1 : 0)' || [ -z "$(CONDA)" ] || [ -d $(@D)/node ] || \
-	  $(CONDA_CREATE) nodejs=22 --prefix "$(abspath $(@D))/node" >/dev/null
 	@touch $@
 
 # A coding agent that others wrote, for ecos run.
@@ -85,7 +82,7 @@ $(CLIENTS)/mini/.installed: $(VERSIONS) | $(UV)
 	@$(UV) pip install --quiet --system-certs --python $(@D)/bin/python $(MINI) || \
 	  $(BIN)/python -m pip --python $(@D)/bin/python install --quiet $(MINI)
 	@touch $@
-MINI := mini-swe-agent==2.4.6 litellm==1.108.35
+MINI := mini-swe-agent==3.1.0 litellm==1.117.1
 
 # Package managers for tests/toolchains. Without Go, micromamba or conda, the tests of Go are skipped.
 $(CLIENTS)/pnpm/.installed: $(VERSIONS) | $(CLIENTS)/.installed
@@ -95,12 +92,12 @@ $(CLIENTS)/pnpm/.installed: $(VERSIONS) | $(CLIENTS)/.installed
 	  $(CONDA_CREATE) go-nocgo=1.26 --prefix "$(abspath $(CLIENTS))/go" >/dev/null
 	@touch $@
 
-# Qwen Code needs Node 22, and aider a Python before 3.13.
+# aider needs a Python before 3.13.
 # No package's install script is run, so OpenCode's programs are linked by hand. Both versions have the same name.
 $(AGENTS)/.installed: $(VERSIONS) | $(UV)
 	@[ -n "$(CONDA)" ] || { echo 'make test-agents needs micromamba, mamba or conda' >&2; exit 1; }
 	@echo 'Installing Kilo, OpenCode 1 and 2, Codex, Qwen Code, goose, Gemini CLI and aider into $(@D)'
-	@[ -x $(@D)/runtime/bin/npm ] || $(CONDA_CREATE) nodejs=22 python=3.12 --prefix "$(abspath $(@D))/runtime" >/dev/null
+	@[ -x $(@D)/runtime/bin/npm ] || $(CONDA_CREATE) nodejs=26 python=3.12 --prefix "$(abspath $(@D))/runtime" >/dev/null
 	@PATH="$(abspath $(@D))/runtime/bin:$$PATH" npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix $(@D) \
 	  @kilocode/cli@7.7.7 opencode-ai@1.19.5 @openai/codex@0.177.3 @qwen-code/qwen-code@0.24.4 \
 	  @aaif/goose-binary-linux-x64@0.20.2 @google/gemini-cli@0.72.0 @opencode/cli@2.2.5
@@ -119,7 +116,7 @@ $(ACT)/.installed: $(VERSIONS) $(ACTION_FILE) requirements/base.txt requirements
 	@[ -n "$(CONDA)" ] || { echo 'make test-action needs micromamba, mamba or conda' >&2; exit 1; }
 	@echo 'Installing act, and what the Action downloads, into $(@D)'
 	@rm -rf $(@D)
-	@$(CONDA_CREATE) act=0.2.87 nodejs=24 python=3.13 pip --prefix "$(abspath $(@D))/runtime" >/dev/null
+	@$(CONDA_CREATE) act=0.2.87 nodejs=24 python=3.15 pip --prefix "$(abspath $(@D))/runtime" >/dev/null
 	@$(call PRINT_LOCK_ENTRY,flit-core) requirements/dev.txt > $(@D)/build.txt
 	@$(@D)/runtime/bin/python -m pip download $(LOCKED) --dest $(@D)/wheels -r requirements/base.txt -r $(@D)/build.txt
 	@set -e; for action in $$(awk '$$1 == "uses:" { print $$2 }' $(ACTION_FILE)); do \
@@ -145,9 +142,8 @@ $(LLAMA)/smollm2.gguf: tests/crews/models/to_gguf.py | $(BIN)/python $(LLAMA)/pr
 	@$(LLAMA)/venv/bin/python $< HuggingFaceTB/SmolLM2-135M-Instruct $@
 	@rm -rf $(LLAMA)/venv
 
-# Probot: its newest release; it runs on Node 20.18 and from 22 on.
 bench-peers: setup redis ## install what the benchmarks compare ecos with (needs npm)
-	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.2 better-sqlite3@12.9.0
+	npm install --silent --no-save --no-audit --no-fund --prefix $(PEERS) probot@14.3.5 better-sqlite3@13.3.0
 	@$(BIN)/python -m venv $(PEERS)/venv
 	@$(PEERS)/venv/bin/python -m pip install --quiet eventsourcing==9.5.6 pysyncobj==0.3.17 all-repos==1.33.0
 	@$(BIN)/python -m venv $(PEERS)/taskiq
@@ -159,7 +155,7 @@ bench-peers: setup redis ## install what the benchmarks compare ecos with (needs
 conformance-data: $(CONFORMANCE)/openapi.json.gz $(CONFORMANCE)/webhook-examples.json.gz ## fetch GitHub's API description and recorded webhooks (needs npm)
 	@echo 'Now: ECOS_CONFORMANCE_DATA=$(CURDIR)/.conformance make test test-slow'
 
-$(CONFORMANCE)/openapi.json.gz: PACKAGE := @octokit/openapi@23.0.2 generated/api.github.com.json
+$(CONFORMANCE)/openapi.json.gz: PACKAGE := @octokit/openapi@24.0.0 generated/api.github.com.json
 $(CONFORMANCE)/webhook-examples.json.gz: PACKAGE := @octokit/webhooks-examples@7.6.1 api.github.com/index.json
 $(CONFORMANCE)/%.json.gz: $(VERSIONS)
 	@mkdir -p $(CONFORMANCE)

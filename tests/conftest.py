@@ -17,9 +17,9 @@ from typing import Any
 
 import pytest
 import structlog
-from httpx import create_ssl_context
-from httpx._config import DEFAULT_TIMEOUT_CONFIG
-from httpx._transports import default as transports
+from httpx2 import create_ssl_context
+from httpx2._config import DEFAULT_TIMEOUT_CONFIG
+from httpx2._transports import default as transports
 from hypothesis import HealthCheck, settings
 
 from bot.features.feature_list import register_features

@@ -6,7 +6,7 @@ import sys
 from itertools import count
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.app.wiring import Bot
@@ -60,7 +60,7 @@ async def test_readyz_reports_crashing_snapshot_task_until_a_snapshot_succeeds(
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,
-        httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
+        httpx2.AsyncClient(base_url=replica.url, trust_env=False) as web,
     ):
         while len(failed) < 2:
             assert not replica.has_ended
@@ -79,7 +79,7 @@ async def test_webhook_gets_503_and_bot_stops_after_ledger_is_deleted(tmp_path: 
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,
-        httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
+        httpx2.AsyncClient(base_url=replica.url, trust_env=False) as web,
     ):
         await wait_until_bot_idle(life, replica)
         life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())

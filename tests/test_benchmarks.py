@@ -11,7 +11,7 @@ from pathlib import Path
 from statistics import mean
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from benchmarks.__main__ import SIZES
@@ -201,12 +201,12 @@ def github() -> Iterator[GitHub]:
 
 
 @pytest.fixture
-def client(github: GitHub) -> Iterator[httpx.Client]:
-    with httpx.Client(base_url=f"{github.url}/repos/acme/repo-1", trust_env=False) as made:
+def client(github: GitHub) -> Iterator[httpx2.Client]:
+    with httpx2.Client(base_url=f"{github.url}/repos/acme/repo-1", trust_env=False) as made:
         yield made
 
 
-def test_fake_github_paginates_lists_and_counts_requests(github: GitHub, client: httpx.Client) -> None:
+def test_fake_github_paginates_lists_and_counts_requests(github: GitHub, client: httpx2.Client) -> None:
     first = client.get("/issues?state=all&direction=asc&per_page=20")
     second = client.get(first.links["next"]["url"])
     again = client.get(second.url, headers={"if-none-match": second.headers["etag"]})
@@ -229,7 +229,7 @@ def test_fake_github_records_peak_of_concurrent_requests(github: GitHub) -> None
         assert github.counts.most_at_a_time == 3
 
 
-def test_fake_github_serves_edited_relations_and_new_comments(github: GitHub, client: httpx.Client) -> None:
+def test_fake_github_serves_edited_relations_and_new_comments(github: GitHub, client: httpx2.Client) -> None:
     def numbers(path: str) -> list[int]:
         return [issue["number"] for issue in client.get(path).json()]
 

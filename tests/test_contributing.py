@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.orchestrator.rules.ruleset import RULES_VERSION
@@ -244,7 +244,7 @@ async def test_new_feature_command_works_via_comment_cli_rpc_and_mcp(copy: Path,
     async def post(path: str, method: str, params: object) -> Any:
         headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
         request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
-        async with httpx.AsyncClient(trust_env=False, timeout=None) as client:
+        async with httpx2.AsyncClient(trust_env=False, timeout=None) as client:
             answer = await client.post(f"{bot.url}{path}", json=request, headers=headers | SLOW)
         return answer.json()["result"]
 

@@ -10,7 +10,7 @@ from contextlib import AsyncExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.vocabulary import RepoName
@@ -99,7 +99,7 @@ def find_image_python() -> str:
     return sys.executable
 
 
-async def set_up_app(project: ComposeProject, life: LiveSandbox, browser: httpx.AsyncClient, server: str) -> None:
+async def set_up_app(project: ComposeProject, life: LiveSandbox, browser: httpx2.AsyncClient, server: str) -> None:
     """Create and install the App with the service ``setup``, for the service ``server``."""
     dashboard = f"http://127.0.0.1:{project.get_port(server, '8040')}"
     options = ("--org", "acme", "--url", "https://ecos.example.org", "--dashboard", dashboard, "--propose-updates")
@@ -141,7 +141,7 @@ async def test_image_without_crews_has_no_pip_and_doctor_advises_to_build_it_wit
     project = ComposeProject(tmp_path, installation, env_file={"ECOS_LLM": "openai/any"})
     async with (
         open_live_sandbox(tmp_path, story=STORY) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
     ):
         await set_up_app(project, life, browser, "ecos")
 
@@ -162,7 +162,7 @@ async def test_image_with_crews_goes_from_the_set_up_to_a_draft_an_update_and_th
         project = ComposeProject(tmp_path, installation, env_file=provider.environment | model | patience)
         async with (
             open_live_sandbox(tmp_path, story=STORY) as life,
-            httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+            httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
         ):
             await set_up_app(project, life, browser, "ecos")
             async with project.run_service("ecos") as server:
@@ -243,7 +243,7 @@ async def test_compose_profile_turns_the_single_server_into_a_group_that_outlive
     async with AsyncExitStack() as stack:
         folder = Path(stack.enter_context(TemporaryDirectory()))  # A socket's path must be short.
         life = await stack.enter_async_context(open_live_sandbox(tmp_path, story=STORY))
-        browser = await stack.enter_async_context(httpx.AsyncClient(trust_env=False, timeout=None))
+        browser = await stack.enter_async_context(httpx2.AsyncClient(trust_env=False, timeout=None))
         project = ComposeProject(folder, Path(sys.prefix), Path(redis).parent, {"ECOS_REQUEST_DEADLINE": "600"})
         found_group = project.build_command("found-group")
         await set_up_app(project, life, browser, "ecos")

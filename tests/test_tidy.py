@@ -117,8 +117,7 @@ DASHED = {"sub_issues": "sub-issues", "issue_dependencies": "issue-dependencies"
 
 @cache
 def list_nodes_by_file() -> dict[Path, list[ast.AST]]:
-    # CPython 3.11 fails if a finalizer of an earlier test formats a traceback meanwhile (gh-106905).
-    with pause_garbage_collector():
+    with pause_garbage_collector():  # It would walk the growing trees again and again.
         return {file: list(ast.walk(ast.parse(file.read_text("utf-8")))) for file in CODE}
 
 

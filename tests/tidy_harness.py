@@ -9,6 +9,7 @@ GENERATED_OR_FOREIGN = {
     ".git",  # a folder; a file in a further work tree
     ".venv",
     ".venv-crew",
+    ".venv-release",
     ".conformance",
     ".peers",
     ".clients",

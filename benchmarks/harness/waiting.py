@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Sequence
 from time import monotonic
 
-import httpx
+import httpx2
 
 from benchmarks.harness.claimants import Caller
 from benchmarks.harness.report import Measures, percentile
@@ -55,8 +55,8 @@ async def measure_waiting(holder: Caller, agents: Sequence[Caller], plan: str, d
 
 async def _deliver(port: int, deliveries: Template, delays: list[float]) -> None:
     """Each comes on a new connection, as GitHub's do."""
-    url, limits = f"http://127.0.0.1:{port}/webhooks", httpx.Limits(max_keepalive_connections=0)
-    async with httpx.AsyncClient(limits=limits, timeout=10, trust_env=False) as client:
+    url, limits = f"http://127.0.0.1:{port}/webhooks", httpx2.Limits(max_keepalive_connections=0)
+    async with httpx2.AsyncClient(limits=limits, timeout=10, trust_env=False) as client:
         while True:
             nth, start = len(delays), monotonic()
             body, headers = deliveries.body(nth), deliveries.headers(nth)

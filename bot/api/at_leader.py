@@ -1,18 +1,16 @@
 """Lets the leader of a group answer an operation that needs its memory, whichever member is called."""
 
-from typing import Generic
-
 from msgspec import Struct
 
 from bot.api.caller import Caller, build_caller
-from bot.api.operation import Handler, Params, Result
+from bot.api.operation import Handler
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.group import ReplicaGroup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import ApiTokenGrant
 
 
-class _ForwardedCall(Struct, Generic[Params]):
+class _ForwardedCall[Params](Struct):
     grant: ApiTokenGrant
     params: Params
 
@@ -25,7 +23,7 @@ class LeaderHandlers:
         self._access = access
         self._ports = ports
 
-    def wrap(
+    def wrap[Params, Result](
         self, topic: str, params_type: type[Params], result_type: type[Result], handler: Handler[Params, Result]
     ) -> Handler[Params, Result]:
         """Return ``handler`` in a form that any member can call. Each member must wrap it under the same ``topic``."""

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from bot.api.caller import build_caller
 from bot.api.masking import mask_incoming
-from bot.api.operation import CallerRight, HandlerParts, Operation, Params, Result
+from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
@@ -41,7 +41,9 @@ class OperationRunner:
     fingerprints: Callable[[IssueId], Sequence[Fingerprint]]
     """Returns the fingerprints of the secrets of the runner that works on an issue."""
 
-    async def run(self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params) -> Result:
+    async def run[Params, Result](
+        self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
+    ) -> Result:
         """Run ``operation`` for ``grant``, which must already be known to have the operation's right. Raises
         UserMistake or Outage.
         """
@@ -59,7 +61,7 @@ class OperationRunner:
             await self.renew(caller.list_own_claims())
         return await self.parts.load_handler(operation)(caller, params)
 
-    async def _run_with_issue_token(
+    async def _run_with_issue_token[Params, Result](
         self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
     ) -> Result:
         """Run ``operation`` for a token that is limited to one issue, with the secrets in its texts masked.

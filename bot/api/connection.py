@@ -60,7 +60,7 @@ class LimitedConnection(HttpToolsProtocol):
         self.header_bytes = 0
         self.server_state.make_room(self)
 
-    def data_received(self, data: bytes) -> None:
+    def data_received(self, data: bytes | memoryview) -> None:
         super().data_received(data)
         cycle = self.cycle
         if cycle and cycle.scope is self.scope and (cycle.body or not cycle.more_body):

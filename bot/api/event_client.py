@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 
-import httpx
+import httpx2
 
 from bot.api.rpc.caller import BotAddress, build_response_error
 from bot.api.rpc.client import build_unreachable_error, convert_httpx_response, create_http_client
@@ -66,10 +66,10 @@ class EventFollower:
                     await response.aread()
                     raise build_response_error(convert_httpx_response(response))
                 await self._parse_event_stream(response)
-        except httpx.RequestError as error:
+        except httpx2.RequestError as error:
             raise build_unreachable_error(address, error) from None
 
-    async def _parse_event_stream(self, response: httpx.Response) -> None:
+    async def _parse_event_stream(self, response: httpx2.Response) -> None:
         """Parse server-sent events and handle each. This expects the format that ecos writes, with each field
         on one line.
         """

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from starlette.requests import Request
 from starlette.types import Message, Receive, Scope
@@ -15,8 +15,6 @@ from bot.basics.frozen import dataclass
 from bot.messaging.group import ReplicaGroup
 from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected
-
-Result = TypeVar("Result")
 
 MAX_DISCARDED_BYTES = 32_000_000
 """The most bytes of a refused body that are read and thrown away."""
@@ -89,7 +87,7 @@ def extend_deadline_for_wait(params: object, scope: Scope, deadline: asyncio.Tim
         scope.pop(STREAMING_SCOPE_KEY, None)
 
 
-async def run_while_connected(receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:
+async def run_while_connected[Result](receive: Receive, work: Coroutine[Any, Any, Result]) -> Result:
     """Return the result of ``work``. If the client disconnects first, cancel the work and raise Disconnected."""
 
     async def wait_for_disconnect() -> None:

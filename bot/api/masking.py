@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Mapping, Sequence
 
-from bot.api.operation import Params
 from bot.record.plain import from_plain, to_plain
 from bot.text.fingerprints import Fingerprint, find_secrets_by_fingerprint
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
@@ -14,12 +13,12 @@ The other arguments name things, and a repository may have the same name as a we
 """
 
 
-def mask_outgoing(params: Params, environment: Mapping[str, str]) -> Params:
+def mask_outgoing[Params](params: Params, environment: Mapping[str, str]) -> Params:
     """Mask the secrets in ``params`` on the agent's machine, where its environment variables have their values."""
     return _mask_texts(params, SecretScanner(extract_secrets_from_variables(environment)).mask)
 
 
-def mask_incoming(params: Params, fingerprints: Sequence[Fingerprint]) -> Params:
+def mask_incoming[Params](params: Params, fingerprints: Sequence[Fingerprint]) -> Params:
     """Mask the secrets in ``params`` in the bot, which recognizes them by their ``fingerprints``.
 
     This covers agents that call the bot directly, or hide their variables from ``ecos``.
@@ -27,7 +26,7 @@ def mask_incoming(params: Params, fingerprints: Sequence[Fingerprint]) -> Params
     return _mask_texts(params, lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text))
 
 
-def _mask_texts(params: Params, mask: Callable[[str], str]) -> Params:
+def _mask_texts[Params](params: Params, mask: Callable[[str], str]) -> Params:
     fields = to_plain(params)
     masked = fields | {name: mask(fields[name]) for name in MASKED_FIELDS if fields.get(name)}
     return params if masked == fields else from_plain(type(params), masked)

@@ -6,7 +6,7 @@ keep this module quick to import.
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from msgspec import Struct
 
@@ -14,11 +14,8 @@ if TYPE_CHECKING:
     from bot.api.caller import Caller
 
 SLOW_OPERATION_TIMEOUT_SECONDS = 60
-Params = TypeVar("Params")
-Result = TypeVar("Result")
-Part = TypeVar("Part")
 
-Handler = Callable[["Caller", Params], Awaitable[Result]]
+type Handler[Params, Result] = Callable[["Caller", Params], Awaitable[Result]]
 """The function that does the work of an operation. It may raise UserMistake or Outage."""
 
 
@@ -54,15 +51,15 @@ class HandlerParts:
         self._parts = {type(part): part for part in parts}
         self._bound_handlers = dict(bindings)
 
-    def __getitem__(self, kind: type[Part]) -> Part:
+    def __getitem__[Part](self, kind: type[Part]) -> Part:
         return cast("Part", self._parts[kind])
 
-    def load_handler(self, operation: "Operation[Params, Result]") -> Handler[Params, Result]:
+    def load_handler[Params, Result](self, operation: "Operation[Params, Result]") -> Handler[Params, Result]:
         """Return the function that does the work of ``operation``."""
         return operation.handler(self) if operation.handler else self._bound_handlers[operation]
 
 
-class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
+class Operation[Params, Result](Struct, frozen=True, eq=False):
     """The definition of one request that the running bot answers: its name, types, handler and required right."""
 
     name: str
@@ -84,7 +81,7 @@ class Operation(Struct, Generic[Params, Result], frozen=True, eq=False):
         return self.effect in (OperationEffect.READS, OperationEffect.IDEMPOTENT)
 
 
-class Tool(Operation[Params, Result], frozen=True):
+class Tool[Params, Result](Operation[Params, Result], frozen=True):
     """An operation for agents, which MCP lists too. The docstring of ``params`` is its description.
 
     A tool returns one JSON object. ``"ok": false`` in it is a refusal, which ``message`` explains.
@@ -102,7 +99,9 @@ class Tool(Operation[Params, Result], frozen=True):
         return self.name.removeprefix("work.").replace(".", "_")
 
 
-def bind_handler(operation: Operation[Params, Result], handler: Handler[Params, Result]) -> HandlerBinding:
+def bind_handler[Params, Result](
+    operation: Operation[Params, Result], handler: Handler[Params, Result]
+) -> HandlerBinding:
     """Pair ``operation`` with ``handler``, so that the type checker compares their arguments and results."""
     return operation, handler
 

@@ -2,13 +2,9 @@
 
 from collections import OrderedDict
 from collections.abc import Callable, ItemsView, ValuesView
-from typing import Generic, TypeVar
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 
 
-class BoundedCache(Generic[Key, Value]):
+class BoundedCache[Key, Value]:
     """Holds values by key, and drops the oldest once their sizes add up to more than ``max_size``.
 
     Each value has the size 1, unless ``measure`` says otherwise. Whoever reads with ``get_and_renew`` has the

@@ -6,11 +6,7 @@ ecos takes no library for it.
 
 from collections.abc import ItemsView, Iterable, Iterator, Mapping, ValuesView
 from enum import Enum
-from typing import Any, Final, TypeAlias, TypeVar, overload
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
-Default = TypeVar("Default")
+from typing import Any, Final, overload
 
 SMALL_SIZE: Final = 32
 """Most writes copy fewer entries than this: all rows of a small map, and else its newest layer."""
@@ -24,10 +20,10 @@ class _Marker(Enum):
 
 _DELETED: Final = _Marker.DELETED
 _create_object: Final = object.__new__
-_Layer: TypeAlias = dict[Key, Value | _Marker]
+type _Layer[Key, Value] = dict[Key, Value | _Marker]
 
 
-class Map(Mapping[Key, Value]):
+class Map[Key, Value](Mapping[Key, Value]):
     """An immutable mapping, made of dictionaries that it shares with earlier maps: its rows, and layers of changes.
 
     A write copies only the newest layer. Each older one is many times as large, and is copied that much more rarely.
@@ -87,7 +83,7 @@ class Map(Mapping[Key, Value]):
     @overload
     def get(self, key: Key, default: Value, /) -> Value: ...
     @overload
-    def get(self, key: Key, default: Default, /) -> Value | Default: ...
+    def get[Default](self, key: Key, default: Default, /) -> Value | Default: ...
     def get(self, key: Key, default: object = None, /) -> object:
         for layer in self._layers:
             if key in layer:
@@ -148,7 +144,7 @@ class Map(Mapping[Key, Value]):
         return _apply_changes(self._rows, _join_layers(self._layers)) if self._layers else self._rows
 
 
-def _assemble_map(rows: dict[Key, Value], layers: tuple[_Layer[Key, Value], ...]) -> Map[Key, Value]:
+def _assemble_map[Key, Value](rows: dict[Key, Value], layers: tuple[_Layer[Key, Value], ...]) -> Map[Key, Value]:
     """Return a map that has these very dictionaries. ``Map(rows)`` would copy the first."""
     assembled: Map[Key, Value] = _create_object(Map)
     assembled._rows = rows  # noqa: SLF001
@@ -156,14 +152,14 @@ def _assemble_map(rows: dict[Key, Value], layers: tuple[_Layer[Key, Value], ...]
     return assembled
 
 
-def _join_layers(layers: tuple[_Layer[Key, Value], ...]) -> _Layer[Key, Value]:
+def _join_layers[Key, Value](layers: tuple[_Layer[Key, Value], ...]) -> _Layer[Key, Value]:
     joined: _Layer[Key, Value] = {}
     for layer in reversed(layers):
         joined |= layer
     return joined
 
 
-def _apply_changes(rows: dict[Key, Value], changes: _Layer[Key, Value]) -> dict[Key, Value]:
+def _apply_changes[Key, Value](rows: dict[Key, Value], changes: _Layer[Key, Value]) -> dict[Key, Value]:
     changed: dict[Key, Any] = rows | changes
     for key, value in changes.items():
         if value is _DELETED:

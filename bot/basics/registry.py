@@ -6,19 +6,15 @@ feature. A table that was not filled cannot be read, so nothing runs with featur
 
 from collections.abc import Callable, Iterable
 from functools import cache, cached_property
-from typing import Generic, ParamSpec, TypeVar, cast
+from typing import cast
 
 from bot.basics.errors import BrokenInvariant
-
-Row = TypeVar("Row")
-Result = TypeVar("Result")
-Arguments = ParamSpec("Arguments")
 
 _cache_clears: list[Callable[[], None]] = []
 _deferred_registrations: list[Callable[[], None]] = []
 
 
-class Registry(Generic[Row]):
+class Registry[Row]:
     """A table with the rows of the core and the rows that features add.
 
     Features must not read ``rows`` while they are being imported.
@@ -44,7 +40,9 @@ class Registry(Generic[Row]):
             clear()
 
 
-def cache_until_registries_change(function: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
+def cache_until_registries_change[**Arguments, Result](
+    function: Callable[Arguments, Result],
+) -> Callable[Arguments, Result]:
     """Cache a function that is computed from registries, like ``functools.cache``. Filling a registry clears
     the cache.
     """

@@ -8,20 +8,18 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from inspect import signature
 from types import UnionType
-from typing import Annotated, Any, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 
 import click
 
 from bot.api.arguments import CommandLineOption, build_failure
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import Operation
 from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.plain_text import decode_leniently
 from bot.record.plain import from_plain, to_plain
-
-ResultMapping = TypeVar("ResultMapping", bound=Mapping[str, Any])
 
 MAX_INPUT_CHARS = 30_000
 """The largest number of characters that is accepted from standard input. It is more than any text may have."""
@@ -74,7 +72,7 @@ def read_text_argument(value: str) -> str:
     return text
 
 
-def build_operation_arguments(params: type[Params], parsed_values: Mapping[str, Any]) -> Params:
+def build_operation_arguments[Params](params: type[Params], parsed_values: Mapping[str, Any]) -> Params:
     """Build an instance of ``params`` from the values that click parsed. Raises UsageError."""
     try:
         return from_plain(params, {name: value for name, value in parsed_values.items() if value not in (None, ())})
@@ -82,13 +80,17 @@ def build_operation_arguments(params: type[Params], parsed_values: Mapping[str, 
         raise click.UsageError(str(error)) from None
 
 
-def show_and_get_exit_code(result: ResultMapping, show_text: Callable[[ResultMapping], None]) -> int:
+def show_and_get_exit_code[ResultMapping: Mapping[str, Any]](
+    result: ResultMapping, show_text: Callable[[ResultMapping], None]
+) -> int:
     """Print ``result`` as JSON or as text, and return the exit code: 0 if its ``ok`` is true, and 1 otherwise."""
     (show_json if wants_json() else show_text)(result)
     return 0 if result["ok"] else 1
 
 
-def call_tool_and_show_result(request: Callable[[], ResultMapping], show_text: Callable[[ResultMapping], None]) -> int:
+def call_tool_and_show_result[ResultMapping: Mapping[str, Any]](
+    request: Callable[[], ResultMapping], show_text: Callable[[ResultMapping], None]
+) -> int:
     """Call a tool through ``request``, print its result, and return the exit code.
 
     With ``--json``, an error is printed as a refusal, as it would be sent over MCP.
@@ -103,7 +105,7 @@ def call_tool_and_show_result(request: Callable[[], ResultMapping], show_text: C
     return show_and_get_exit_code(result, show_text)
 
 
-def register_operation_subcommand(
+def register_operation_subcommand[Params, Result](
     group: click.Group,
     operation: Operation[Params, Result],
     prepare: Callable[[Params], Params] = lambda asked: asked,

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from functools import wraps
-from typing import TYPE_CHECKING, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Concatenate
 
 import click
 
@@ -18,9 +18,6 @@ from bot.system.terminal import has_terminal
 if TYPE_CHECKING:
     from bot.cli.output.redaction import SecretRedactor
 
-CommandParams = ParamSpec("CommandParams")
-CommandResult = TypeVar("CommandResult")
-Decorated = TypeVar("Decorated", bound=Callable[..., object])
 
 COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "mcp", "executor", "group init"))
 """The commands that do not use the user's remembered installation.
@@ -88,7 +85,7 @@ class Terminal:
         configure_logs(self.redaction)
 
 
-def pass_environment(
+def pass_environment[**CommandParams, CommandResult](
     command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
 ) -> Callable[CommandParams, CommandResult]:
     """Decorate ``command`` so that it gets the environment, without the settings file, as its first argument.
@@ -98,14 +95,16 @@ def pass_environment(
     return _inject_environment(lambda terminal: terminal.environment, command)
 
 
-def pass_settings(
+def pass_settings[**CommandParams, CommandResult](
     command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
 ) -> Callable[CommandParams, CommandResult]:
     """Decorate ``command`` so that it gets the result of :meth:`Terminal.load_settings` as its first argument."""
     return _inject_environment(Terminal.load_settings, command)
 
 
-def json_option(help_text: str = "Print the result as one JSON object.") -> Callable[[Decorated], Decorated]:
+def json_option[Decorated: Callable[..., object]](
+    help_text: str = "Print the result as one JSON object.",
+) -> Callable[[Decorated], Decorated]:
     """Return a decorator that adds the option ``--json`` to a command.
 
     The command gets no argument for it: the functions that print results look up in click's context whether
@@ -146,7 +145,7 @@ def _describes_other_bot(environment: Mapping[str, str]) -> bool:
     return any(text not in ("", saved[name]) for name, text in configured.items())
 
 
-def _inject_environment(
+def _inject_environment[**CommandParams, CommandResult](
     get_environment: Callable[[Terminal], Mapping[str, str]],
     command: Callable[Concatenate[Mapping[str, str], CommandParams], CommandResult],
 ) -> Callable[CommandParams, CommandResult]:

@@ -10,7 +10,6 @@ from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from queue import SimpleQueue
-from typing import TypeVarTuple
 
 from bot.log.errors import Stopped
 from bot.log.history import Change, History
@@ -68,7 +67,6 @@ def _resolve_future(future: "asyncio.Future[_CommittedEntries]", result: _Commit
         future.set_result(result)
 
 
-Arguments = TypeVarTuple("Arguments")
 WriteFunction = Callable[[Change], Awaitable[tuple[CommittedEntry, ...]]]
 WRITE_TIMEOUT_SECONDS = 30.0
 """How long one write may take. After that the member stops, so that nobody counts on it."""
@@ -95,7 +93,7 @@ class ProtocolDriver(ABC):
         self._spawn_task(self._run_ticks)
         self._spawn_task(self._run_turn_loop)
 
-    def step_protocol(self, call: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
+    def step_protocol[*Arguments](self, call: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
         """Make one call into the protocol and schedule a turn, unless this member has stopped."""
         if self.tail.ended.is_set():
             return
@@ -143,7 +141,7 @@ class ProtocolDriver(ABC):
     def _fail_pending_calls(self, reason: str) -> None:
         """Answer the calls that are still waiting, because the member has stopped."""
 
-    def _spawn_task(self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
+    def _spawn_task[*Arguments](self, work: Callable[[*Arguments], Awaitable[None]], *arguments: *Arguments) -> None:
         """Run ``work`` as a background task, whose failure stops the member."""
 
         async def run_guarded() -> None:

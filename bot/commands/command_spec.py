@@ -4,7 +4,6 @@ import re
 from collections.abc import Callable
 from enum import Enum
 from inspect import getfile
-from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Language, Permission
@@ -42,11 +41,10 @@ class CommandGroup(Enum):
 
 
 _CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z])")
-AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
-class CommandSpec(Generic[AnyCommand]):
+class CommandSpec[AnyCommand: Command]:
     """Describes the syntax, permission and help of one command. What the command does is in its ``CommandHandler``.
 
     Its help line is the text ``help_<name>`` in the templates beside the command's class.

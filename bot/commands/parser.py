@@ -8,7 +8,7 @@ exception.
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
-from typing import Any
+from typing import Any, cast
 
 from bot.basics.frozen import dataclass, replace
 from bot.commands.arguments import ArgumentParser, CommandSyntaxError, match_command_name, match_relation
@@ -243,11 +243,9 @@ def _parse_arguments(
         words=rest,
         line=line,
     )
-    command: Command
     try:
         if spec.read is not None:
-            command = spec.read(argument_parser)
-            return command
+            return cast("Command", spec.read(argument_parser))
         parsed_arguments = argument_parser.parse_arguments()
     except CommandSyntaxError as error:
         if error.mistake.kind is MistakeKind.UNKNOWN_COMMAND:  # the topic of `help`
@@ -256,8 +254,7 @@ def _parse_arguments(
     missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
         return CommandMistake(MistakeKind.MISSING_ARGUMENT, words[0].start, words[-1].end, spec.name, missing[0].value)
-    command = spec.build(parsed_arguments)
-    return command
+    return cast("Command", spec.build(parsed_arguments))
 
 
 def _identify_command(

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import yaml
 from yaml.reader import ReaderError
@@ -70,7 +70,7 @@ def _find_unclosed_bracket_line(text: str, end: int) -> int | None:
     lines: list[int] = []
     try:
         for token in yaml.scan(text):
-            if token.start_mark.index > end:
+            if token.start_mark is None or token.start_mark.index > end:
                 break
             if isinstance(token, yaml.FlowSequenceStartToken | yaml.FlowMappingStartToken):
                 lines.append(token.start_mark.line)
@@ -84,13 +84,12 @@ def _find_unclosed_bracket_line(text: str, end: int) -> int | None:
 def find_number_read_as_comment(node: yaml.Node) -> str | None:
     """Return a number such as ``#3`` that follows the unquoted value of ``node``, where YAML reads it as a comment."""
     mark = node.end_mark
-    if not isinstance(node, yaml.ScalarNode) or node.style is not None or mark.buffer is None:
+    if not isinstance(node, yaml.ScalarNode) or node.style is not None or mark.buffer is None or mark.pointer is None:
         return None
     number_match = _NUMBER_AS_COMMENT.match(mark.buffer, mark.pointer)
     return number_match[1] if number_match else None
 
 
-T = TypeVar("T", bound=str)
 MAX_ALIAS_EXPANSION_CHARS = 1_000_000
 """How many characters the aliases of a document may expand to. A few lines of nested aliases can fill any memory."""
 _INVALID_ESCAPE_ADVICE = r"an escape such as \ud800 stands for no character: write the character itself"
@@ -156,7 +155,7 @@ class _StrictLoader(yaml.SafeLoader):
                 raise _build_line_mistake(self.line + 1, backslashes.BACKSLASH_ADVICE) from None
             raise
 
-    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+    def compose_node(self, parent: yaml.Node | None, index: yaml.Node | int | None) -> yaml.Node:
         """Compose the next node, and keep count of the characters that aliases expand to."""
         event = self.peek_event()  # type: ignore[no-untyped-call]
         expanded_before = self._expanded_chars
@@ -165,7 +164,7 @@ class _StrictLoader(yaml.SafeLoader):
         node = super().compose_node(parent, index)
         if isinstance(event, yaml.AliasEvent):
             self._count_alias(anchor, line)
-        elif node is not None and anchor is not None:
+        elif anchor is not None:
             source_length = node.end_mark.index - node.start_mark.index
             self._length_by_anchor[anchor] = source_length + self._expanded_chars - expanded_before
         return node
@@ -183,7 +182,7 @@ class _StrictLoader(yaml.SafeLoader):
             problem = f"with *{anchor}, aliases repeat more than {MAX_ALIAS_EXPANSION_CHARS:,} characters"
             raise _build_line_mistake(line, f"{problem}: use fewer, and do not nest them")
 
-    def compose_scalar_node(self, anchor: dict[Any, Any]) -> yaml.ScalarNode:
+    def compose_scalar_node(self, anchor: str | None) -> yaml.ScalarNode:
         r"""Compose a scalar, and join surrogate pairs that are escaped as in JSON, such as ``"\ud83d\ude00"``."""
         node = super().compose_scalar_node(anchor)
         try:
@@ -313,7 +312,7 @@ class Entry:
         if backslashes.is_garbled(self.node.value.strip()):
             raise self.build_mistake(backslashes.BACKSLASH_ADVICE)
 
-    def parse_choice(self, choices: Iterable[T]) -> T:
+    def parse_choice[T: str](self, choices: Iterable[T]) -> T:
         """Return the member of ``choices`` that this value names, ignoring case. Raises ConfigMistake if
         there is none.
         """

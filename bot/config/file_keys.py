@@ -4,7 +4,6 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from enum import StrEnum
-from typing import TypeVar
 
 from bot.basics.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 from bot.config.document import ConfigMistake, Entry
@@ -19,7 +18,6 @@ from bot.text.relations import (
     normalize_words,
 )
 
-Choice = TypeVar("Choice", bound=StrEnum)
 DEFAULT_CHOICE_KEY = "default"
 NO_REPOSITORY = RepoName("", "")
 """The placeholder for the repository of a file that is in none, or whose repository is not known."""
@@ -186,7 +184,7 @@ class ConfigFileReader:
             return Levels()
         return Levels(*self.parse_repository_choices("checks", CheckLevel, "{default: advise, acme/api: gate}"))
 
-    def parse_repository_choices(
+    def parse_repository_choices[Choice: StrEnum](
         self, key: str, choices: type[Choice], example: str
     ) -> tuple[Choice | None, tuple[tuple[RepoName, Choice], ...]]:
         """Return the default under ``key``, and the choice for each repository that it names.

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Iterable
 from pathlib import Path
-from typing import ParamSpec, TypeVar, cast
+from typing import cast
 from urllib.parse import urlsplit
 
 from bot.basics.errors import Misconfigured
@@ -89,10 +89,6 @@ def _is_http_url(text: str) -> bool:
     return is_plain and parts.scheme in ("http", "https") and bool(parts.hostname) and port != 0
 
 
-ParserParams = ParamSpec("ParserParams")
-ParsedValue = TypeVar("ParsedValue")
-
-
 class SettingErrors:
     """Collects all mistakes in the settings, so that one error names them all.
 
@@ -102,7 +98,7 @@ class SettingErrors:
     def __init__(self) -> None:
         self._messages: list[str] = []
 
-    def try_parse(
+    def try_parse[**ParserParams, ParsedValue](
         self, parser: Callable[ParserParams, ParsedValue], *args: ParserParams.args, **kwargs: ParserParams.kwargs
     ) -> ParsedValue:
         """Call ``parser`` and return its result. If it raises Misconfigured, record the error and return None."""

@@ -35,7 +35,8 @@ class StreamingClient(httpx.Client):
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
         if not request.url.path.endswith("/chat/completions"):
             return super().send(request, **options)
-        response = super().send(self._build_streaming_request(request), **options | {"stream": True})
+        options["stream"] = True
+        response = super().send(self._build_streaming_request(request), **options)
         try:
             if not response.is_success:
                 response.read()

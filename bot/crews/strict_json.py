@@ -12,7 +12,7 @@ from dataclasses import MISSING, Field, asdict, fields, is_dataclass
 from enum import StrEnum
 from functools import cache
 from types import NoneType
-from typing import Any, NewType, NoReturn, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, NewType, NoReturn, cast, get_args, get_origin, get_type_hints
 
 from bot.crews.brief import Brief
 from bot.crews.port import Step
@@ -63,7 +63,6 @@ _OPTIONAL_KEYS = (
 Stored briefs and answers lack these keys, and older workers refuse them.
 """
 
-Noun = TypeVar("Noun")
 
 _get_field_types: Callable[[type], dict[str, Any]] = cache(get_type_hints)
 
@@ -114,7 +113,7 @@ def parse_step(text: str) -> Step:
     return _convert_to(Step, _load_json(text), "$")
 
 
-def parse_dataclass(kind: type[Noun], text: str) -> Noun:
+def parse_dataclass[Noun](kind: type[Noun], text: str) -> Noun:
     """Parse the JSON ``text`` strictly as an instance of the dataclass ``kind``. Raises :class:`MalformedJson`."""
     return _convert_to(kind, _load_json(text), "$")
 
@@ -146,7 +145,7 @@ def _reject_constant(name: str) -> NoReturn:
     _raise_mismatch("$", "JSON", name)
 
 
-def _convert_to(kind: type[Noun], value: object, path: str) -> Noun:
+def _convert_to[Noun](kind: type[Noun], value: object, path: str) -> Noun:
     """Convert the JSON ``value`` to the type ``kind``.
 
     The type may be a dataclass, an enum, a plain type, a tuple of these, or one of these or ``None``.
@@ -180,7 +179,7 @@ def _convert_array(kind: Any, value: object, path: str) -> Iterator[object]:
     return (_convert_value(kind, item, f"{path}[{position}]") for position, item in enumerate(value))
 
 
-def _convert_dataclass(kind: type[Noun], value: object, path: str) -> Noun:
+def _convert_dataclass[Noun](kind: type[Noun], value: object, path: str) -> Noun:
     hints = _get_field_types(kind)
     names = [field.name for field in fields(cast("Any", kind))]
     if not isinstance(value, dict):

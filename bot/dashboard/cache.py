@@ -10,7 +10,7 @@ from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from functools import partial
 from time import monotonic, thread_time
-from typing import TypeVar, cast
+from typing import cast
 
 import structlog
 
@@ -39,7 +39,6 @@ MAX_YIELD_SECONDS = 1.5
 MAX_RESULTS_PER_KIND = 256
 """The most results of one kind that the cache holds."""
 
-Computed = TypeVar("Computed")
 ComputePageData = Callable[[Viewer], object]
 
 
@@ -95,7 +94,7 @@ class PageCache:
         their data again.
         """
 
-    async def get_or_compute(
+    async def get_or_compute[Computed](
         self, name: Hashable, viewer: Viewer, compute: Callable[[Viewer], Computed], kind: str = ""
     ) -> Computed:
         """Return the cached page data for ``name`` and the viewer's repositories, or compute it in a thread.

@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from bot.api.calls import Calls
 from bot.basics.errors import Outage, UserMistake
@@ -31,8 +31,6 @@ if TYPE_CHECKING:
 
 PageData = dict[str, Any]
 """The data of any page in the types of JSON, as templates get it. Pages themselves build typed records."""
-Record = TypeVar("Record")
-Kept = TypeVar("Kept")
 
 
 class NotFound(UserMistake):
@@ -84,7 +82,7 @@ class BotParts:
         """Whether the bot has yet to catch up with one of ``repos``."""
         return self.calls.replica.freshness.find_staleness(repos) is not None
 
-    def get_shared(self, factory: "Callable[[BotParts], Kept]") -> Kept:
+    def get_shared[Kept](self, factory: "Callable[[BotParts], Kept]") -> Kept:
         """Return the object that ``factory`` created at its first use, such as a cache or an index that
         requests share.
         """
@@ -184,7 +182,7 @@ class NotFoundWithPage(NotFound):
 
 
 @dataclass(frozen=True, slots=True)
-class Page(Generic[Record]):
+class Page[Record]:
     """The definition of one dashboard page: its route, its template, and the functions that serve it."""
 
     path: str

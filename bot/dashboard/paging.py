@@ -1,7 +1,7 @@
 """Splits a long list into pages. The URL has the page number in a query parameter that is named after the list."""
 
 from collections.abc import Callable, Sequence
-from typing import Generic, TypedDict, TypeVar
+from typing import TypedDict
 from urllib.parse import urlencode
 
 from bot.basics.errors import UserMistake
@@ -9,18 +9,16 @@ from bot.dashboard.page import Request
 from bot.dashboard.translation import message
 
 ROWS_PER_PAGE = 50
-Row = TypeVar("Row")
-Source = TypeVar("Source")
 
 
-class FirstRows(TypedDict, Generic[Row]):
+class FirstRows[Row](TypedDict):
     """The first rows of a list, and the number of the others."""
 
     rows: list[Row]
     more: int
 
 
-class PagedRows(TypedDict, Generic[Row]):
+class PagedRows[Row](TypedDict):
     """One page of a list, with the links to its neighbours."""
 
     name: str
@@ -40,7 +38,7 @@ def parse_page_number(request: Request, name: str, default: int) -> int:
     return int(text)
 
 
-def paginate(
+def paginate[Source, Row](
     request: Request, name: str, rows: Sequence[Source], describe_row: Callable[[Source], Row]
 ) -> PagedRows[Row]:
     """Return the requested page of ``rows``, as data for the macro ``paged`` in ``paging.html``.
@@ -62,6 +60,6 @@ def paginate(
     }
 
 
-def replace_rows(page: PagedRows[Source], rows: list[Row]) -> PagedRows[Row]:
+def replace_rows[Source, Row](page: PagedRows[Source], rows: list[Row]) -> PagedRows[Row]:
     """Return ``page`` with other rows. It is for rows that have to be awaited, which ``paginate`` cannot do."""
     return PagedRows(name=page["name"], total=page["total"], rows=rows, previous=page["previous"], next=page["next"])

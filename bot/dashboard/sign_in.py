@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from hashlib import sha256
 from urllib.parse import urlencode, urlsplit
 
-import httpx
+import httpx2
 import structlog
 from starlette.requests import Request
 from starlette.responses import RedirectResponse, Response
@@ -42,11 +42,11 @@ class OAuthProvider:
     pages: str = "https://github.com"
     """The base URL of GitHub's web pages."""
     api: str = GITHUB_API
-    transport: httpx.AsyncBaseTransport | None = None
+    transport: httpx2.AsyncBaseTransport | None = None
 
-    def create_client(self, address: str) -> httpx.AsyncClient:
+    def create_client(self, address: str) -> httpx2.AsyncClient:
         transport = self.transport or create_transport(address)
-        return httpx.AsyncClient(headers={"accept": "application/json"}, transport=transport)
+        return httpx2.AsyncClient(headers={"accept": "application/json"}, transport=transport)
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,7 +93,7 @@ class SignInFlow:
         try:
             async with self._concurrency_limit:
                 user = await self._fetch_user(self._build_client_params(request) | proof)
-        except (httpx.HTTPError, ValueError, LookupError, TypeError):
+        except (httpx2.HTTPError, ValueError, LookupError, TypeError):
             raise Outage("GitHub does not say at present who you are") from None
         host = urlsplit(self._build_callback_url(request)).hostname
         response = start_session(request, cookies, user, return_path, host=host)

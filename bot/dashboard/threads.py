@@ -7,18 +7,15 @@ from collections.abc import Awaitable, Callable, Hashable
 from concurrent.futures import ThreadPoolExecutor
 from threading import Condition
 from time import monotonic
-from typing import Generic, TypeVar, TypeVarTuple
 
-Result = TypeVar("Result")
-Arguments = TypeVarTuple("Arguments")
 _THREAD_POOL = ThreadPoolExecutor(4, "dashboard")
 
 
-async def run_in_thread(work: Callable[[*Arguments], Result], *arguments: *Arguments) -> Result:
+async def run_in_thread[*Arguments, Result](work: Callable[[*Arguments], Result], *arguments: *Arguments) -> Result:
     return await asyncio.get_running_loop().run_in_executor(_THREAD_POOL, work, *arguments)
 
 
-class SharedJobs(Generic[Result]):
+class SharedJobs[Result]:
     """Runs a limited number of jobs at once, and lets callers with the same key share one job.
 
     Once begun, a job runs and counts against the limit until it ends, even if all its callers leave.

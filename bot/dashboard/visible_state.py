@@ -8,7 +8,7 @@ from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.record.link import Link
 from bot.state.model import State
-from bot.state.table import Key, TableView, Value
+from bot.state.table import TableView
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 
 _TABLES_KEYED_BY_ITEM = (
@@ -106,7 +106,7 @@ def _filter_feature_table(table: FeatureTable[Any, Any], state: State, repos: Co
     return _FilteredRows(rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos)
 
 
-class _FilteredRows(TableView[Key, Value]):
+class _FilteredRows[Key, Value](TableView[Key, Value]):
     """A read-only view of a table that hides some keys. It is a ``TableView`` without writes, which makes
     reading faster.
     """
@@ -141,7 +141,7 @@ class _FilteredRows(TableView[Key, Value]):
         return compress(self._whole.values(), map(self._sees, self._whole))
 
 
-class _FilteredValues(ValuesView[Value]):
+class _FilteredValues[Value](ValuesView[Value]):
     _mapping: _FilteredRows[Any, Value]
 
     def __iter__(self) -> Iterator[Value]:

@@ -171,7 +171,7 @@ class AppAuth:
             }
             import jwt  # noqa: PLC0415 slow to import, and a user's token needs none
 
-            signed = jwt.encode(claims, self._key, algorithm="RS256")
+            signed = jwt.encode(claims, jwt.Key.load(self._key, "RS256"), algorithm="RS256")
             self._jwt = BearerToken(signed, Instant(now + JWT_REUSE_TIME))
         return self._jwt
 

@@ -7,7 +7,7 @@ the same objects.
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import msgspec
 
@@ -28,7 +28,6 @@ from bot.github.watch import report_unreadable
 from bot.record.snapshots import ReviewStance
 
 Json = dict[str, Any]
-T = TypeVar("T")
 
 DEFAULT_PAGE_SIZE = 30
 """The number of entries on a page. It is small, because only the first page is read while little changes."""
@@ -40,7 +39,7 @@ _RECENTLY_UPDATED_FIRST = (("sort", "updated"), ("direction", "desc"))
 
 
 @dataclass(frozen=True, slots=True)
-class ListEntry(Generic[T]):
+class ListEntry[T]:
     """One entry of a list from GitHub, both parsed (``read``) and as GitHub sent it (``json``)."""
 
     read: T
@@ -142,7 +141,7 @@ class _EditedText(GitHubShape, rename="camel"):
 
 
 @dataclass(frozen=True, slots=True)
-class ListEndpoint(Generic[T]):
+class ListEndpoint[T]:
     """Describes one of a repository's lists in the REST API: how to request it and how to parse its pages."""
 
     name: str
@@ -175,7 +174,7 @@ LINE_COMMENTS = ListEndpoint("review comments", "pulls/comments", ChangedComment
 EVENTS = ListEndpoint("issue events", "issues/events", IssueEvent)
 
 
-def parse_entries(outcome: Outcome, shape: type[T], subject: str, within: str = "") -> list[ListEntry[T]]:
+def parse_entries[T](outcome: Outcome, shape: type[T], subject: str, within: str = "") -> list[ListEntry[T]]:
     """Parse the entries of one page as ``shape``, or return none if there is no such list. Raises Outage.
 
     An entry of another shape is left out, so that it does not hide the others.

@@ -10,7 +10,7 @@ from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from types import TracebackType
 from typing import Self, TypeGuard
 
-import httpx
+import httpx2
 
 from bot.basics.frozen import dataclass
 from bot.github.app_auth import (
@@ -41,12 +41,12 @@ MAX_REDIRECTS = 3
 CONNECT_TIMEOUT_SECONDS = 5.0
 
 _ERRORS_BEFORE_SENDING = (
-    httpx.ConnectError,
-    httpx.ConnectTimeout,
-    httpx.PoolTimeout,
-    httpx.ProxyError,
-    httpx.UnsupportedProtocol,
-    httpx.LocalProtocolError,
+    httpx2.ConnectError,
+    httpx2.ConnectTimeout,
+    httpx2.PoolTimeout,
+    httpx2.ProxyError,
+    httpx2.UnsupportedProtocol,
+    httpx2.LocalProtocolError,
 )
 
 
@@ -62,7 +62,7 @@ class _SendProgress:
     sent: bool = False
 
     @asynccontextmanager
-    async def take_large_response_lock(self, lock: asyncio.Lock) -> AsyncGenerator[None, None]:
+    async def take_large_response_lock(self, lock: asyncio.Lock) -> AsyncGenerator[None]:
         """Hold ``lock`` while a large answer is read, and give that answer a longer timeout.
 
         The wait for the lock has no limit, since each answer before this one has its own.
@@ -92,7 +92,7 @@ class HttpGitHub:
         self, base_url: str, auth: AppAuth | UserAuth | BearerToken, *, timeout: float = 10.0, user_agent: str = "ecos"
     ) -> None:
         self._base_url = base_url.rstrip("/")
-        self._url = httpx.URL(self._base_url)
+        self._url = httpx2.URL(self._base_url)
         self._auth = auth
         self._timeout = timeout
         self._user_agent = user_agent
@@ -101,15 +101,15 @@ class HttpGitHub:
         self._etags = EtagCache()
         self._large_response_lock = asyncio.Lock()
         self._exit_stack = AsyncExitStack()
-        self._pool: httpx.AsyncClient | None = None
+        self._pool: httpx2.AsyncClient | None = None
 
     async def __aenter__(self) -> Self:
         # This is shorter than the overall timeout, so that a failed connection is reported as such.
         connect_timeout = min(CONNECT_TIMEOUT_SECONDS, self._timeout / 2)
-        pool = httpx.AsyncClient(
+        pool = httpx2.AsyncClient(
             transport=add_watchers(create_transport(self._url)),
             headers={"User-Agent": self._user_agent, "Accept": "application/vnd.github+json"},
-            timeout=httpx.Timeout(self._timeout, connect=connect_timeout, pool=connect_timeout),
+            timeout=httpx2.Timeout(self._timeout, connect=connect_timeout, pool=connect_timeout),
         )
         self._pool = await self._exit_stack.enter_async_context(pool)
         return self
@@ -202,9 +202,9 @@ class HttpGitHub:
         """
         base = self._base_url.removesuffix("/v3") if call.path == GRAPHQL_PATH else self._base_url
         try:
-            url = httpx.URL(base + call.path)
+            url = httpx2.URL(base + call.path)
             url = url.copy_merge_params(call.query) if call.query else url
-        except httpx.InvalidURL:
+        except httpx2.InvalidURL:
             return NoAnswer("the path is no URL", sent=False)
         for _ in range(MAX_REDIRECTS + 1):
             outcome = await self._send_with_etag_cache(call, url, token, progress)
@@ -214,7 +214,7 @@ class HttpGitHub:
             url = redirect_url
         return NoAnswer("too many redirects", sent=False)
 
-    def _find_redirect_target(self, call: Call, url: httpx.URL, outcome: Outcome) -> httpx.URL | None:
+    def _find_redirect_target(self, call: Call, url: httpx2.URL, outcome: Outcome) -> httpx2.URL | None:
         """Return the target of a redirect if ecos may follow it, or None. The token must not reach another server."""
         if call.is_write or not isinstance(outcome, GitHubAnswer) or _find_log_link(call, outcome):
             return None
@@ -222,12 +222,12 @@ class HttpGitHub:
             return None
         try:
             target = url.join(outcome.headers.get("location", ""))
-        except httpx.InvalidURL:
+        except httpx2.InvalidURL:
             return None
         return target if is_same_origin(target, self._url) and target != url else None
 
     async def _send_with_etag_cache(
-        self, call: Call, url: httpx.URL, token: BearerToken, progress: _SendProgress
+        self, call: Call, url: httpx2.URL, token: BearerToken, progress: _SendProgress
     ) -> Outcome:
         """Send one request with the ETag of the last answer, and return that cached answer if GitHub says
         that it is still valid.
@@ -252,7 +252,7 @@ class HttpGitHub:
         return GitHubAnswer(raw.status, raw.headers, body)
 
     async def _send_http_request(
-        self, call: Call, url: httpx.URL, headers: dict[str, str], progress: _SendProgress
+        self, call: Call, url: httpx2.URL, headers: dict[str, str], progress: _SendProgress
     ) -> _RawResponse | NoAnswer:
         """Send one HTTP request and read its response. A veto or an error of the network is returned as
         ``NoAnswer``.
@@ -269,11 +269,10 @@ class HttpGitHub:
             return await self._read_response(await self._pool.send(request, stream=True), progress)
         except Vetoed as veto:
             return NoAnswer(str(veto), sent=False)
-        # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
-        except (httpx.RequestError, httpx.InvalidURL, OSError) as error:
+        except (httpx2.RequestError, OSError) as error:
             return NoAnswer(describe_connection_error(error), sent=not isinstance(error, _ERRORS_BEFORE_SENDING))
 
-    async def _read_response(self, response: httpx.Response, progress: _SendProgress) -> _RawResponse:
+    async def _read_response(self, response: httpx2.Response, progress: _SendProgress) -> _RawResponse:
         """Read the whole body of ``response``, or return no body if it is longer than any answer that ecos asks for."""
         headers = {name.lower(): value for name, value in response.headers.items()}
         self.on_date_header(headers.get("date"))
@@ -291,7 +290,7 @@ class HttpGitHub:
         return _RawResponse(response.status_code, headers, bytes(content))
 
 
-def _install_veto_check(request: httpx.Request, call: Call) -> None:
+def _install_veto_check(request: httpx2.Request, call: Call) -> None:
     """Arrange for ``call.veto`` to be asked once the connection is open, right before the last part of the
     request is sent.
     """

@@ -5,7 +5,6 @@ its jobs.
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
@@ -15,7 +14,6 @@ from bot.github.changes import ListEndpoint, Review, build_pull_call
 from bot.github.objects import Comment, GitHubShape, Pull, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, Outcome
 
-T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]
 LIST_UNAVAILABLE = "GitHub does not list them at present"
 MAX_PAGES = 5
@@ -142,7 +140,7 @@ class FeedbackReader:
         path = f"issues/{self.ref.number}/comments"
         return await self.fetch_list(ListEndpoint("pull request comments", path, Comment, size=100))
 
-    async def fetch_list(self, endpoint: ListEndpoint[T]) -> list[T]:
+    async def fetch_list[T](self, endpoint: ListEndpoint[T]) -> list[T]:
         """Fetch up to ``MAX_PAGES`` pages of a list, and record in ``missing`` if the result is incomplete."""
         call: Call | None = replace(endpoint.build_call(self.installation, self.ref.repo), etag=None)
         entries = list[T]()

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-import httpx
+import httpx2
 
 API_VERSION = "2022-11-28"
 MIN_TOKEN_LENGTH = 8
@@ -12,7 +12,7 @@ word of an answer.
 """
 
 
-def is_same_origin(url: httpx.URL, other: httpx.URL) -> bool:
+def is_same_origin(url: httpx2.URL, other: httpx2.URL) -> bool:
     return (url.scheme, url.host, url.port) == (other.scheme, other.host, other.port)
 
 

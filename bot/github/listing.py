@@ -8,7 +8,6 @@ Like :mod:`bot.github.reader`, this module sends nothing by itself and never sal
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from datetime import UTC, datetime
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
@@ -29,8 +28,6 @@ from bot.github.reader import RestIssue, build_repository_path
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import Branches
-
-T = TypeVar("T")
 
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE_SIZE_QUERY)
@@ -127,7 +124,7 @@ def read_cross_references(outcome: Outcome) -> tuple[FetchedItem, ...]:
     return tuple(reader.convert_issue(source.issue) for source in sources if source and source.issue)
 
 
-async def fetch_all_pages(
+async def fetch_all_pages[T](
     send: Callable[[Call], Awaitable[Outcome]], first: Call, read: Callable[[Outcome], Iterable[T]]
 ) -> list[T]:
     """Fetch every page of the list that ``first`` asks for, and return all entries. Raises whatever ``read`` raises."""
@@ -222,7 +219,7 @@ def add_since_filter(call: Call, earliest: Instant) -> Call:
     return replace(call, query=(*call.query, ("since", since)))
 
 
-def _parse_page(outcome: Outcome, shape: type[list[T]], subject: str) -> list[T]:
+def _parse_page[T](outcome: Outcome, shape: type[list[T]], subject: str) -> list[T]:
     absent = reader.has_no_list(outcome, subject)
     return [] if absent else reader.parse_answer(outcome, shape, subject)
 

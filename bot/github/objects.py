@@ -7,7 +7,7 @@ an old GitHub Enterprise Server. A field of the type ``object`` accepts any valu
 
 from collections.abc import Container
 from datetime import UTC, datetime
-from typing import Annotated, TypeVar
+from typing import Annotated
 
 import msgspec
 
@@ -23,7 +23,6 @@ from bot.text.pull_names import find_issue_number_in_branch
 from bot.text.section import strip_sections
 from bot.text.skills import build_assignee_and_label_marks
 
-T = TypeVar("T")
 _ID_RANGE = msgspec.Meta(ge=1, le=2**63 - 1)
 Id = Annotated[int, _ID_RANGE]
 CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=MAX_COMMENT_NUMBER)]
@@ -49,7 +48,7 @@ class GitHubShape(msgspec.Struct, gc=False):
     """
 
 
-def parse_shape(body: object, shape: type[T], subject: str) -> T:
+def parse_shape[T](body: object, shape: type[T], subject: str) -> T:
     """Validate the decoded ``body`` of a REST answer about ``subject``, and convert it to ``shape``.
 
     Raises Outage, whose message quotes no value.
@@ -63,7 +62,7 @@ def parse_shape(body: object, shape: type[T], subject: str) -> T:
         raise build_unexpected_answer_error(subject, "a key or a time has a lone surrogate") from None
 
 
-def try_parse_shape(body: object, shape: type[T]) -> T | None:
+def try_parse_shape[T](body: object, shape: type[T]) -> T | None:
     """Convert ``body`` to ``shape``, or return None if it has another one, which is no fault."""
     try:
         return msgspec.convert(body, shape)

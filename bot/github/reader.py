@@ -9,7 +9,6 @@ returned as people wrote them, without sections by ecos.
 import dataclasses
 import re
 from collections.abc import Container
-from typing import TypeVar
 from urllib.parse import parse_qsl, quote, urlsplit
 
 from bot.basics.errors import Outage
@@ -46,7 +45,6 @@ from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection, is_selected
 
-T = TypeVar("T")
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _NEXT_PAGE_LINK = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")
 _NO_LIST_STATUSES = frozenset({410, 451})
@@ -377,7 +375,7 @@ def require_success(answer: GitHubAnswer, subject: str) -> GitHubAnswer:
     raise error_type(f"GitHub answered {answer.status} when asked for {subject}{permission_hint}")
 
 
-def parse_answer(outcome: Outcome, shape: type[T], subject: str) -> T:
+def parse_answer[T](outcome: Outcome, shape: type[T], subject: str) -> T:
     """Parse the body of GitHub's answer about ``subject`` as ``shape``.
 
     Raises Outage, and in particular NotOffered if GitHub does not show the subject.
@@ -385,7 +383,7 @@ def parse_answer(outcome: Outcome, shape: type[T], subject: str) -> T:
     return parse_shape(require_success(require_answer(outcome, subject), subject).body, shape, subject)
 
 
-def parse_if_present(outcome: Outcome, shape: type[T], subject: str) -> T | None:
+def parse_if_present[T](outcome: Outcome, shape: type[T], subject: str) -> T | None:
     """Parse the body of GitHub's answer about ``subject`` as ``shape``, or return None if GitHub does not
     show it. Raises Outage.
     """

@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from typing import Any, Protocol
 
 Transport = Any
-"""An ``AsyncBaseTransport`` of httpx, which the readers of answers may not import."""
+"""An ``AsyncBaseTransport`` of httpx2, which the readers of answers may not import."""
 
 
 class GitHubWatcher(Protocol):

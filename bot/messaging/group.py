@@ -6,7 +6,7 @@ import asyncio
 import json
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 import structlog
 
@@ -20,8 +20,6 @@ from bot.record.plain import from_plain, to_plain
 from bot.system.notifier import Notifier
 
 _log = structlog.get_logger()
-Params = TypeVar("Params")
-Result = TypeVar("Result")
 
 LEADER_POLL_SECONDS = 0.1
 """The time between two checks of which member leads."""
@@ -107,7 +105,7 @@ class ReplicaGroup:
                 self.fault = str(outage)
                 self._news.notify_all()
 
-    def register_leader_call(
+    def register_leader_call[Params, Result](
         self,
         topic: str,
         params_type: type[Params],
@@ -143,7 +141,7 @@ class ReplicaGroup:
             self.view.peers.register_request_handler(topic, handle_request)
         return call_at_leader
 
-    def register_broadcast(
+    def register_broadcast[Params](
         self, topic: str, params_type: type[Params], function: Callable[[Params], None]
     ) -> Callable[[Params], None]:
         """Return a function that calls ``function`` on this member and on each connected member.
@@ -186,7 +184,7 @@ async def append_with_retry(log: Log, proposal: Proposal) -> Index:
         await asyncio.sleep(LEADER_POLL_SECONDS)
 
 
-async def _run_unless_leader_changes(view: GroupView, work: Coroutine[Any, Any, Result]) -> Result:
+async def _run_unless_leader_changes[Result](view: GroupView, work: Coroutine[Any, Any, Result]) -> Result:
     """Return the result of ``work``, or cancel it and raise Outage if another member becomes the leader first."""
     leader = view.leader
     task = asyncio.create_task(work)
@@ -205,7 +203,7 @@ def _encode_json(value: object) -> bytes:
     return json.dumps(to_plain(value)).encode()
 
 
-def _decode_json(result_type: type[Result], body: bytes) -> Result:
+def _decode_json[Result](result_type: type[Result], body: bytes) -> Result:
     """Decode a message from another member as ``result_type``. Raises Outage if it does not fit."""
     try:
         return from_plain(result_type, json.loads(body))

@@ -9,10 +9,10 @@ GitHub. A *message* is the content of a reply, before a renderer turns it into t
 """
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Generic
+from typing import Any
 
 from bot.basics.frozen import dataclass
-from bot.basics.registry import Registry, Row
+from bot.basics.registry import Registry
 from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId
 from bot.commands.catalogue import COMMANDS
 from bot.commands.command_spec import CommandSpec
@@ -42,7 +42,7 @@ from bot.state.model import FEATURE_TABLE_NAMES
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 
 
-class Extension(Generic[Row]):
+class Extension[Row]:
     """Rows that a feature adds to a registry which it owns itself, or which a feature below it owns."""
 
     def __init__(self, registry: Registry[Row], *rows: Row) -> None:

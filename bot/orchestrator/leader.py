@@ -4,7 +4,7 @@ The workers keep no state that must outlive them, since pending work is in the l
 """
 
 from collections.abc import Callable
-from typing import Any, TypeVar, assert_never
+from typing import Any, assert_never
 
 from bot.orchestrator.act.action_worker import ActionWorker
 from bot.orchestrator.decide.decision_worker import DecisionWorker
@@ -42,8 +42,6 @@ from bot.record.payload import (
     WebhookDeliveriesReconciled,
 )
 from bot.state.imports import find_repos_with_unknown_rights, list_obsolete_installations
-
-WorkerT = TypeVar("WorkerT", bound=FeatureWorker)
 
 
 class _SurveyRequester:
@@ -85,7 +83,7 @@ class Leader:
         """Whether a feature's worker will have a result soon, although the log shows no pending work."""
         return any(worker.busy for worker in self._feature_workers)
 
-    def get_worker(self, worker_type: type[WorkerT]) -> WorkerT:
+    def get_worker[WorkerT: FeatureWorker](self, worker_type: type[WorkerT]) -> WorkerT:
         """Return the feature worker that is an instance of ``worker_type``."""
         return next(worker for worker in self._feature_workers if isinstance(worker, worker_type))
 
@@ -122,9 +120,11 @@ class Leader:
             return
         context.unknown_rights = find_repos_with_unknown_rights(context.state)
         context.is_upgrading = lacks_plan_entries(context.history, context.state)
-        reconcile_workers = (self._reconcile_worker,) if context.limits.has_webhooks else ()
-        for worker in (self._import_worker, self._action_worker, *reconcile_workers, EraseWorker(context)):
-            context.scheduler.start(worker.run())
+        context.scheduler.start(self._import_worker.run())
+        context.scheduler.start(self._action_worker.run())
+        if context.limits.has_webhooks:
+            context.scheduler.start(self._reconcile_worker.run())
+        context.scheduler.start(EraseWorker(context).run())
         for feature_worker in self._feature_workers:
             context.scheduler.start(run_with_restarts(context, type(feature_worker).__name__, feature_worker.run))
         self._propose_sweeps()

@@ -7,7 +7,7 @@ is above 1. Equal values give equal bytes on every machine. Nothing here decides
 
 from collections.abc import Callable, Iterable
 from operator import attrgetter
-from typing import Any, Generic, TypeVar, Union, get_args
+from typing import Any, Union, get_args
 
 import msgspec
 
@@ -24,10 +24,6 @@ from bot.record.observed import DecisionObservations
 from bot.record.payload import Decided, Payload, Read, Received, TermStarted, TextsErased
 from bot.record.plain import convert_text
 from bot.record.text import Text
-
-DocumentT = TypeVar("DocumentT")
-TaggedT = TypeVar("TaggedT")
-"""The type of a union's value in a document: :class:`KindTaggedJson`, or a struct that is decoded with the document."""
 
 
 class KindTaggedJson(msgspec.Struct, omit_defaults=True):
@@ -55,13 +51,16 @@ class TerminalCommandAnsweredWire(msgspec.Struct):
     messages: tuple[KindTaggedJson, ...]
 
 
-class ReceivedWire(msgspec.Struct, Generic[TaggedT]):
-    """The stored format of a ``Received``."""
+class ReceivedWire[TaggedT](msgspec.Struct):
+    """The stored format of a ``Received``.
+
+    ``TaggedT`` is the type of a union's value: :class:`KindTaggedJson`, or a struct that is decoded with the document.
+    """
 
     inbound: TaggedT
 
 
-class DecidedWire(msgspec.Struct, Generic[TaggedT], gc=False):
+class DecidedWire[TaggedT](msgspec.Struct, gc=False):
     """The stored format of a ``Decided``."""
 
     cause: str
@@ -187,7 +186,7 @@ def encode_document(document: Any) -> bytes:
     return _encoder.encode(document)
 
 
-def decode_document(shape: type[DocumentT], data: bytes | msgspec.Raw) -> DocumentT:
+def decode_document[DocumentT](shape: type[DocumentT], data: bytes | msgspec.Raw) -> DocumentT:
     """Decode a document of type ``shape`` that :func:`encode_document` or :func:`tag_document` wrote.
 
     Raises BrokenInvariant for any other bytes.
@@ -339,11 +338,11 @@ _WIRE_FORMATS: dict[type, tuple[type, Callable[[Any], Any]]] = {
 """For each nested class that is stored in another format: that format, and the function that converts it back."""
 
 
-def _received_from_wire(wire: ReceivedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Received:
+def _received_from_wire[TaggedT](wire: ReceivedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Received:
     return Received(unwrap(wire.inbound))
 
 
-def _decided_from_wire(wire: DecidedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Decided:
+def _decided_from_wire[TaggedT](wire: DecidedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Decided:
     return Decided(
         cause=wire.cause,
         based_on=wire.based_on,

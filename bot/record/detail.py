@@ -1,7 +1,6 @@
 """Defines details: data that one feature adds to a log entry of the core. All other code passes them on unread."""
 
 from collections.abc import Iterator
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import RepoId
@@ -39,9 +38,6 @@ class CheckKept(WriteOutcomeDetail):
     """The repositories that are hidden from the readers and were already removed from the ``older`` check runs."""
 
 
-DetailT = TypeVar("DetailT", bound=FeatureDetail)
-
-
 class Details:
     """The details of one log entry, in order. It is not a tuple, so that msgspec asks the codec how to encode them."""
 
@@ -50,11 +46,11 @@ class Details:
     def __init__(self, *details: FeatureDetail) -> None:
         self._details = details
 
-    def get(self, detail_type: type[DetailT]) -> DetailT | None:
+    def get[DetailT: FeatureDetail](self, detail_type: type[DetailT]) -> DetailT | None:
         """Return the first detail of the class ``detail_type``, or ``None`` if there is none."""
         return next(iter(self.get_all(detail_type)), None)
 
-    def get_all(self, detail_type: type[DetailT]) -> tuple[DetailT, ...]:
+    def get_all[DetailT: FeatureDetail](self, detail_type: type[DetailT]) -> tuple[DetailT, ...]:
         """Return all details of the class ``detail_type``, in order."""
         return tuple(detail for detail in self._details if isinstance(detail, detail_type))
 

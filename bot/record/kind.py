@@ -1,12 +1,10 @@
 """Registers the name that each class has in the log. A class may be renamed or moved, but that name never changes."""
 
 from collections.abc import Callable, Mapping
-from typing import TypeVar, dataclass_transform
+from typing import dataclass_transform
 
 from bot.basics.frozen import dataclass, field
 from bot.basics.registry import Registry
-
-RecordT = TypeVar("RecordT")
 
 _class_by_kind: dict[str, type] = {}
 _kind_by_class: dict[type, str] = {}
@@ -20,7 +18,7 @@ ALL_KINDS = Registry[str]()
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def kind(name: str) -> Callable[[type[RecordT]], type[RecordT]]:
+def kind[RecordT](name: str) -> Callable[[type[RecordT]], type[RecordT]]:
     """Return a decorator that makes a class a frozen dataclass, and registers it under ``name`` in the log.
 
     The decorator raises ValueError if the name or the class is already registered.

@@ -1,7 +1,7 @@
 """Decodes only the fields that a replay needs from the most frequent log entries: received comments, and decisions."""
 
 from collections.abc import Callable
-from typing import Any, Generic, final
+from typing import Any, final
 
 import msgspec
 
@@ -9,7 +9,6 @@ from bot.basics.frozen import dataclass
 from bot.basics.registry import cache_until_registries_change
 from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId
 from bot.record import codec
-from bot.record.codec import TaggedT
 from bot.record.link import Origin
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Read
@@ -91,7 +90,7 @@ class _PartialDecisionObservations(msgspec.Struct, gc=False):
 
 
 @final
-class PartialDecision(msgspec.Struct, Generic[TaggedT], gc=False):
+class PartialDecision[TaggedT](msgspec.Struct, gc=False):
     """The fields of ``Decided`` that the fold reads."""
 
     cause: str

@@ -1,10 +1,8 @@
 """Converts between typed values and the types of JSON, for what is sent to other programs."""
 
-from typing import Any, TypeVar
+from typing import Any
 
 import msgspec
-
-ValueT = TypeVar("ValueT")
 
 
 def convert_text(value: object) -> str:
@@ -27,7 +25,7 @@ def to_plain_json(value: object) -> bytes:
     return msgspec.json.encode(value, enc_hook=convert_text)
 
 
-def from_plain(shape: type[ValueT], value: Any) -> ValueT:
+def from_plain[ValueT](shape: type[ValueT], value: Any) -> ValueT:
     """Convert JSON's built-in types to a value of type ``shape``. Raises ValueError, which says what does not fit."""
     try:
         return msgspec.convert(value, shape, str_keys=True)

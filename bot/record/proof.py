@@ -7,11 +7,9 @@ and never in an entry of the log.
 from collections.abc import Callable
 from dataclasses import fields, is_dataclass
 from enum import StrEnum
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from bot.basics.frozen import dataclass, replace
-
-RecordT = TypeVar("RecordT")
 
 MAX_COMMAND_CHARS = 500
 """The number of characters that the bot keeps of a command."""
@@ -326,7 +324,9 @@ def clean_proof(proof: CommitProof, clean: Callable[[str], str] = str) -> Commit
     return replace(cleaned, test_output=clean_record(output, str, MAX_TEST_OUTPUT_CHARS))
 
 
-def clean_record(record: RecordT, clean: Callable[[str], str], max_chars: int = MAX_PROOF_TEXT_CHARS) -> RecordT:
+def clean_record[RecordT](
+    record: RecordT, clean: Callable[[str], str], max_chars: int = MAX_PROOF_TEXT_CHARS
+) -> RecordT:
     """Return ``record`` with ``clean`` applied to each text in it, and with texts and lists cut to their limits."""
     cleaned: Any = record
     if type(record) is str:

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import aclosing
 
-from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
+from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.backoff import compute_backoff
@@ -23,7 +23,7 @@ REPORT_INTERVAL_SECONDS = 2
 LAST_REPORT_TIMEOUT_SECONDS = 5
 
 
-async def retry_until_answered(call_bot: Callable[[], Awaitable[Result]]) -> Result:
+async def retry_until_answered[Result](call_bot: Callable[[], Awaitable[Result]]) -> Result:
     """Repeat ``call_bot`` with growing pauses while it raises Outage.
 
     Raises OperationFailed once the bot has answered with that ``MAX_FAILED_CALLS`` times.
@@ -61,7 +61,9 @@ class BotConnection:
         while self._clients:
             await self._clients.popitem()[1].aclose()
 
-    async def call(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
+    async def call[Params, Result](
+        self, operation: Operation[Params, Result], params: Params, token: str = ""
+    ) -> Result:
         """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``RpcCaller.call`` does."""
         try:
             result = await self._send(operation, params, token)
@@ -74,14 +76,18 @@ class BotConnection:
         self._track_outage(None)
         return result
 
-    async def call_with_retry(self, operation: Operation[Params, Result], params: Params, token: str = "") -> Result:
+    async def call_with_retry[Params, Result](
+        self, operation: Operation[Params, Result], params: Params, token: str = ""
+    ) -> Result:
         """Call ``operation``, and retry with exponential backoff until the bot answers.
 
         Raises OperationFailed if the bot has answered with that ``MAX_FAILED_CALLS`` times.
         """
         return await retry_until_answered(lambda: self.call(operation, params, token))
 
-    async def call_if_offered(self, operation: Operation[Params, Result], params: Params) -> Result | None:
+    async def call_if_offered[Params, Result](
+        self, operation: Operation[Params, Result], params: Params
+    ) -> Result | None:
         """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.
 
         Any other refusal is raised as an Outage, so that it does not stop the runner's other work.
@@ -98,7 +104,7 @@ class BotConnection:
         bases = await self.call_if_offered(BASE_BRANCHES, Nothing())
         return bases.by_repository.get(repository_id, "") if bases else ""
 
-    async def _send(self, operation: Operation[Params, Result], params: Params, token: str) -> Result:
+    async def _send[Params, Result](self, operation: Operation[Params, Result], params: Params, token: str) -> Result:
         bot_address = self._find_address()
         self.url = bot_address.url
         address = BotAddress(bot_address.url, token or bot_address.token)

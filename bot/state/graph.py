@@ -18,7 +18,7 @@ from bot.state.feature_tables.activity import FREEING_TIMES, record_freeing
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import Declaration, LinkRecord, Proof, State, Statement, Vouch
 from bot.state.native_relations import NO_NATIVE_RELATION, Native
-from bot.state.table import Key, Table, Value
+from bot.state.table import Table
 from bot.state.visibility import may_readers_know_if_reachable
 
 MAX_BODY_EDITS_KEPT = 8
@@ -356,6 +356,6 @@ def _drop_evidence(branch: State, origin: Origin, link: Link) -> None:
     branch.statements = branch.statements.set(origin, replace(statement, evidence=remaining_evidence))
 
 
-def _delete_if_present(table: Table[Key, Value], key: Key) -> Table[Key, Value]:
+def _delete_if_present[Key, Value](table: Table[Key, Value], key: Key) -> Table[Key, Value]:
     """Return ``table`` without ``key``, whether or not it has the key."""
     return table.delete(key) if key in table else table

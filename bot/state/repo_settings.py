@@ -6,7 +6,6 @@ of other owners, and none once ecos is uninstalled from its repository. The modu
 """
 
 from collections.abc import Iterable, Iterator
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
@@ -25,7 +24,6 @@ from bot.record.policy import (
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 
-Setting = TypeVar("Setting")
 DEFAULT_HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 
 
@@ -187,7 +185,9 @@ def _list_config_files(
     )
 
 
-def _find_named_setting(named: Iterable[tuple[RepoName, Setting]], repo: RepoId, state: State) -> Setting | None:
+def _find_named_setting[Setting](
+    named: Iterable[tuple[RepoName, Setting]], repo: RepoId, state: State
+) -> Setting | None:
     """Return the setting that ``named`` has for ``repo``, under its name of today or a former one."""
     for name, setting in named:
         repository = state.resolve_repository_name(name)

@@ -17,7 +17,7 @@ from bot.state import keys, tables
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import INITIAL_VERSION, STATE_FIELD_NAMES, LinkRecord, State
 from bot.state.pending import WrittenAspect
-from bot.state.table import Table, TableView, Value, build_table_subset
+from bot.state.table import Table, TableView, build_table_subset
 
 ItemSet = Mapping[IssueId, None]
 """An ordered set of items, held as the keys of a mapping."""
@@ -101,7 +101,7 @@ class _LazyField:
         return value
 
 
-def _narrow_by_origin(state: State, table: Table[Origin, Value], items: ItemSet) -> TableView[Origin, Value]:
+def _narrow_by_origin[Value](state: State, table: Table[Origin, Value], items: ItemSet) -> TableView[Origin, Value]:
     """Return a view of the rows of ``table`` that belong to the texts of ``items``."""
     return TableView(
         table,

@@ -7,7 +7,7 @@ folding the log again, and the log is authoritative. A snapshot of another fold 
 from collections.abc import Mapping
 from hashlib import sha256
 from types import GenericAlias, MappingProxyType
-from typing import Any, TypeAlias
+from typing import Any
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.frozen import dataclass
@@ -35,10 +35,9 @@ from bot.state.pending import (
     WaitingCause,
     WrittenAspect,
 )
-from bot.state.table import Key, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 
-Pairs: TypeAlias = tuple[tuple[Key, Value], ...]
+type Pairs[Key, Value] = tuple[tuple[Key, Value], ...]
 """The form of a map in a snapshot: its key-value pairs, sorted by key."""
 
 
@@ -211,20 +210,21 @@ def _decode_feature_tables(saved: Mapping[str, KindTaggedJson]) -> Map[str, Map[
     )
 
 
-def _decode_table_rows(table: FeatureTable[Key, Value], saved: KindTaggedJson) -> Any:
+def _decode_table_rows[Key, Value](table: FeatureTable[Key, Value], saved: KindTaggedJson) -> Any:
     """Decode the saved rows of a feature's table as key-value pairs."""
     pair_type = GenericAlias(tuple, (table.key, table.value))
     rows_type: Any = GenericAlias(tuple, (pair_type, ...))
     return codec.decode_document(rows_type, saved.data)
 
 
-def _get_pair_key(pair: tuple[Key, Value]) -> Key:
+def _get_pair_key[Key, Value](pair: tuple[Key, Value]) -> Key:
     return pair[0]
 
 
 def _encode_pending_action(pending: PendingAction) -> _StoredPendingAction:
     values = {name: getattr(pending, name) for name in PendingAction.__slots__}
-    return _StoredPendingAction(**values | {"action": codec.tag_record(pending.action)})
+    values["action"] = codec.tag_record(pending.action)
+    return _StoredPendingAction(**values)
 
 
 def _decode_pending_action(stored: _StoredPendingAction) -> PendingAction:

@@ -10,12 +10,9 @@ in place, which is several times as fast, so only the fold that made it may hold
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from enum import Enum
-from typing import Any, Final, Generic, Self, TypeAlias, TypeVar
+from typing import Any, Final, Self
 
 from bot.basics.persistent_map import Map
-
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 
 
 class _Sentinel(Enum):
@@ -30,7 +27,7 @@ _UNWRITTEN: Final = _Sentinel.UNWRITTEN
 _EMPTY_MAP: Final[Map[Any, Any]] = Map()
 
 
-class TableView(Mapping[Key, Value], Generic[Key, Value]):
+class TableView[Key, Value](Mapping[Key, Value]):
     """A lazy, copy-on-write view of a part of a table. For a few known keys, :class:`TableSubset` is faster.
 
     ``sees`` tells whether a key may be read. ``keys`` lists the candidate keys, and may include duplicates or
@@ -94,7 +91,7 @@ class TableView(Mapping[Key, Value], Generic[Key, Value]):
         return self._written.keys()
 
 
-class TableSubset(dict[Key, Value]):
+class TableSubset[Key, Value](dict[Key, Value]):
     """A copy of the rows of a few keys of a table.
 
     It is as fast to read as a ``dict``. A write leaves it unchanged, and returns a :class:`TableView` over
@@ -114,7 +111,7 @@ class TableSubset(dict[Key, Value]):
         return TableView(self, self.__contains__, self._keys.__iter__)
 
 
-def build_table_subset(table: Mapping[Key, Value], keys: Collection[Key]) -> TableSubset[Key, Value]:
+def build_table_subset[Key, Value](table: Mapping[Key, Value], keys: Collection[Key]) -> TableSubset[Key, Value]:
     """Return a copy of the rows of ``table`` that have one of ``keys``."""
     subset: TableSubset[Key, Value] = TableSubset()
     subset._keys = keys  # noqa: SLF001 saves the call of an ``__init__``
@@ -124,7 +121,7 @@ def build_table_subset(table: Mapping[Key, Value], keys: Collection[Key]) -> Tab
     return subset
 
 
-def find_changed_keys(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
+def find_changed_keys[Key, Value](before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
     """Return the keys whose value in the view ``after`` differs from that in ``before``.
 
     Only the keys that were written in the view are compared.
@@ -135,10 +132,7 @@ def find_changed_keys(before: Mapping[Key, Value], after: Mapping[Key, Value]) -
     return [key for key in after.list_written_keys() if after.get(key) != before.get(key)]
 
 
-__all__ = ["Key", "Table", "TransientTable", "Value"]
-
-
-class TransientTable(dict[Key, Value]):
+class TransientTable[Key, Value](dict[Key, Value]):
     """A table whose ``set`` and ``delete`` change it in place."""
 
     __slots__ = ()
@@ -152,4 +146,4 @@ class TransientTable(dict[Key, Value]):
         return self
 
 
-Table: TypeAlias = Map[Key, Value] | TransientTable[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]
+type Table[Key, Value] = Map[Key, Value] | TransientTable[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]

@@ -1,18 +1,14 @@
 """Finds the rows of a feature's table by something other than their key, without a scan for each question."""
 
 from collections.abc import Callable, Hashable, Mapping
-from typing import Generic, TypeVar
 
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId
 from bot.state.model import State
-from bot.state.table import Value
 from bot.state.tables import FeatureTable
 
-Derived = TypeVar("Derived")
 
-
-def derive_once(
+def derive_once[Value, Derived](
     table: FeatureTable[IssueId, Value], derive: Callable[[Mapping[IssueId, Value]], Derived]
 ) -> Callable[[State], Derived]:
     """Return a function that applies ``derive`` to a state's ``table``, and reuses the result until that changes."""
@@ -32,7 +28,7 @@ def derive_once(
     return get_derived
 
 
-class TableIndex(Generic[Value]):
+class TableIndex[Value]:
     """Groups the rows of ``table`` by ``get_group``."""
 
     def __init__(self, table: FeatureTable[IssueId, Value], get_group: Callable[[IssueId, Value], Hashable]) -> None:

@@ -5,7 +5,7 @@ removed with it.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from typing import Any, Generic
+from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.basics.registry import Registry, cache_until_registries_change
@@ -13,11 +13,11 @@ from bot.basics.vocabulary import Index, InstallationId, IssueId
 from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
-from bot.state.table import Key, Table, TableView, Value, build_table_subset
+from bot.state.table import Table, TableView, build_table_subset
 
 
 @dataclass(frozen=True, slots=True)
-class FeatureTable(Generic[Key, Value]):
+class FeatureTable[Key, Value]:
     """The declaration of a table that a feature adds to the state, with the methods to read and write it."""
 
     name: str
@@ -206,7 +206,7 @@ def move_installation_rows(branch: State, old: InstallationId, new: Installation
             table.discard(branch, old)
 
 
-def prefer_new_item_row(old_row: Value, new_row: Value | None) -> Value:
+def prefer_new_item_row[Value](old_row: Value, new_row: Value | None) -> Value:
     """Return the new item's row if it has one, and otherwise the old item's. Use it as a table's ``carried``
     function.
     """

@@ -1,7 +1,7 @@
 """Provides the event loop of the commands that serve: uvloop, patched in one point to behave like asyncio's loop.
 
 After a reset by the peer, a transport of asyncio has a closed socket, but one of uvloop has ``None``. anyio
-4.16, which httpx connects with, raises AttributeError for that. Use plain uvloop when
+4.16, which httpx2 connects with, raises AttributeError for that. Use plain uvloop when
 ``tests/system/test_event_loop.py`` passes with it. Windows has no uvloop, and gets the loop of asyncio.
 """
 

@@ -6,13 +6,10 @@ import sys
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from subprocess import DEVNULL
-from typing import ParamSpec, TypeVar, cast
+from typing import cast
 
 from bot.system import limited_program
 from bot.system.child_process import ChildProcess
-
-Arguments = ParamSpec("Arguments")
-Result = TypeVar("Result")
 
 _START_SECONDS = 120
 _COMMAND = (sys.executable, "-P", "-m", limited_program.__name__)
@@ -29,7 +26,7 @@ class LimitedProcess:
         self.seconds_per_call = seconds_per_call
         self._child: ChildProcess | None = None
 
-    async def call(
+    async def call[**Arguments, Result](
         self, function: Callable[Arguments, Result], *arguments: Arguments.args, **keywords: Arguments.kwargs
     ) -> Result:
         """Return the result of ``function``, which a module must define. Raises LimitExceeded."""

@@ -5,16 +5,13 @@ A lost cancellation leaves a loop running, so that a shutdown never ends.
 
 import asyncio
 from collections.abc import Awaitable
-from typing import TypeVar
-
-Result = TypeVar("Result")
 
 
-async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
+async def wait_for[Result](work: Awaitable[Result], seconds: float | None) -> Result:
     """Await ``work`` for at most ``seconds``, and raise TimeoutError if it takes longer.
 
-    This replaces ``asyncio.wait_for``, which in Python 3.11 loses a cancellation that comes together with the
-    result. A coroutine runs in the caller's task, so this may return without yielding.
+    Unlike ``asyncio.wait_for``, this starts ``work`` even if no time is left, so that a result which is ready is
+    returned. A coroutine runs in the caller's task, so this may return without yielding.
     """
     async with asyncio.timeout(seconds):
         return await work

@@ -4,9 +4,6 @@ import re
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterable
 from hashlib import sha256
-from typing import TypeVar
-
-RowT = TypeVar("RowT")
 
 MIN_REPEATS = 4
 """A remark that fewer items share is easier to read beside each of them."""
@@ -37,7 +34,7 @@ def _drop_kept_line_ends(file_diff: str) -> str:
     return file_diff.replace("\r\n", "\n") if keeps_crlf else file_diff
 
 
-def group_equal(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
+def group_equal[RowT](rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
     """Group the rows with equal keys, in the order of their first rows. A row with an empty key stays alone."""
     groups: dict[Hashable, list[RowT]] = {}
     for row in rows:
@@ -45,7 +42,7 @@ def group_equal(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> li
     return [*groups.values()]
 
 
-def group_repeated(rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
+def group_repeated[RowT](rows: Iterable[RowT], get_key: Callable[[RowT], Hashable]) -> list[list[RowT]]:
     """Group the rows whose key occurs at least ``MIN_REPEATS`` times. The others stay alone, and come first."""
     keyed = [(get_key(row), row) for row in rows]
     counts = Counter(key for key, _ in keyed)

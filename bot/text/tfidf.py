@@ -11,14 +11,12 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import compress, count
 from math import hypot, log
 from operator import itemgetter
-from typing import Generic, TypeVar
 
 from bot.text.words import extract_keywords
 
 MAX_BODY_CHARS = 240
 """The number of code points at the start of a body that are indexed."""
 
-Key = TypeVar("Key")
 TermCounts = Mapping[str, int]
 
 
@@ -30,7 +28,7 @@ def count_terms(title: str, body: str = "") -> TermCounts:
     return Counter(extract_keywords(title) * 2 + extract_keywords(body[:MAX_BODY_CHARS]))
 
 
-class TfidfIndex(Generic[Key]):
+class TfidfIndex[Key]:
     """A search index that ranks documents by their TF-IDF similarity to a query.
 
     Use it as ``TfidfIndex((key, count_terms(title, body)) for …).search(count_terms(query))``.

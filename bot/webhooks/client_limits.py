@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 from ipaddress import IPv6Network
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from bot.basics.frozen import dataclass
 
@@ -23,9 +23,6 @@ class ResourceUse(Protocol):
     def size(self) -> int: ...
 
 
-ResourceUseT = TypeVar("ResourceUseT", bound=ResourceUse)
-
-
 @dataclass(frozen=True, slots=True)
 class ClientQuota:
     """A limit on the total size of the resources that clients hold."""
@@ -35,7 +32,9 @@ class ClientQuota:
     by_address: int
     """The limit for the clients of one address."""
 
-    def find_uses_over_limit(self, new_use: ResourceUseT, uses: Collection[ResourceUseT]) -> list[ResourceUseT]:
+    def find_uses_over_limit[ResourceUseT: ResourceUse](
+        self, new_use: ResourceUseT, uses: Collection[ResourceUseT]
+    ) -> list[ResourceUseT]:
         """Return the group of ``uses`` that is over its limit: those with the address of ``new_use``, or else all.
 
         The list is empty if neither limit is exceeded.

@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.record.fact import PlanEntry
@@ -280,10 +280,7 @@ def list_proofs_written_in_source_item(link: Link, state: State) -> list[Proof]:
     ]
 
 
-Node = TypeVar("Node", bound=Hashable)
-
-
-def find_reachable(start: Node, get_next_nodes: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
+def find_reachable[Node: Hashable](start: Node, get_next_nodes: Callable[[Node], Iterable[Node]]) -> Iterator[Node]:
     """Yield the nodes that can be reached from ``start``, breadth first, without ``start`` itself."""
     visited = {start}
     queue = [start]

@@ -194,7 +194,7 @@ class WorkModel(DependencyGraph):
     def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
         """Return the pull request that ``issue`` has joined, if any, and count both among the consulted items."""
         member = JOINT_RUN_MEMBERS.of(self.state).get(issue)
-        for item in filter(None, (issue, member and member.pull)):
+        for item in filter(None, (issue, member.pull if member else None)):
             self.get_final_status(item)  # That makes it one of the consulted items.
         return find_joined_pull(issue, self.state)
 

@@ -3,7 +3,7 @@
 import json
 import socket
 
-import httpx
+import httpx2
 
 from bot.webhooks.client_limits import ClientQuota
 from tests.webhooks.deliveries import COMMENT, ISSUE, build_payload, build_signed_headers, sign
@@ -18,7 +18,7 @@ CHUNKED = WEBHOOK + b"transfer-encoding: chunked\r\n\r\n1\r\nx\r\n"
 
 def connect_and_send(url: str, sent: bytes = b"", source: str = STRANGER) -> socket.socket:
     """Connect to ``url`` from the address ``source``, send ``sent``, and return the open socket."""
-    address = httpx.URL(url)
+    address = httpx2.URL(url)
     there = (address.host, address.port or 0)
     connection = socket.create_connection(there, source_address=(source, 0))
     connection.sendall(sent)

@@ -3,7 +3,6 @@
 import asyncio
 import json
 import os
-import subprocess
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing, suppress
 from pathlib import Path
@@ -52,22 +51,11 @@ async def with_token(url: str, token: str) -> AsyncIterator[str]:
         yield f"http://127.0.0.1:{proxy.sockets[0].getsockname()[1]}/mcp"
 
 
-@pytest.fixture
-def path() -> dict[str, str]:
-    """The variable that finds Node 22."""
-    variables = {"PATH": f"{require_mcp_client_path('node/bin')}{os.pathsep}{os.environ['PATH']}"}
-    version = subprocess.check_output(["node", "--version"], env=variables, text=True)
-    if int(version[1:].partition(".")[0]) < 22:
-        pytest.skip("the suite needs Node 22: install it or micromamba, and run make clients")
-    return variables
-
-
 @pytest.mark.long
 @pytest.mark.parametrize("revision", SCENARIOS)
-async def test_mcp_server_passes_official_conformance_scenarios(
-    tmp_path: Path, path: dict[str, str], revision: str
-) -> None:
+async def test_mcp_server_passes_official_conformance_scenarios(tmp_path: Path, revision: str) -> None:
     suite = (str(require_mcp_client_path("node_modules/.bin/conformance")), "server", "--timeout", "300000")
+    variables = {"PATH": os.environ["PATH"]}
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as bot,
@@ -76,7 +64,8 @@ async def test_mcp_server_passes_official_conformance_scenarios(
         for scenario in SCENARIOS[revision]:
             options = ("--url", url, "--spec-version", revision, "--scenario", scenario)
             folder = str(tmp_path / scenario)
-            await EcosProcess(await spawn_ecos(path, *options, "-o", folder, command=suite), "").wait_for_exit_code()
+            process = await spawn_ecos(variables, *options, "-o", folder, command=suite)
+            await EcosProcess(process, "").wait_for_exit_code()
 
     failed: dict[str, str | None] = {}
     for scenario in SCENARIOS[revision]:

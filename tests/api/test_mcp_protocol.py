@@ -6,7 +6,7 @@ import subprocess
 from base64 import b64encode
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.api.mcp_request import CAPABILITIES_META_KEY, REVISION_META_KEY, ProtocolError, parse_mcp_request
@@ -114,9 +114,9 @@ async def test_mcp_response_format_follows_the_clients_protocol_revision() -> No
 
 async def test_http_tool_call_is_cancelled_by_disconnect_or_only_by_its_own_session() -> None:
     bot = Waiting()
-    async with serve_mcp_endpoint(bot.run) as (url, token), httpx.AsyncClient(trust_env=False) as web:
+    async with serve_mcp_endpoint(bot.run) as (url, token), httpx2.AsyncClient(trust_env=False) as web:
 
-        async def post(sent: object, session: str = "") -> httpx.Response:
+        async def post(sent: object, session: str = "") -> httpx2.Response:
             headers = {"authorization": f"Bearer {token}", "mcp-session-id": session}
             return await web.post(f"{url}/mcp", json=sent, headers=headers, timeout=None)
 

@@ -1,6 +1,6 @@
 """Which requests ``/mcp`` lets through to a tool."""
 
-import httpx
+import httpx2
 import pytest
 
 from bot.api.mcp_route import McpEndpoint
@@ -29,7 +29,7 @@ async def call_ready(headers, *, is_revoked_meanwhile=False):
 
     endpoint = McpEndpoint(TOOLS, run, tokens, OperatorEndpoint("of-operator", run), McpSettings())
     message = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "ready"}}
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(endpoint), base_url="http://localhost") as client:
+    async with httpx2.AsyncClient(transport=httpx2.ASGITransport(endpoint), base_url="http://localhost") as client:
         return await client.post("/mcp", json=message, headers={"authorization": "Bearer of-agent"} | headers)
 
 

@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Iterator
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from starlette.requests import Request
 from structlog.testing import capture_logs
@@ -24,12 +24,12 @@ def house() -> EndpointHarness:
 
 
 @pytest.fixture
-def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with serve_app(house.build_router()) as url, httpx.Client(base_url=url, headers=BEARER) as client:
+def client(house: EndpointHarness) -> Iterator[httpx2.Client]:
+    with serve_app(house.build_router()) as url, httpx2.Client(base_url=url, headers=BEARER) as client:
         yield client
 
 
-def test_operator_command_is_passed_on_and_answered_with_202(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_command_is_passed_on_and_answered_with_202(client: httpx2.Client, house: EndpointHarness) -> None:
     answer = client.post("/operator", json=ACT)
 
     assert (answer.status_code, answer.json()) == (202, {"cause": "operator:1"})
@@ -37,7 +37,7 @@ def test_operator_command_is_passed_on_and_answered_with_202(client: httpx.Clien
 
 
 def test_operator_endpoint_returns_422_with_message_on_user_mistake(
-    client: httpx.Client, house: EndpointHarness
+    client: httpx2.Client, house: EndpointHarness
 ) -> None:
     house.fail = UserMistake("there is no such cause")
     answer = client.post("/operator", json=ACT)
@@ -45,7 +45,7 @@ def test_operator_endpoint_returns_422_with_message_on_user_mistake(
     assert (answer.status_code, answer.json()) == (422, {"error": "there is no such cause"})
 
 
-def test_operator_endpoint_returns_503_on_outage(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_endpoint_returns_503_on_outage(client: httpx2.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
 
     assert client.post("/operator", json=ACT).status_code == 503
@@ -53,7 +53,7 @@ def test_operator_endpoint_returns_503_on_outage(client: httpx.Client, house: En
 
 @pytest.mark.parametrize("authorization", ["", TOKEN, f"Basic {TOKEN}", f"Bearer {TOKEN}x", "Bearer", "Bearer é"])
 def test_operator_endpoint_rejects_wrong_token_with_401(
-    client: httpx.Client, house: EndpointHarness, authorization: str
+    client: httpx2.Client, house: EndpointHarness, authorization: str
 ) -> None:
     answer = client.post("/operator", json=ACT, headers={b"authorization": authorization.encode("latin-1")})
 
@@ -76,7 +76,7 @@ def test_operator_endpoint_rejects_wrong_token_with_401(
     ],
 )
 def test_operator_endpoint_rejects_browser_and_proxy_requests_with_403(
-    client: httpx.Client, house: EndpointHarness, header: dict[str, str]
+    client: httpx2.Client, house: EndpointHarness, header: dict[str, str]
 ) -> None:
     answer = client.post("/operator", json=ACT, headers=header)
 
@@ -84,7 +84,7 @@ def test_operator_endpoint_rejects_browser_and_proxy_requests_with_403(
 
 
 @pytest.mark.parametrize("host", ["localhost", "LOCALHOST:8000", "127.0.0.1:8000", "[::1]:8000", "[::1]"])
-def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(client: httpx.Client, host: str) -> None:
+def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(client: httpx2.Client, host: str) -> None:
     assert client.post("/operator", json=ACT, headers={"host": host}).status_code == 202
 
 
@@ -102,9 +102,9 @@ def test_operator_endpoint_accepts_each_spelling_of_localhost_as_host_header(cli
     ],
 )
 def test_operator_endpoint_accepts_only_loopback_peers(house: EndpointHarness, peer: str, status: int) -> None:
-    async def post() -> httpx.Response:
-        wire = httpx.ASGITransport(house.build_router(), client=(peer, 50_000))
-        async with httpx.AsyncClient(transport=wire, headers=BEARER) as machine:
+    async def post() -> httpx2.Response:
+        wire = httpx2.ASGITransport(house.build_router(), client=(peer, 50_000))
+        async with httpx2.AsyncClient(transport=wire, headers=BEARER) as machine:
             return await machine.post("http://localhost/operator", json=ACT)
 
     assert asyncio.run(post()).status_code == status
@@ -123,14 +123,14 @@ def test_operator_endpoint_accepts_only_loopback_peers(house: EndpointHarness, p
     ],
 )
 def test_operator_endpoint_rejects_malformed_or_oversized_body(
-    client: httpx.Client, house: EndpointHarness, body: bytes, status: int
+    client: httpx2.Client, house: EndpointHarness, body: bytes, status: int
 ) -> None:
     answer = client.post("/operator", content=body)
 
     assert (answer.status_code, house.spoken) == (status, [])
 
 
-def test_operator_token_never_appears_in_responses_logs_or_repr(client: httpx.Client, house: EndpointHarness) -> None:
+def test_operator_token_never_appears_in_responses_logs_or_repr(client: httpx2.Client, house: EndpointHarness) -> None:
     with capture_logs() as lines:
         answers = [
             client.post("/operator", json=ACT),

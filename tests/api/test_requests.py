@@ -8,7 +8,7 @@ from contextlib import aclosing
 from dataclasses import dataclass, field
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from starlette.applications import Starlette
 from starlette.datastructures import Headers
@@ -113,7 +113,7 @@ def test_bug_in_an_operation_is_logged_once_and_its_caller_learns_only_the_type(
     with capture_logs() as logs:
         with pytest.raises(OperationFailed, match=f"echo has met a bug in ecos .{error_type}.") as raised:
             call(echo.url, word, repeatable=False)
-        answer = httpx.post(f"{echo.url}/rpc", content=request(params=[word]), headers=LONG_TIMEOUTS)
+        answer = httpx2.post(f"{echo.url}/rpc", content=request(params=[word]), headers=LONG_TIMEOUTS)
 
     assert "private" not in str(raised.value)
     assert (answer.status_code, answer.json()["error"]["code"]) == (500, INTERNAL_ERROR)
@@ -128,7 +128,7 @@ def test_rpc_call_is_not_retried_after_user_mistake(echo: Echo) -> None:
 
 def test_rpc_client_and_server_both_give_up_at_the_deadline(echo: Echo) -> None:
     hanging, soon = request(params=["hang"]), {"ecos-deadline": "20"}
-    assert "the deadline passed" in httpx.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
+    assert "the deadline passed" in httpx2.post(f"{echo.url}/rpc", content=hanging, headers=soon).text
     with open_listening_socket("127.0.0.1", 0) as silent, pytest.raises(Outage, match=r"within 0\.05 s"):
         call(get_socket_url(silent), "a", deadline=Duration(50))
 
@@ -136,7 +136,7 @@ def test_rpc_client_and_server_both_give_up_at_the_deadline(echo: Echo) -> None:
 @pytest.mark.parametrize(("size", "encoding"), [(900, None), (1_100, "gzip")])
 def test_rpc_requests_and_responses_are_gzipped_above_a_kilobyte(echo: Echo, size: int, encoding: str | None) -> None:
     assert call(echo.url, "a" * size) == "a" * size
-    answer = httpx.post(f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS)
+    answer = httpx2.post(f"{echo.url}/rpc", content=request(params=["a" * size]), headers=LONG_TIMEOUTS)
 
     assert echo.calls[0].get("content-encoding") == answer.headers.get("content-encoding") == encoding
 
@@ -164,6 +164,6 @@ WRONG = {
 @pytest.mark.parametrize("case", WRONG)
 def test_invalid_rpc_request_gets_error_code_and_never_reaches_the_handler(echo: Echo, case: str) -> None:
     body, headers, status, code = WRONG[case]
-    answer = httpx.post(f"{echo.url}/rpc", content=body, headers=LONG_TIMEOUTS | headers)
+    answer = httpx2.post(f"{echo.url}/rpc", content=body, headers=LONG_TIMEOUTS | headers)
 
     assert (answer.status_code, answer.json()["error"]["code"], echo.calls) == (status, code, [])

@@ -2,7 +2,7 @@
 
 import asyncio
 
-import httpx
+import httpx2
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import JSONResponse
@@ -22,7 +22,7 @@ def test_a_forwarded_header_changes_neither_peer_nor_scheme() -> None:
             server = HttpServer(Starlette(routes=[Route("/", seen)]))
             serving = asyncio.create_task(server.serve(sockets=[listening]))
             try:
-                async with httpx.AsyncClient(trust_env=False) as client:
+                async with httpx2.AsyncClient(trust_env=False) as client:
                     claimed = {"x-forwarded-for": "203.0.113.9", "x-forwarded-proto": "https"}
                     answer = await client.get(get_socket_url(listening), headers=claimed)
             finally:

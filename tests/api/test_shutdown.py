@@ -2,7 +2,7 @@
 
 import asyncio
 
-import httpx
+import httpx2
 import pytest
 
 from bot.messaging import jsonrpc
@@ -20,7 +20,7 @@ def test_rpc_call_that_a_shutdown_cuts_off_gets_the_error_for_an_outage():
             await asyncio.Event().wait()
 
         call = {"jsonrpc": "2.0", "id": 7, "method": "work.inbox", "params": {}}
-        async with httpx.AsyncClient(trust_env=False, timeout=None) as client:
+        async with httpx2.AsyncClient(trust_env=False, timeout=None) as client:
             async with serve_mcp_endpoint(run_forever) as (url, _):
                 request = asyncio.create_task(client.post(f"{url}/rpc", json=call))
                 await has_started.wait()

@@ -12,7 +12,7 @@ from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_b
 
 pytestmark = pytest.mark.slow
 
-HEAVY = {"apprise", "wakepy", "httpx", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
+HEAVY = {"apprise", "wakepy", "httpx2", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
 
 
 def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:

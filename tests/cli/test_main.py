@@ -193,6 +193,7 @@ def test_running_bot_package_as_main_executes_the_cli(
     monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(sys, "argv", ["ecos", "version"])
+    monkeypatch.delitem(sys.modules, "bot.__main__", raising=False)  # Another test imports every module.
     with pytest.raises(SystemExit) as ended:
         runpy.run_module("bot", run_name="__main__")
 

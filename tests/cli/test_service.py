@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.cli.client.ledger import LedgerView
@@ -153,7 +153,7 @@ async def test_metrics_report_waiting_work_its_age_and_github_errors(tmp_path: P
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(ErrorStatus(502), "GET", "/issues$", times=FOR_EVER)
         life.world.faults = FaultPlan(rules=(down,))
-        async with run_bot_in_sandbox(life) as replica, httpx.AsyncClient(trust_env=False) as client:
+        async with run_bot_in_sandbox(life) as replica, httpx2.AsyncClient(trust_env=False) as client:
             await status_once(life, lambda report: any("502" in wait["why"] for wait in report["waits"]))
             told = (await client.get(f"{replica.url}/metrics")).text
             await asyncio.sleep(0.01)

@@ -10,7 +10,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any, cast
 
-import httpx
+import httpx2
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -178,7 +178,7 @@ def test_full_etcd_quota_stalls_appends_without_losing_entries() -> None:
             node.options.pop()
             node.start()
             await leader.fetch_read_index()
-            async with httpx.AsyncClient(base_url=f"{node.url}/v3", trust_env=False) as http:
+            async with httpx2.AsyncClient(base_url=f"{node.url}/v3", trust_env=False) as http:
                 for alarm in (await http.post("maintenance/alarm", json={})).json()["alarms"]:
                     await http.post("maintenance/alarm", json=alarm | {"action": "DEACTIVATE"})
             await filling

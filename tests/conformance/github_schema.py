@@ -21,6 +21,11 @@ GENERIC_STATUS_CODES = frozenset({301, 304, 307, 400, 401, 403, 404, 410, 422, 4
 """The status codes that GitHub may return from any endpoint without describing them for each."""
 NEWER_EVENTS = ("sub_issues", "issue_dependencies", "merge_group")
 """Events that have webhooks in the description, but are missing from some of its lists of an App's events."""
+USER_AND_ENTERPRISE = (
+    ["Simple User", "Enterprise"],
+    ["#/components/schemas/simple-user", "#/components/schemas/enterprise"],
+)
+"""The two ways in which the description lists what an installation's account may be: by title and by reference."""
 
 
 class GitHubSchemaViolation(AssertionError):
@@ -41,7 +46,7 @@ def convert_to_json_schema(schema: Json) -> Json:
         if key not in ("nullable", "example", "examples", "description", "discriminator")
         or (key == "description" and isinstance(value, dict))
     }
-    if [branch.get("title") for branch in converted.get("allOf", ())] == ["Simple User", "Enterprise"]:
+    if [branch.get("title") or branch.get("$ref") for branch in converted.get("allOf", ())] in USER_AND_ENTERPRISE:
         converted["anyOf"] = converted.pop("allOf")  # nothing is both; elsewhere GitHub writes anyOf itself
     if "branch_protection_rule" in converted.get("enum", ()):
         converted["enum"] = [*converted["enum"], *NEWER_EVENTS]

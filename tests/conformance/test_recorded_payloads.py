@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -218,7 +218,7 @@ def test_random_bytes_as_webhook_body_are_rejected_without_a_crash(event: str, b
 
 def test_webhook_endpoint_returns_202_or_204_for_every_recorded_payload(recordings: Recordings) -> None:
     house = EndpointHarness()
-    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx2.Client(base_url=url) as client:
         answers = Counter(
             client.post("/webhooks", content=body, headers=build_signed_headers(body, event)).status_code
             for event, body in ((event, encode_json(example)) for event, example in recordings)

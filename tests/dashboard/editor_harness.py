@@ -3,7 +3,7 @@
 from dataclasses import replace
 from html.parser import HTMLParser
 
-import httpx
+import httpx2
 
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import LeftOut, LeftOutKind, Proposal
@@ -81,7 +81,7 @@ class DraftForm(HTMLParser):
         self._visitor = visitor
         self._load(visitor.html(path))
 
-    def press(self, action: str, typed: dict[str, str] | None = None) -> httpx.Response:
+    def press(self, action: str, typed: dict[str, str] | None = None) -> httpx2.Response:
         """Type into the form and send it. If the answer is a page, that is the form from now on."""
         assert (typed or {}).keys() <= self.fields.keys()
         self.fields |= typed or {}

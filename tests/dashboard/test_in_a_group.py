@@ -4,7 +4,7 @@ import asyncio
 import re
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.features.agents.runs.operations import REQUEST
@@ -27,7 +27,7 @@ def test_follower_dashboard_shows_cluster_status_even_without_a_leader(tmp_path:
             life.say("anna", "/ecos help")
             await group.until(life.comments)
             await group.settled()
-            async with httpx.AsyncClient(base_url=str(run.dashboard), timeout=None, trust_env=False) as client:
+            async with httpx2.AsyncClient(base_url=str(run.dashboard), timeout=None, trust_env=False) as client:
 
                 async def shows(path: str, words: str) -> str:
                     while words not in (text := (await client.get(path)).raise_for_status().text):  # noqa: ASYNC110 as a browser
@@ -66,7 +66,7 @@ async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_anot
         beat, item = (runs.Beat("coder", job.token, 1, output="some words"), job.item.replace("#", "/"))
         await call(BEAT, OPERATOR_GRANT, beat)
         await group.settled()
-        async with httpx.AsyncClient(
+        async with httpx2.AsyncClient(
             base_url=str(run.dashboard), timeout=None, trust_env=False, follow_redirects=True
         ) as client:
             page = (await client.get(f"/runs/{item}?key={run.dashboard_key}")).text

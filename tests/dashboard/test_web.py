@@ -8,7 +8,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from structlog.testing import capture_logs
 
@@ -44,7 +44,7 @@ class Site:
         callbacks = f"{URL}/sign-in/callback", f"{LOCAL}/sign-in/callback"
         self.app = replace(world.store.app, callbacks=callbacks)
         world.store = replace(world.store, app=self.app)
-        self.github = httpx.ASGITransport(create_sandbox(world, None, None, lambda: self.harness.now))
+        self.github = httpx2.ASGITransport(create_sandbox(world, None, None, lambda: self.harness.now))
 
     def visitor(self, login: str | None = None, key: bytes = b"key", **changes: Any) -> Visitor:
         """Return a visitor with a dashboard server of its own, as if it were at another replica."""
@@ -60,10 +60,10 @@ class Site:
     async def act(self, viewer: Viewer, request: Request) -> None:
         self.posted.append(request.form)
 
-    def authorize(self, visitor: Visitor, login: str = "tom") -> httpx.URL:
+    def authorize(self, visitor: Visitor, login: str = "tom") -> httpx2.URL:
         there = visitor.get("/sign-in?next=/?a=b").headers["location"]
-        picked = httpx.AsyncClient(transport=self.github).get(f"{there}&as={login}")
-        return httpx.URL(self.harness.run(picked).headers["location"])
+        picked = httpx2.AsyncClient(transport=self.github).get(f"{there}&as={login}")
+        return httpx2.URL(self.harness.run(picked).headers["location"])
 
     def remove_tom(self) -> None:
         self.harness.act(acts.SetRole("anna", parse_issue_name("Vault#7").repo, "tom", Permission.NONE))
@@ -139,7 +139,7 @@ def test_forms_require_a_csrf_token_and_are_rejected_after_sign_out(site: Site) 
     assert tom.send("POST", "/", data={"csrf": tom.csrf}, headers=foreign).status_code == 403
     assert tom.post("/", text="x" * 50_000).status_code == 400
     assert tom.post("/?a=b", text="yes").headers["location"] == "/?a=b"
-    copy = httpx.Cookies(tom.client.cookies)
+    copy = httpx2.Cookies(tom.client.cookies)
     assert "Max-Age=0" in tom.post("/sign-out").headers["set-cookie"]
     tom.client.cookies = copy
     late = tom.send("POST", "/actions/stop", headers={"referer": f"{URL}/runs"})

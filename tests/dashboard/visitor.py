@@ -5,7 +5,7 @@ from dataclasses import replace
 from html import unescape
 from typing import Any
 
-import httpx
+import httpx2
 
 from bot.basics.vocabulary import UserId
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
@@ -56,24 +56,24 @@ class Visitor:
         self.harness, self.dashboard = harness, dashboard or get_shared_dashboard(harness)
         ids = {user.login: UserId(user.id) for user in harness.world.store.users.values()}
         self.user = Actor(ids[login], login) if login else None
-        self.client = httpx.AsyncClient(transport=httpx.ASGITransport(self.dashboard), base_url=URL)
+        self.client = httpx2.AsyncClient(transport=httpx2.ASGITransport(self.dashboard), base_url=URL)
         self.csrf = ""
         if self.user:
             cookies = self.dashboard.cookies
             self.client.cookies.set(cookies.get_cookie_name("user"), cookies.build_session_value(self.user, "visit"))
             self.csrf = cookies.build_csrf_token("visit")
 
-    def send(self, method: str, path: str, **more: Any) -> httpx.Response:
+    def send(self, method: str, path: str, **more: Any) -> httpx2.Response:
         """Let the event feed catch up with the log, then send a request and return the response."""
         while self.harness.feed.entries_behind:
             self.harness.feed._process_next_entry()
-        response: httpx.Response = self.harness.run(self.client.request(method, path, **more))
+        response: httpx2.Response = self.harness.run(self.client.request(method, path, **more))
         return response
 
-    def get(self, path: str) -> httpx.Response:
+    def get(self, path: str) -> httpx2.Response:
         return self.send("GET", path)
 
-    def post(self, path: str, /, **form: str) -> httpx.Response:
+    def post(self, path: str, /, **form: str) -> httpx2.Response:
         """Submit ``form`` to ``path`` with the visitor's CSRF token, unless ``form`` has a token of its own."""
         return self.send("POST", path, data={"csrf": self.csrf, **form})
 

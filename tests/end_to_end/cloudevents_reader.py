@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import redis
 from cloudevents.core.formats.json import JSONFormat
 from cloudevents.core.v1.event import CloudEvent
@@ -32,7 +32,7 @@ def consume_over_http(file: Path, address: str, token: str) -> None:
     last = ["0", "", *file.read_text().split()][-2]
     headers = {"authorization": f"Bearer {token}", "last-event-id": last}
     url = f"{Path(address).read_text().strip()}/events"
-    with httpx.stream("GET", url, headers=headers, trust_env=False) as answer:
+    with httpx2.stream("GET", url, headers=headers, trust_env=False) as answer:
         for line in answer.iter_lines():
             if line.startswith("data: {"):
                 append_event(file, line.removeprefix("data: "))
@@ -59,5 +59,5 @@ if __name__ == "__main__":
     while True:
         try:
             (consume_from_redis if len(where) == 1 else consume_over_http)(Path(name), *where)
-        except (OSError, httpx.HTTPError, redis.RedisError):
+        except (OSError, httpx2.HTTPError, redis.RedisError):
             time.sleep(0.05)

@@ -30,7 +30,7 @@ def serve_forks(address: str) -> int:
 
     The function also returns in each fork that ran a command, with that command's exit code.
     """
-    for module in (*(entry.import_path for entry in COMMANDS_BY_NAME.values()), "bot.cli.output.logs", "httpcore"):
+    for module in (*(entry.import_path for entry in COMMANDS_BY_NAME.values()), "bot.cli.output.logs", "httpcore2"):
         import_module(module)
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         MessageTemplates(str(file))[Language("en")]

@@ -13,7 +13,7 @@ from pathlib import Path
 from signal import SIGKILL, SIGTERM
 from tempfile import TemporaryDirectory
 
-import httpx
+import httpx2
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import Response
@@ -190,7 +190,7 @@ class DelayingProxy:
     async def __call__(self, request: Request) -> Response:
         headers = {k: v for k, v in request.headers.items() if k not in ("host", "accept-encoding")}
         url = f"{self.target}{request.url.path}?{request.url.query}"
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx2.AsyncClient(trust_env=False) as client:
             answer = await client.request(request.method, url, headers=headers, content=await request.body())
         if request.method == "POST" and request.url.path.endswith("/comments"):
             self.arrived.set()

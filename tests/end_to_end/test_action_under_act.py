@@ -34,7 +34,7 @@ def prepare_job_folder(folder: Path) -> None:
         shutil.copytree(ROOT / name, folder / "ecos" / name, ignore=shutil.ignore_patterns("__pycache__"))
     for name in ("pyproject.toml", "README.md", "LICENSE"):
         shutil.copy(ROOT / name, folder / "ecos")
-    python = folder / "cache/tool_cache/Python/3.13.0"
+    python = folder / "cache/tool_cache/Python/3.15.0"
     python.mkdir(parents=True)
     (python / "x64").symlink_to(TOOLS / "runtime")
     (python / "x64.complete").touch()

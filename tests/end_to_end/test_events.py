@@ -4,7 +4,7 @@ import json
 from contextlib import AsyncExitStack
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.api.connection import ConnectionLimits
@@ -48,7 +48,7 @@ async def test_events_follow_survives_a_bot_restart_and_exits_when_its_token_is_
 
 
 async def test_reader_and_worker_tokens_are_limited_to_their_own_endpoints(tmp_path: Path) -> None:
-    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica, httpx.AsyncClient() as client:
+    async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica, httpx2.AsyncClient() as client:
         tokens, folder = replica.bot.messaging.tokens, life.settings().data_dir
         reader = await tokens.add(ApiTokenGrant("r", True))
         worker = await tokens.add(ApiTokenGrant("w", queues=("crews",)))
@@ -70,7 +70,7 @@ async def test_event_streams_are_capped_per_token_and_do_not_block_webhooks(
     monkeypatch.setattr("bot.api.event_stream.MAX_READERS_PER_TOKEN", 5)
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica, AsyncExitStack() as stack:
         token = await replica.bot.messaging.tokens.add(ApiTokenGrant("r", True))
-        client = await stack.enter_async_context(httpx.AsyncClient(base_url=replica.url))
+        client = await stack.enter_async_context(httpx2.AsyncClient(base_url=replica.url))
         client.headers["authorization"] = f"Bearer {token}"
         answers = [await stack.enter_async_context(client.stream("GET", "/events")) for _ in range(6)]
         await link(life, replica, "Uses FLUENCE#20")

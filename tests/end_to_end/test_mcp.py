@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from mcp import ClientSession, McpError, StdioServerParameters, stdio_client
 from mcp.client.streamable_http import streamable_http_client
@@ -38,9 +38,9 @@ Call = Callable[[str, dict[str, Any]], Awaitable[CallToolResult]]
 Connected = AsyncIterator[tuple[ListToolsResult, Call]]
 
 
-def http(token: str, **more: Any) -> httpx.AsyncClient:
+def http(token: str, **more: Any) -> httpx2.AsyncClient:
     headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
-    return httpx.AsyncClient(headers=headers, timeout=None, trust_env=False, **more)
+    return httpx2.AsyncClient(headers=headers, timeout=None, trust_env=False, **more)
 
 
 def request(name: str, **arguments: Any) -> dict[str, Any]:
@@ -245,7 +245,7 @@ async def test_mcp_call_gets_a_response_on_timeout_revocation_crash_or_invalid_u
         return {"title": "half \ud83d"}
 
     settings = McpSettings(deadline=Duration(1) if late else DAY)
-    wire = httpx.ASGITransport(McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings))
+    wire = httpx2.ASGITransport(McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), settings))
     async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         assert said in (await web.post("http://localhost/mcp", json=request("ready"))).text
 
@@ -268,7 +268,7 @@ async def test_oversized_mcp_request_body_is_drained_before_the_413_response(tok
         return {}
 
     endpoint = McpEndpoint(TOOLS, tool, tokens, OperatorEndpoint("t", tool), McpSettings(deadline=DAY))
-    wire = httpx.ASGITransport(endpoint)
+    wire = httpx2.ASGITransport(endpoint)
     async with http(await tokens.add(ApiTokenGrant("a", agent=True)), transport=wire) as web:
         answer = await web.post("http://localhost/mcp", content=body())
     assert (answer.status_code, len(pieces)) == (413, 0)

@@ -13,7 +13,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from tests.cli.living import build_bot_environment
@@ -102,10 +102,10 @@ async def test_documented_nginx_config_forwards_only_webhooks_and_limits_size_an
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode()) | {"host": NAME}
     async with run_ecos_serve(given) as served, run_nginx(served.url, tmp_path) as port:
-        transport = httpx.AsyncHTTPTransport(verify=trust)
+        transport = httpx2.AsyncHTTPTransport(verify=trust)
         url = f"https://127.0.0.1:{port}"
         known = {"sni_hostname": NAME}
-        async with httpx.AsyncClient(transport=transport, base_url=url, timeout=None) as client:
+        async with httpx2.AsyncClient(transport=transport, base_url=url, timeout=None) as client:
 
             async def post(path: str, content: bytes, more: dict[str, str]) -> int:
                 answer = await client.post(path, content=content, headers=more, extensions=known)

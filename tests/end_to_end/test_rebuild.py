@@ -26,8 +26,7 @@ def create_empty_ledger(folder: Path) -> None:
 
 def extract_old_ledger(folder: Path) -> None:
     with tarfile.open(OLDER) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(folder.parent)
+        archive.extractall(folder.parent, filter="data")
     (folder.parent / "ledger").rename(folder)
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 from signal import SIGINT, SIGTERM
 
 import apsw
-import httpx
+import httpx2
 import pytest
 
 from bot.cli.main import main
@@ -92,7 +92,7 @@ async def test_second_bot_in_the_same_data_folder_refuses_to_start(tmp_path: Pat
 async def test_serve_starts_without_github_and_exits_cleanly_on_a_signal(tmp_path: Path, sign: int) -> None:
     given = build_bot_environment(tmp_path / "data", "http://127.0.0.1:1/api")
     async with run_ecos_serve(given, FRESH_PROCESS_COMMAND) as served:
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx2.AsyncClient(trust_env=False) as client:
             assert (await client.get(f"{served.url}/livez")).status_code == 200
         assert (tmp_path / "data" / "address").read_text().strip() == served.url
         assert (tmp_path / "data" / "operator.token").stat().st_mode & 0o777 == 0o600
@@ -110,14 +110,14 @@ async def test_webhooks_are_accepted_while_stalled_connections_exceed_the_open_f
     command = ("sh", "-c", 'ulimit -n 256 && exec "$0" "$@"', *FRESH_PROCESS_COMMAND)
     async with AsyncExitStack() as stack:
         served = await stack.enter_async_context(run_ecos_serve(given, command))
-        url = httpx.URL(served.url)
+        url = httpx2.URL(served.url)
         for _ in range(300):
             held = socket.create_connection((url.host, url.port or 0))
             stack.enter_context(held)
             held.sendall(b"POST /webhooks HTTP/1.1\r\nx-unfinished")
         body = build_comment_created_body()
         signed = build_signed_headers(body, secret=given["ECOS_WEBHOOK_SECRET"].encode())
-        async with httpx.AsyncClient(trust_env=False, base_url=url, timeout=None) as client:
+        async with httpx2.AsyncClient(trust_env=False, base_url=url, timeout=None) as client:
             assert (await client.post("/webhooks", content=body, headers=signed)).status_code == 202
             assert (await client.get("/livez")).status_code == 200
             told = (await client.get("/metrics")).text

@@ -4,7 +4,7 @@ import asyncio
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.app.lifecycle import Running
@@ -19,7 +19,7 @@ async def call(bot: Running, path: str, token: str, tool: str, **arguments: Any)
     named = {"method": "tools/call", "params": {"name": tool, "arguments": arguments}}
     sent = named if path == "mcp" else {"method": f"work.{tool}", "params": arguments}
     headers = {"authorization": f"Bearer {token}", "accept": "application/json"}
-    async with httpx.AsyncClient(headers=headers, timeout=None, trust_env=False) as web:
+    async with httpx2.AsyncClient(headers=headers, timeout=None, trust_env=False) as web:
         answer = await web.post(f"{bot.url}/{path}", json={"jsonrpc": "2.0", "id": 1, **sent})
     result = answer.json().get("result") or answer.json()["error"]
     return result.get("structuredContent", result)

@@ -13,7 +13,7 @@ from itertools import pairwise
 from random import Random
 from typing import Any
 
-import httpx
+import httpx2
 
 from bot.messaging.jsonrpc import DEADLINE_HEADER, UNAVAILABLE
 from tests.faults.github import CONTESTED_ISSUE_NUMBERS
@@ -38,7 +38,7 @@ class Agents:
     """Agents that claim and release the same few issues, and record when they held each claim."""
 
     group: ProcessGroup
-    client: httpx.AsyncClient
+    client: httpx2.AsyncClient
     dice: Random
     held: list[HeldClaim] = field(default_factory=list)
     refused: int = 0
@@ -93,7 +93,7 @@ class Agents:
         while True:
             url = self.group.seen(self.dice.choice([*self.group.members])).url
             headers[DEADLINE_HEADER] = str(1_000 * min(seconds, 60))
-            with suppress(httpx.TransportError):
+            with suppress(httpx2.TransportError):
                 sent = self.client.post(f"{url}/rpc", json=call, headers=headers, timeout=seconds)
                 answer = (await sent).json()
                 if "result" in answer:

@@ -21,7 +21,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from httpcore import AsyncHTTP11Connection
+from httpcore2 import AsyncHTTP11Connection
 
 from bot.app.lifecycle import Running
 from bot.app.wiring import Bot

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from random import Random
 
-import httpx
+import httpx2
 import yaml
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse
@@ -126,7 +126,7 @@ class GroupSandbox(shell.Sandbox):
         expired = JSONResponse({"message": "Bad credentials"}, 401)
         await (self._app if self.tokens.is_set() else expired)(scope, receive, send)
 
-    async def _deliver_one(self, client: httpx.AsyncClient, hook: Webhook) -> None:
+    async def _deliver_one(self, client: httpx2.AsyncClient, hook: Webhook) -> None:
         """Send a webhook to the member that ``route`` chooses, and record the response.
 
         GitHub lists a delivery attempt before ecos's ``grace`` is over. That time is short here, so the
@@ -134,7 +134,7 @@ class GroupSandbox(shell.Sandbox):
         """
         self.world.store, _ = self.world._outbound.delivered(self.world.store, hook, 0, hook.due)
         url, status = self.route(len(self.world.store.deliveries[hook.guid].attempts) > 1), 0
-        with suppress(httpx.TransportError):
+        with suppress(httpx2.TransportError):
             headers = {**hook.headers, "connection": "close"}
             answer = await client.post(f"{url}/webhooks", content=hook.body, headers=headers)
             status = answer.status_code

@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from random import Random
 
-import httpx
+import httpx2
 import pytest
 
 from bot.features.feature_list import register_features
@@ -71,7 +71,7 @@ async def _set_up_and_run(plan: FaultTestPlan, folder: Path) -> tuple[list[str],
     async with AsyncExitStack() as stack:
         etcd = stack.enter_context(EtcdCluster()) if plan.setting == "etcd" else None
         await stack.enter_async_context(github.serve_members(BRIDGE_ADDRESS if machines else "127.0.0.1", names))
-        client = await stack.enter_async_context(httpx.AsyncClient(trust_env=False))
+        client = await stack.enter_async_context(httpx2.AsyncClient(trust_env=False))
         group = ProcessGroup(folder, github.urls, machines, plan.bugs)
         stack.push_async_callback(group.kill)
         # ecos asks for a delivery only a few times in a term, so that goes where a proxy would send it.

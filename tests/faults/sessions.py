@@ -13,7 +13,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
-import httpx
+import httpx2
 
 from bot.features.feature_list import register_features
 from bot.messaging.jsonrpc import UNAVAILABLE
@@ -43,7 +43,7 @@ class Play:
     """Edits a session while faults are injected, and checks that all copies end with the expected content."""
 
     group: ProcessGroup
-    web: httpx.AsyncClient
+    web: httpx2.AsyncClient
     dice: Random
     editors: dict[str, Editor]
     session: str = ""
@@ -160,7 +160,7 @@ async def run_session_fault_test(folder: str, setting: str, seed: str, *bugs: st
         }
         editors = {name: await enter(start(name, tokens[name])) for name, start in EDITORS.items()}
         headers = {"authorization": f"Bearer {tokens['tools']}", "connection": "close"}
-        web = await enter(httpx.AsyncClient(trust_env=False, headers=headers))
+        web = await enter(httpx2.AsyncClient(trust_env=False, headers=headers))
         fault_test = Play(group, web, Random(int(seed)), editors)
         await fault_test.run((*KILLS, *CUTS) if machines else KILLS)
     for name in MEMBER_NAMES:

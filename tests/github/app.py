@@ -56,9 +56,8 @@ def create_app_client(
 def decode_jwt_claims(request: ReceivedRequest) -> dict[str, Any]:
     """Return the claims of the App's JWT in a request. The signature is verified, but the dates are not."""
     bearer = request.headers["authorization"].removeprefix("Bearer ")
-    decoded: dict[str, Any] = jwt.decode(
-        bearer, get_app_key().public_key(), ["RS256"], options={"verify_exp": False, "verify_iat": False}
-    )
+    key = jwt.Key.load(get_app_key().public_key(), "RS256")
+    decoded: dict[str, Any] = jwt.decode(bearer, key, ["RS256"], options={"verify_exp": False, "verify_iat": False})
     return decoded
 
 

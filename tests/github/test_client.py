@@ -276,9 +276,11 @@ def test_redirect_to_another_origin_is_not_followed_with_the_token(location: str
     assert len(server.asked) == 2
 
 
-def test_redirect_of_a_write_to_an_invalid_url_does_not_raise() -> None:
-    [outcome], _ = ask(moved(301, "javascript:x"), build_comment_call())
-    assert outcome == NoAnswer("InvalidURL", sent=True)
+@pytest.mark.parametrize("location", ["javascript:x", "http://["])
+def test_redirect_of_a_write_to_an_invalid_url_is_answered_and_not_followed(location: str) -> None:
+    [outcome], _ = ask(moved(301, location), build_comment_call())
+    assert isinstance(outcome, GitHubAnswer)
+    assert (outcome.status, outcome.headers["location"]) == (301, location)
 
 
 def test_endless_redirect_chain_is_aborted() -> None:

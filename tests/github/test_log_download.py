@@ -2,7 +2,7 @@
 
 import asyncio
 
-import httpx
+import httpx2
 import pytest
 
 from bot.github.evidence import log_download
@@ -78,7 +78,7 @@ def test_interrupted_log_download_keeps_the_complete_lines_received():
     async def scene():
         async with await asyncio.start_server(break_off, "127.0.0.1", 0) as server:
             link = f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}/log"
-            return await log_download.download_log(link, httpx.URL(link))
+            return await log_download.download_log(link, httpx2.URL(link))
 
     assert asyncio.run(scene()).body == f"{FAILURE.decode()}{log_download.UNFINISHED_NOTICE}\n"
 
@@ -99,7 +99,7 @@ def test_failed_log_download_does_not_leak_the_signed_url(answer):
 def test_log_redirect_from_https_to_http_is_refused():
     async def scene():
         async with TinyServer(serve(FAILURE)) as storage:
-            api = httpx.URL(storage.url).copy_with(scheme="https")
+            api = httpx2.URL(storage.url).copy_with(scheme="https")
             return await log_download.download_log(storage.url, api), storage.asked
 
     outcome, requests = asyncio.run(scene())

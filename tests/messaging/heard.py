@@ -4,7 +4,7 @@ import asyncio
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from bot.api.event_stream import EventStreamEndpoint
 from bot.cli.admin.events import format_event
@@ -40,17 +40,17 @@ def make_user_grant(harness: ReplicaHarness, login: str) -> ApiTokenGrant:
 
 def request_events(
     harness: ReplicaHarness, grant: ApiTokenGrant = OPERATOR_GRANT, query: str = "", store: Path | None = None
-) -> httpx.Response:
+) -> httpx2.Response:
     """Request ``/events`` with ``grant`` and ``query``, without following, and return the HTTP response.
 
     ``store`` is the path of the event store's file, if the test needs one that lasts between requests.
     """
 
-    async def fetch_response() -> httpx.Response:
+    async def fetch_response() -> httpx2.Response:
         access = RepositoryAccess(lambda: harness.state, HarnessGitHub(harness), lambda: harness.now)
         feed = EventFeed(harness.history, EventStore(store, harness.history), access.state)
-        transport = httpx.ASGITransport(EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup()))
-        async with asyncio.TaskGroup() as tasks, httpx.AsyncClient(transport=transport) as client:
+        transport = httpx2.ASGITransport(EventStreamEndpoint(feed, access, lambda _: grant, ReplicaGroup()))
+        async with asyncio.TaskGroup() as tasks, httpx2.AsyncClient(transport=transport) as client:
             feed_task = tasks.create_task(feed.run())
             response = await client.get(f"http://localhost/events?follow=false&{query}")
             feed_task.cancel()
@@ -60,7 +60,7 @@ def request_events(
     return asyncio.run(fetch_response())
 
 
-def parse_events(response: httpx.Response) -> list[FeedEvent]:
+def parse_events(response: httpx2.Response) -> list[FeedEvent]:
     """Return the events in a response of ``/events``, and assert that the stream ended normally."""
     assert response.text.endswith("event: end\ndata: no more events at present\n\n"), response.text
     lines = response.text.splitlines()

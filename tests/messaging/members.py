@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import Operation
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient, create_http_client
 from bot.basics.errors import Outage
@@ -48,7 +48,9 @@ def get_member_address(group: BotGroup, name: str, token: str = "") -> BotAddres
     return BotAddress(group.up[name].url, token or get_operator_token_path(group.folder / name).read_text())
 
 
-async def call_operation(address: BotAddress, method: Operation[Params, Result], params: Params) -> Result:
+async def call_operation[Params, Result](
+    address: BotAddress, method: Operation[Params, Result], params: Params
+) -> Result:
     """Call an API operation at ``address``, and retry if a leader election interrupts the call."""
     async with aclosing(HttpxRpcClient(address, MAX_DEADLINE_MS)) as client:
         while True:

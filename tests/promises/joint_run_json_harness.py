@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-import httpx
+import httpx2
 
 from bot.basics.vocabulary import RepoName
 from bot.features.feature_list import register_features
@@ -64,7 +64,7 @@ class FieldRecorder:
         """Record ``ecos plan``, and the plan's pages for review and merge as the user sees them."""
         await self.run_command("plan", PLAN)
         home = self.lab.stage.run.dashboard
-        async with httpx.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
+        async with httpx2.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
             github = await http.get(f"{home}/sign-in", follow_redirects=False)
             await http.get(f"{github.headers['location']}&as={USER}")
             for page in ("review", "merge"):

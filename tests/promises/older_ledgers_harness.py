@@ -45,6 +45,5 @@ def data(left: str, tmp_path: Path) -> Path:
     """The folder as it was left, for a bot to go on in."""
     packed = LEDGERS / f"{left}.tar.gz"
     with tarfile.open(packed) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(tmp_path)
+        archive.extractall(tmp_path, filter="data")
     return tmp_path / LEFT[left]

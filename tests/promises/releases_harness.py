@@ -1,21 +1,19 @@
 """Unpacks the code of an earlier release from git, so that a test can run it as a process."""
 
 import io
-import platform
 import subprocess
-import sys
 import tarfile
-import tomllib
 from pathlib import Path
 
 import pytest
-from packaging.specifiers import SpecifierSet
 
 from tests.end_to_end.process import ROOT
 
 LAST_RELEASE = "f2230186"
 """The commit of the newest release."""
-RELEASED = (sys.executable, "-P", "-m", "bot")
+RELEASE_PYTHON = str(ROOT / ".venv-release/bin/python")
+"""The interpreter with the Python and the libraries that the releases were made for."""
+RELEASED = (RELEASE_PYTHON, "-P", "-m", "bot")
 """With the variables of ``unpack_release``, it runs the release."""
 
 
@@ -35,12 +33,10 @@ def read_released_file(commit: str, path: str) -> str:
 def unpack_release(commit: str, folder: Path) -> dict[str, str]:
     """Unpack a release into ``folder``, and return the variables with which ``RELEASED`` finds its code.
 
-    The test is skipped if the checkout lacks ``commit``, or if the release does not support this Python.
+    The test is skipped if the checkout lacks ``commit``, or ``RELEASE_PYTHON``.
     """
-    supported = tomllib.loads(read_released_file(commit, "pyproject.toml"))["project"]["requires-python"]
-    if platform.python_version() not in SpecifierSet(supported):
-        pytest.skip(f"the release {commit} needs Python {supported}")
+    if not Path(RELEASE_PYTHON).exists():
+        pytest.skip("earlier releases run in .venv-release: run make setup")
     with _open_archive(commit, "bot") as files:
-        files.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        files.extractall(folder)
+        files.extractall(folder, filter="data")
     return {"PYTHONPATH": str(folder)}

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 from enum import Enum
 from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints, is_typeddict
+from typing import Annotated, Any, Literal, TypeAliasType, Union, get_args, get_origin, get_type_hints, is_typeddict
 
 import msgspec
 
@@ -50,6 +50,8 @@ def _walk_type(hint: Any, path: str, enclosing_types: tuple[type, ...]) -> Itera
     origin, arguments = get_origin(hint), get_args(hint)
     if hasattr(hint, "__supertype__"):
         yield from _walk_type(hint.__supertype__, path, enclosing_types)
+    elif isinstance(origin, TypeAliasType):
+        yield from _walk_type(origin.__value__[arguments], path, enclosing_types)
     elif origin is Annotated:
         yield from _walk_type(arguments[0], path, enclosing_types)
         for limit in CONSTRAINT_NAMES:

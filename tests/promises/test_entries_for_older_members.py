@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from tests.end_to_end.process import ROOT
-from tests.promises.releases_harness import LAST_RELEASE, unpack_release
+from tests.promises.releases_harness import LAST_RELEASE, RELEASE_PYTHON, unpack_release
 from tests.promises.shapes import describe_type
 
 DESCRIBE_KINDS = """
@@ -33,9 +33,9 @@ print(json.dumps({name: describe_type("", shape, defaults=True) for name, shape 
 """
 
 
-def describe_kinds(variables: dict[str, str]) -> dict[str, list[str]]:
+def describe_kinds(python: str, variables: dict[str, str]) -> dict[str, list[str]]:
     """Return the lines of ``describe_type`` for each kind and its version, in the code that ``variables`` select."""
-    command = (sys.executable, "-P", "-c", DESCRIBE_KINDS, ROOT / "tests/promises/shapes.py")
+    command = (python, "-P", "-c", DESCRIBE_KINDS, ROOT / "tests/promises/shapes.py")
     return json.loads(subprocess.run(command, env=os.environ | variables, stdout=subprocess.PIPE, check=True).stdout)
 
 
@@ -69,8 +69,8 @@ def list_unreadable(old_lines: Iterable[str], new_lines: Iterable[str]) -> list[
 
 @pytest.mark.slow
 def test_kind_has_a_new_version_if_the_last_release_cannot_read_it(tmp_path: Path) -> None:
-    released = describe_kinds(unpack_release(LAST_RELEASE, tmp_path))
-    current = describe_kinds({"PYTHONPATH": str(ROOT)})
+    released = describe_kinds(RELEASE_PYTHON, unpack_release(LAST_RELEASE, tmp_path))
+    current = describe_kinds(sys.executable, {"PYTHONPATH": str(ROOT)})
 
     unraised = released.keys() & current.keys()
     assert "received@1" in unraised

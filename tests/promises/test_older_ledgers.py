@@ -177,8 +177,7 @@ async def test_unfinished_draft_in_old_ledger_is_completed_and_posted(
 ) -> None:
     """It was left with a researcher's and a writer's answer in the log; crews of today have neither."""
     with tarfile.open(LEDGERS / "8268549-drafting.tar.xz") as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(tmp_path)
+        archive.extractall(tmp_path, filter="data")
     story = STORY.replace("body: The plan of all.", f"body: {json.dumps(PLAN)}")
     async with open_live_sandbox(tmp_path, observer, story) as life:
         life.environment["ECOS_DATA_DIR"] = str(tmp_path / "ledger")

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import click
-import httpx
+import httpx2
 import msgspec
 import pytest
 from websockets.asyncio.client import connect
@@ -157,7 +157,7 @@ class Live:
 
     life: LiveSandbox
     replica: Running
-    client: httpx.AsyncClient
+    client: httpx2.AsyncClient
     agent: str
 
     async def route(self, line: str) -> bool:
@@ -183,7 +183,7 @@ class Live:
             return line in {registered_page.path for registered_page in list_all_pages()}
         assert line.endswith("POST /sign-out; each page also with .json (/ as /index.json)")
         home = self.replica.dashboard
-        async with httpx.AsyncClient(trust_env=False, follow_redirects=True) as browser:
+        async with httpx2.AsyncClient(trust_env=False, follow_redirects=True) as browser:
             there = await browser.get(f"{home}/sign-in", follow_redirects=False)
             page = await browser.get(f"{there.headers['location']}&as=anna")
             twins = [await browser.get(f"{home}/{name}.json") for name in ("index", "agents")]
@@ -276,7 +276,9 @@ async def live(folder: Path) -> AsyncIterator[Live]:
             add = ("agent", "add", "ada", "--repositories", "gerivdb/WAZAA")
             (agent, *_) = re.findall(r"ecos_[0-9a-f]+", (await run(life.environment, *add))[1])
             signed = {"authorization": f"Bearer {agent}"}
-            async with httpx.AsyncClient(base_url=replica.url, headers=signed, trust_env=False, timeout=None) as client:
+            async with httpx2.AsyncClient(
+                base_url=replica.url, headers=signed, trust_env=False, timeout=None
+            ) as client:
                 yield Live(life, replica, client, agent)
 
 

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 from mcp import ClientSession
 from mcp.client.streamable_http import streamable_http_client
 
@@ -158,7 +158,7 @@ class BotProbe:
 
     life: LiveSandbox
     replica: Running
-    client: httpx.AsyncClient
+    client: httpx2.AsyncClient
     tokens: dict[str, str]
     """The bearer tokens, by the name of their holder."""
     values: dict[str, Any] = field(default_factory=dict)
@@ -184,7 +184,7 @@ class BotProbe:
         """Open an MCP session with the agent's token. The caller initializes it."""
         url = f"{self.replica.url}/mcp"
         async with (
-            httpx.AsyncClient(headers=self.build_auth_headers("agent"), trust_env=False, timeout=None) as http,
+            httpx2.AsyncClient(headers=self.build_auth_headers("agent"), trust_env=False, timeout=None) as http,
             streamable_http_client(url, http_client=http) as (reading, writing, _),
             ClientSession(reading, writing) as session,
         ):
@@ -252,7 +252,7 @@ class BotProbe:
     async def use_dashboard(self) -> None:
         """Sign in to the dashboard, fetch each of ``PAGES`` as HTML and as JSON, and record the responses."""
         home = self.replica.dashboard
-        async with httpx.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
+        async with httpx2.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
             github = await http.get(f"{home}/sign-in", follow_redirects=False)
             await http.get(f"{github.headers['location']}&as=anna")
             for page in PAGES:
@@ -293,7 +293,7 @@ async def start_probed_bot(folder: Path) -> AsyncIterator[BotProbe]:
         )
         async with (
             run_bot_in_sandbox(life, FAST_TIMEOUTS) as replica,
-            httpx.AsyncClient(base_url=replica.url, trust_env=False, timeout=None) as client,
+            httpx2.AsyncClient(base_url=replica.url, trust_env=False, timeout=None) as client,
         ):
             await wait_until_bot_idle(life, replica)
             life.say("anna", "/ecos track")

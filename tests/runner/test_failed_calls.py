@@ -5,7 +5,7 @@ import json
 from contextlib import aclosing, asynccontextmanager
 from dataclasses import replace
 
-import httpx
+import httpx2
 import pytest
 from starlette.applications import Starlette
 from starlette.responses import Response
@@ -51,7 +51,7 @@ async def fail_calls(machine, method, is_chosen=lambda params: True, *, status=5
             failed.append(call["params"])
             return Response(status_code=status)
         headers = {name: request.headers[name] for name in ("authorization", "ecos-deadline")}
-        async with httpx.AsyncClient(trust_env=False, timeout=None) as http:
+        async with httpx2.AsyncClient(trust_env=False, timeout=None) as http:
             response = await http.post(f"{address.url}/rpc", json=call, headers=headers)
         return Response(response.content, response.status_code)
 

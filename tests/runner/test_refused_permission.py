@@ -2,7 +2,7 @@
 
 import json
 
-import httpx
+import httpx2
 import pytest
 
 from bot.lab.demo.run import Variant
@@ -33,7 +33,7 @@ async def read_command(lab, *arguments):
 
 async def read_dashboard(lab, path):
     home = lab.stage.run.dashboard
-    async with httpx.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
+    async with httpx2.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
         github = await http.get(f"{home}/sign-in", follow_redirects=False)
         await http.get(f"{github.headers['location']}&as={USER}")
         return (await http.get(f"{home}{path}")).raise_for_status().text

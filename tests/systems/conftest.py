@@ -17,12 +17,11 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
-Result = TypeVar("Result")
 SCRIPTS_FOLDER = Path(sysconfig.get_path("scripts"))
 IS_WINE = sys.platform == "win32" and hasattr(ctypes.windll.ntdll, "wine_get_version")
 DEADLINE_SECONDS = 600
@@ -60,7 +59,7 @@ class Running:
     def output(self) -> str:
         return self.log.read_text("utf-8")
 
-    def until(self, condition: Callable[[], Result | None]) -> Result:
+    def until[Result](self, condition: Callable[[], Result | None]) -> Result:
         """Poll ``condition`` until it returns a true value, and return that value. Fail if the process ends first."""
         deadline = time.monotonic() + DEADLINE_SECONDS
         while not (value := condition()):
@@ -141,7 +140,7 @@ def user(tmp_path: Path) -> Iterator[User]:
 class GitHub:
     """A client of the simulated GitHub that ``ecos sandbox`` serves with the story ``first``, signed in as marie."""
 
-    api: httpx.Client
+    api: httpx2.Client
     data: Path
     """The data folder that holds the settings of the sandbox's GitHub App."""
     token: str
@@ -160,7 +159,7 @@ def start_sandbox(user: User, *options: str) -> GitHub:
     running = user.start("sandbox", "--port", "0", "--story", "first", "--data", "app", *options)
     url, data = running.wait_for_word_after("API "), user.folder / "app"
     token = (data / "marie.token").read_text("utf-8")
-    api = httpx.Client(base_url=url, headers={"Authorization": f"Bearer {token}"}, trust_env=False)
+    api = httpx2.Client(base_url=url, headers={"Authorization": f"Bearer {token}"}, trust_env=False)
     return GitHub(user.stack.enter_context(api), data, token)
 
 

@@ -14,8 +14,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 ROOT = Path(__file__).resolve().parents[2]
-PYJWT_WARNING_FILTER = "ignore:Passing a key that is not a jwt.Key"
-"""No lock chooses the packages here, and the newest PyJWT 2 warns of a call that version 3 will refuse."""
 
 
 def run_or_exit(*command: str | Path, **variables: str) -> None:
@@ -38,7 +36,7 @@ def main() -> None:
         test_tools = ("-c", "requirements/dev.txt", "pytest-xdist", "lxml")
         run_or_exit("uv", "pip", "install", "--quiet", "--python", python, *test_tools)
         # A test that hangs ends its process after faulthandler_timeout. With -n, the others go on in a new one.
-        options_of_run = ("-n", "2", "--dist", "worksteal", "-W", PYJWT_WARNING_FILTER)
+        options_of_run = ("-n", "2", "--dist", "worksteal")
         folder_options = ("--confcutdir", "tests/systems", "tests/systems")
         run_or_exit(python, "-m", "pytest", *options_of_run, *folder_options, *pytest_options)
 

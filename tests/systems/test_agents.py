@@ -9,7 +9,7 @@ import sys
 from collections.abc import Coroutine
 from contextlib import suppress
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -21,7 +21,6 @@ from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
 from bot.toolchains.project_command import place_in_root
 
-Result = TypeVar("Result")
 PROMPT = "Zoé's 計画 & $(x) %PATH%\n" * 10_000
 DAEMON = "import socket, sys, time; line = socket.create_connection(('127.0.0.1', sys.argv[1])); time.sleep(3600)"
 STARTS_A_DAEMON = f"""
@@ -47,7 +46,7 @@ for line in sys.stdin.buffer:
 """
 
 
-def run(work: Coroutine[Any, Any, Result]) -> Result:
+def run[Result](work: Coroutine[Any, Any, Result]) -> Result:
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
         return runner.run(work)
 

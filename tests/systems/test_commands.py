@@ -10,7 +10,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.config.crews import find_crew_python
@@ -85,7 +85,7 @@ def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User
     second = user.start("serve", "--poll")
     second.until(lambda: answers("Extension"))
 
-    with httpx.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
+    with httpx2.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
         assert browser.get(first.wait_for_word_after("Dashboard:")).status_code == 401, "its key has ended"
         page = browser.get(second.wait_for_word_after("Dashboard:"))
         assert (page.url.query, PLAN in page.text) == (b"", True)
@@ -110,7 +110,7 @@ def test_ecos_up_sets_up_bot_resumes_after_kill_and_stops_cleanly(user: User) ->
     first.kill()
     second = user.start("up", "--no-browser")
 
-    page = httpx.get(second.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False, timeout=None)
+    page = httpx2.get(second.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False, timeout=None)
     assert PLAN in page.text
     assert PLAN in user.run("status")
     assert second.stop() == 0
@@ -139,7 +139,7 @@ def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
     user.environment |= {"ECOS_PORT": "0", "ECOS_DASHBOARD_PORT": "0"}
 
     assert "another ecos is writing this ledger" in user.run("serve", code=2)
-    page = httpx.get(bot.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False)
+    page = httpx2.get(bot.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False)
     assert (page.status_code, "Sign in" in page.text) == (401, True)
     findings = json.loads(user.run("doctor", "--json"))["findings"]
     assert [row["level"] for row in findings if row["check"] == "files"] == ["ok"]

@@ -8,7 +8,7 @@ import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-import httpx
+import httpx2
 import pytest
 
 from bot.system.terminal import WINDOWS
@@ -63,7 +63,7 @@ def install_agent(user, kit):
 
 
 def turn_merging_on(dashboard):
-    with httpx.Client(follow_redirects=True, trust_env=False, timeout=None) as client:
+    with httpx2.Client(follow_redirects=True, trust_env=False, timeout=None) as client:
         browser = TextBrowser(client)
         browser.open(dashboard)
         for button in ("Review the plan", "Merge", "Turn merging on"):

@@ -6,7 +6,7 @@ import socket
 from collections.abc import Iterator
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from structlog.testing import capture_logs
 
@@ -41,17 +41,19 @@ def house() -> EndpointHarness:
 
 
 @pytest.fixture
-def client(house: EndpointHarness) -> Iterator[httpx.Client]:
-    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
+def client(house: EndpointHarness) -> Iterator[httpx2.Client]:
+    with serve_app(house.build_router()) as url, httpx2.Client(base_url=url) as client:
         yield client
 
 
-def deliver(client: httpx.Client, body: bytes = BODY, **changed: Any) -> httpx.Response:
+def deliver(client: httpx2.Client, body: bytes = BODY, **changed: Any) -> httpx2.Response:
     named = {name.replace("_", "-"): value for name, value in changed.items()}
     return client.post("/webhooks", content=body, headers=build_signed_headers(body) | named)
 
 
-def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(client: httpx.Client, house: EndpointHarness) -> None:
+def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(
+    client: httpx2.Client, house: EndpointHarness
+) -> None:
     answer = deliver(client)
 
     assert answer.status_code == 202
@@ -65,7 +67,7 @@ def test_signed_delivery_is_committed_with_app_id_and_guid_as_key(client: httpx.
     assert proposal.texts[-1].content == "/ecos help"
 
 
-def test_log_entry_of_webhook_contains_no_user_text(client: httpx.Client, house: EndpointHarness) -> None:
+def test_log_entry_of_webhook_contains_no_user_text(client: httpx2.Client, house: EndpointHarness) -> None:
     deliver(client)
 
     assert b"ecos help" not in house.committed[0].payload
@@ -93,17 +95,17 @@ def test_webhook_response_is_sent_only_after_log_commit(house: EndpointHarness) 
     assert [len(house.committed), sent[0]["status"]] == [1, 202]
 
 
-def test_delivery_signed_with_previous_secret_is_accepted_during_rotation(client: httpx.Client) -> None:
+def test_delivery_signed_with_previous_secret_is_accepted_during_rotation(client: httpx2.Client) -> None:
     assert deliver(client, x_hub_signature_256=sign(BODY, OLD_SECRET)).status_code == 202
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", "sha256=" + "0" * 64, sign(BODY + b" ")])
-def test_wrong_signature_returns_401(client: httpx.Client, house: EndpointHarness, signature: str) -> None:
+def test_wrong_signature_returns_401(client: httpx2.Client, house: EndpointHarness, signature: str) -> None:
     assert deliver(client, x_hub_signature_256=signature).status_code == 401
     assert house.committed == []
 
 
-def test_missing_signature_returns_401(client: httpx.Client) -> None:
+def test_missing_signature_returns_401(client: httpx2.Client) -> None:
     assert client.post("/webhooks", content=BODY).status_code == 401
 
 
@@ -118,25 +120,25 @@ def test_missing_signature_returns_401(client: httpx.Client) -> None:
     ],
 )
 def test_invalid_delivery_id_or_event_header_returns_400(
-    client: httpx.Client, house: EndpointHarness, odd: dict[str, Any]
+    client: httpx2.Client, house: EndpointHarness, odd: dict[str, Any]
 ) -> None:
     assert deliver(client, **odd).status_code == 400
     assert house.committed == []
 
 
 @pytest.mark.parametrize("body", [b"", b"{", b'{"action":"created"}', b"\xff"])
-def test_signed_but_malformed_body_returns_400(client: httpx.Client, house: EndpointHarness, body: bytes) -> None:
+def test_signed_but_malformed_body_returns_400(client: httpx2.Client, house: EndpointHarness, body: bytes) -> None:
     assert deliver(client, body).status_code == 400
     assert house.read_webhook_counter("issue_comment", "malformed") == 1
 
 
-def test_unhandled_event_type_returns_204(client: httpx.Client, house: EndpointHarness) -> None:
+def test_unhandled_event_type_returns_204(client: httpx2.Client, house: EndpointHarness) -> None:
     assert deliver(client, b'{"zen":"Speak like a human."}', x_github_event="ping").status_code == 204
     assert house.committed == []
     assert house.read_webhook_counter("other", "ignored") == 1
 
 
-def test_delivery_for_owner_not_in_policy_returns_204(client: httpx.Client, house: EndpointHarness) -> None:
+def test_delivery_for_owner_not_in_policy_returns_204(client: httpx2.Client, house: EndpointHarness) -> None:
     house.listed = False
 
     assert deliver(client).status_code == 204
@@ -144,7 +146,7 @@ def test_delivery_for_owner_not_in_policy_returns_204(client: httpx.Client, hous
     assert house.read_webhook_counter("issue_comment", "not-listed") == 1
 
 
-def test_log_outage_returns_503_with_retry_after(client: httpx.Client, house: EndpointHarness) -> None:
+def test_log_outage_returns_503_with_retry_after(client: httpx2.Client, house: EndpointHarness) -> None:
     house.fail = Outage("no quorum")
     answer = deliver(client)
 
@@ -154,7 +156,7 @@ def test_log_outage_returns_503_with_retry_after(client: httpx.Client, house: En
 
 def test_log_commit_timeout_returns_503() -> None:
     house = EndpointHarness(hang=True, commit_timeout=Duration(1))
-    with serve_app(house.build_router()) as url, httpx.Client(base_url=url) as client:
+    with serve_app(house.build_router()) as url, httpx2.Client(base_url=url) as client:
         assert deliver(client).status_code == 503
 
 
@@ -176,7 +178,7 @@ def test_broken_invariant_error_propagates_from_webhook_endpoint(house: Endpoint
         asyncio.run(in_process(house, BODY))
 
 
-def test_get_request_to_webhook_endpoint_returns_405(client: httpx.Client) -> None:
+def test_get_request_to_webhook_endpoint_returns_405(client: httpx2.Client) -> None:
     answer = client.get("/webhooks")
 
     assert (answer.status_code, answer.headers["allow"]) == (405, "POST")
@@ -238,7 +240,7 @@ def test_delivery_too_large_for_log_entry_returns_413_and_is_logged(house: Endpo
 
 
 def test_responses_logs_and_metrics_never_echo_secrets_or_untrusted_input(
-    client: httpx.Client, house: EndpointHarness
+    client: httpx2.Client, house: EndpointHarness
 ) -> None:
     stranger = "SENT-BY-A-STRANGER"
     body = json.dumps(build_payload("opened", issue=ISSUE | {"number": stranger})).encode()
@@ -286,7 +288,7 @@ async def in_process(
 def exchange(house: EndpointHarness, request: bytes) -> bytes:
     """The raw answer to a raw request, until the server hangs up."""
     with serve_app(house.build_router()) as url:
-        address = httpx.URL(url)
+        address = httpx2.URL(url)
         with socket.create_connection((address.host, address.port or 0)) as connection:
             connection.sendall(request)
             with connection.makefile("rb") as answer:

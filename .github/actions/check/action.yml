@@ -20,7 +20,7 @@ runs:
     - id: python
       uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
       with:
-        python-version: "3.13"
+        python-version: "3.15"
         update-environment: false
     # The version of ecos, and of all that it needs, is that of this action.
     - id: install

@@ -9,7 +9,7 @@ from time import monotonic
 from typing import Any, NamedTuple, is_typeddict
 
 from bot.api.arguments import get_wait_seconds
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import Operation
 from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
@@ -68,7 +68,7 @@ class RpcCaller(ABC):
     async def post(self, body: bytes, headers: dict[str, str]) -> HttpResponse:
         """Send the request to ``/rpc`` once, and return the response. Raises Unreachable."""
 
-    async def call(self, operation: Operation[Params, Result], params: Params) -> Result:
+    async def call[Params, Result](self, operation: Operation[Params, Result], params: Params) -> Result:
         """Run ``operation`` on the bot, and return its result.
 
         Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
@@ -83,7 +83,7 @@ class RpcCaller(ABC):
             message = f"ecos at {self.address.url} did not answer within {seconds:g} s"
             raise Outage(message) from None
 
-    async def _post_with_retries(
+    async def _post_with_retries[Result](
         self, operation: Operation[Any, Result], body: bytes, headers: dict[str, str]
     ) -> Result:
         """Send the request until it gives a result or the tries are used up.
@@ -104,7 +104,7 @@ class RpcCaller(ABC):
         raise failure
 
 
-def _parse_result(operation: Operation[Any, Result], response: HttpResponse) -> Result:
+def _parse_result[Result](operation: Operation[Any, Result], response: HttpResponse) -> Result:
     """Decode the result of ``operation`` from ``response``, or raise the error that the response stands for.
 
     A TypedDict is passed on as it came, since a bot of another version may send other keys.

@@ -1,4 +1,4 @@
-"""Calls the bot on this machine with h11 alone, since importing httpx takes longer than all else in ``ecos ready``."""
+"""Calls the bot on this machine with h11 alone, since importing httpx2 takes longer than all else in ``ecos ready``."""
 
 import asyncio
 from contextlib import closing

@@ -71,7 +71,8 @@ def receive_command(environment: Environment, /, **given: Any) -> int:
     A dry run reads the ledger, if there is one, and asks GitHub as the bot would, if a key is set. It shows facts,
     actions and texts, and changes nothing anywhere.
     """
-    options = Options(**given | {"event": str(given["event"]).strip().lower()})
+    given["event"] = str(given["event"]).strip().lower()
+    options = Options(**given)
     delivery = options.delivery or str(uuid.uuid4())
     body = _read_payload(options.payload)
     if options.offline and not options.dry_run:

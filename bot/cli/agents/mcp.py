@@ -13,7 +13,7 @@ import structlog
 from bot.api.mcp_request import McpRequest, ProtocolError, parse_mcp_request
 from bot.api.mcp_route import REQUEST_TOO_LARGE_TEXT
 from bot.api.mcp_server import McpPeer, McpReply, McpServer, build_error_reply
-from bot.api.operation import Params, Result, Tool, select_issue_token_tools
+from bot.api.operation import Tool, select_issue_token_tools
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES
 from bot.app.operations import TOOLS
 from bot.basics.errors import Misconfigured, UserMistake
@@ -69,7 +69,9 @@ def _write_reply(reply: McpReply) -> None:
             sys.stdout.buffer.flush()
 
 
-async def _forward_tool_call(environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params) -> Result:
+async def _forward_tool_call[Params, Result](
+    environment: Mapping[str, str], tool: Tool[Params, Result], arguments: Params
+) -> Result:
     """Send one tool call to the bot, and return its result.
 
     The bot's address is looked up again for each call, since the bot may have another port after a restart.

@@ -14,7 +14,7 @@ from typing import Any, Final
 import click
 
 from bot.api.arguments import ItemRow, Outcome
-from bot.api.operation import Operation, Params, Result
+from bot.api.operation import Operation
 from bot.basics.errors import Outage
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
@@ -107,7 +107,9 @@ def _is_operator(environment: Mapping[str, str]) -> bool:
     return not (read_variables_with_defaults(environment)["ECOS_TOKEN"] or remote.find_remote_url(environment))
 
 
-def _call_tool(environment: Mapping[str, str], tool: Operation[Params, Result], params: Params) -> Result:
+def _call_tool[Params, Result](
+    environment: Mapping[str, str], tool: Operation[Params, Result], params: Params
+) -> Result:
     return remote.call_operation(environment, tool, remote.mask_secrets_in_agent_run(params, environment))
 
 

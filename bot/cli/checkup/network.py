@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Misconfigured
 from bot.cli.checkup.diagnosis import Diagnosis, report_wrong
@@ -37,14 +37,14 @@ def check_network(environment: Mapping[str, str], *, is_running: bool) -> Iterat
         yield report_wrong("network", f"{settings.github_host} cannot be reached: {obstacle}")
 
 
-def find_connection_obstacle(client: httpx.AsyncClient, api: str) -> str | None:
+def find_connection_obstacle(client: httpx2.AsyncClient, api: str) -> str | None:
     """Send GitHub a request that needs no token. If the connection is blocked, return the cause and the remedy."""
 
     async def send_request() -> None:
         async with client:
             await client.get(f"{api}/rate_limit")
 
-    with suppress(httpx.HTTPError):  # being offline is no fault of the settings
+    with suppress(httpx2.HTTPError):  # being offline is no fault of the settings
         try:
             asyncio.run(send_request())
         except ConnectionBlocked as blocked:

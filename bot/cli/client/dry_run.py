@@ -8,7 +8,6 @@ import os
 from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TypeVar
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import Index, Instant, TextId
@@ -33,7 +32,6 @@ from bot.state.slice import build_slice, list_key_versions
 
 SendCall = Callable[[Call], Outcome]
 """A blocking function that sends one call to GitHub and returns the outcome."""
-Result = TypeVar("Result")
 
 
 @dataclass(slots=True)
@@ -142,7 +140,7 @@ class DryRun:
         return fetch_and_parse_texts(text_request, self.read_text)
 
 
-def run_without_event_loop(coroutine: Coroutine[None, None, Result]) -> Result:
+def run_without_event_loop[Result](coroutine: Coroutine[None, None, Result]) -> Result:
     """Run a coroutine that never suspends, and return its result. Everything that it awaits must be answered
     at once.
     """

@@ -6,7 +6,7 @@ from contextlib import suppress
 from typing import Any
 from urllib.parse import urlsplit
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.local_bot import read_bot_address, read_terminal_token
@@ -17,13 +17,13 @@ REQUEST_TIMEOUT_SECONDS = 40.0
 
 def post_to_bot(
     url: str, body: bytes, headers: Mapping[str, str], timeout: float = REQUEST_TIMEOUT_SECONDS
-) -> httpx.Response:
+) -> httpx2.Response:
     """Send one request to the running bot. Raises Outage if it does not answer."""
     try:
-        return httpx.post(
+        return httpx2.post(
             url, content=body, headers=dict(headers), timeout=timeout, trust_env=False, verify=_uses_tls(url)
         )
-    except httpx.TransportError as error:
+    except httpx2.TransportError as error:
         raise _build_no_answer_error(url, error) from None
 
 
@@ -31,8 +31,8 @@ def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mappi
     """Return the results of the running bot's own readiness checks, by name. Raises Outage if the bot does not run."""
     url = f"{read_bot_address(environment)}/readyz"
     try:
-        response = httpx.get(url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url))
-    except httpx.TransportError as error:
+        response = httpx2.get(url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url))
+    except httpx2.TransportError as error:
         raise _build_no_answer_error(url, error) from None
     with suppress(ValueError):
         match response.json():
@@ -50,7 +50,7 @@ def send_operator_request(
     """
     url = f"{read_bot_address(environment)}/operator"
     headers = {"authorization": f"Bearer {read_terminal_token(environment)}", "content-type": "application/json"}
-    body = httpx.Request("POST", url, json={**request, "operator": _get_operator_name()}).content
+    body = httpx2.Request("POST", url, json={**request, "operator": _get_operator_name()}).content
     response = post_to_bot(url, body, headers, timeout)
     document: Mapping[str, Any] = response.json() if _is_json(response) else {}
     match response.status_code:
@@ -75,7 +75,7 @@ def _build_no_answer_error(url: str, error: Exception) -> Outage:
     return Outage(f"the bot does not answer at {url} ({reason}): does `ecos serve` run?")
 
 
-def _is_json(response: httpx.Response) -> bool:
+def _is_json(response: httpx2.Response) -> bool:
     return str(response.headers.get("content-type", "")).startswith("application/json")
 
 

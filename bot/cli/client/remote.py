@@ -1,6 +1,6 @@
 """Finds the bot for commands that also work from other machines, and sends their requests.
 
-httpx and the ledger are imported only where they are needed, since an agent starts ``ecos`` anew for each
+httpx2 and the ledger are imported only where they are needed, since an agent starts ``ecos`` anew for each
 call.
 """
 
@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from contextlib import aclosing
 from typing import TYPE_CHECKING
 
-from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation, Params, Result
+from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
 from bot.basics.errors import EcosError, Misconfigured, UserMistake
@@ -85,7 +85,7 @@ def is_started_by_runner(environment: Mapping[str, str]) -> bool:
     return "ECOS_CLAIM" in environment
 
 
-def mask_secrets_in_agent_run(params: Params, environment: Mapping[str, str]) -> Params:
+def mask_secrets_in_agent_run[Params](params: Params, environment: Mapping[str, str]) -> Params:
     """Return ``params`` with secrets masked if ``ecos run`` started this agent, and otherwise unchanged."""
     if not is_started_by_runner(environment):
         return params
@@ -94,7 +94,9 @@ def mask_secrets_in_agent_run(params: Params, environment: Mapping[str, str]) ->
     return mask_outgoing(params, environment)
 
 
-def call_operation(environment: Mapping[str, str], operation: Operation[Params, Result], params: Params) -> Result:
+def call_operation[Params, Result](
+    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
+) -> Result:
     """Call ``operation`` on the bot at ``ECOS_URL``, or else on the local bot, and wait for its result."""
     if operation.slow:
         environment = with_long_deadline(environment)
@@ -115,7 +117,9 @@ def call_operation(environment: Mapping[str, str], operation: Operation[Params, 
         raise
 
 
-def call_as_operator(environment: Mapping[str, str], operation: Operation[Params, Result], params: Params) -> Result:
+def call_as_operator[Params, Result](
+    environment: Mapping[str, str], operation: Operation[Params, Result], params: Params
+) -> Result:
     """Call ``operation`` on the bot of the data folder, with the operator's rights.
 
     Raises Misconfigured if ``ECOS_TOKEN`` is set.

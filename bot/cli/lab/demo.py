@@ -12,7 +12,7 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any, TypeVar
+from typing import Any
 
 import apsw
 import click
@@ -59,7 +59,6 @@ from bot.system.event_loop import new_event_loop
 from bot.system.signals import create_stop_event
 from bot.system.terminal import WINDOWS, format_command_line, shell_quote
 
-Result = TypeVar("Result")
 Script = Plan | night.Night | together.Together | from_github.FromGitHub
 
 DEFAULT_PORT = 8029
@@ -168,7 +167,8 @@ def demo_command(**chosen: Any) -> int:
     is_plain_demo = is_fault_free and not (chosen["once"] or wants_json() or chosen["sabotage"] or chosen["poll"])
     story = resolve_story_path(chosen["story"] or (SHOWCASE_STORY if is_plain_demo else AUDITED_STORY))
     poll = chosen["poll"] and PollAs(chosen["poll"])
-    options = DemoOptions(**(chosen | {"story": story, "poll": poll, "crews": _read_demo_crew_settings()}))
+    resolved: dict[str, Any] = {"story": story, "poll": poll, "crews": _read_demo_crew_settings()}
+    options = DemoOptions(**(chosen | resolved))
     level = logging.WARNING if is_fault_free and not options.is_github_story else logging.CRITICAL
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(level))
     logging.disable(level - 1)  # libraries too: a bot without power has errors everywhere
@@ -429,7 +429,7 @@ async def _finish_group_fault(demo: DemoRun) -> None:
         await demo.rest()
 
 
-async def _run_until_stopped(stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
+async def _run_until_stopped[Result](stop: asyncio.Event, work: Coroutine[Any, Any, Result]) -> Result | None:
     """Return the result of ``work``, or cancel it and return None if ``stop`` is set first."""
     work_task = asyncio.create_task(work)
     stop_task = asyncio.create_task(stop.wait())

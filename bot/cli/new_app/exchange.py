@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from urllib.parse import quote, urlsplit
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Outage, UserMistake
 from bot.github.objects import GitHubAccount, ObjectWithId, parse_shape, to_actor
@@ -49,7 +49,7 @@ class _ConversionResponse(ObjectWithId):
     client_secret: str | None = None
 
 
-def create_anonymous_client(api: str, timeout: float) -> httpx.AsyncClient:
+def create_anonymous_client(api: str, timeout: float) -> httpx2.AsyncClient:
     """Create an HTTP client for GitHub's API without credentials. It uses no proxy for a GitHub on this machine."""
     headers = {"accept": "application/vnd.github+json", "user-agent": "ecos"}
     return create_client(api, timeout=timeout, headers=headers)
@@ -64,7 +64,7 @@ async def exchange_code(api: str, code: str) -> RegisteredApp:
     try:
         async with create_anonymous_client(api, TIMEOUT_SECONDS) as client:
             response = await client.post(f"{api}/app-manifests/{quote(code, safe='')}/conversions")
-    except httpx.TransportError as error:
+    except httpx2.TransportError as error:
         reason = str(error) or type(error).__name__
         raise Outage(f"{host} cannot be reached ({reason})") from None
     if response.status_code in (404, 422):
@@ -77,7 +77,7 @@ async def exchange_code(api: str, code: str) -> RegisteredApp:
     return _parse_registered_app(response)
 
 
-def _parse_registered_app(response: httpx.Response) -> RegisteredApp:
+def _parse_registered_app(response: httpx2.Response) -> RegisteredApp:
     try:
         body = response.json()
     except ValueError:

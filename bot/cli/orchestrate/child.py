@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from bot.api.shared_socket import SharedSocket
 from bot.basics.backoff import compute_backoff
@@ -60,7 +60,7 @@ class SupervisedProcess(ABC):
     def is_running(self) -> bool:
         return self._process is not None and self._process.returncode is None
 
-    async def keep_running(self, client: httpx.AsyncClient) -> None:
+    async def keep_running(self, client: httpx2.AsyncClient) -> None:
         """Start the process, and restart it with backoff whenever it ends, until it exits as misconfigured.
 
         That error is stored in ``fault``. Cancelling this coroutine leaves the process running.
@@ -98,7 +98,7 @@ class SupervisedProcess(ABC):
     async def _start_process(self) -> ChildProcess: ...
 
     @abstractmethod
-    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx2.AsyncClient) -> int:
         """Watch ``process`` until it ends, and return its exit code."""
 
     async def _spawn_ecos(self, *arguments: str, sockets: Sequence[int] = ()) -> ChildProcess:
@@ -155,12 +155,12 @@ class MemberProcess(SupervisedProcess):
         rows = self.status.members if self.status else ()
         return any(row.name == self.name and row.role in ACTIVE_ROLES for row in rows)
 
-    async def fetch_group_status(self, client: httpx.AsyncClient, operation: str) -> GroupStatus | None:
+    async def fetch_group_status(self, client: httpx2.AsyncClient, operation: str) -> GroupStatus | None:
         """Ask the member at its own address for the group's status. Return None if it does not answer.
 
         ``operation`` names the group request to send, such as ``status`` or ``current``.
         """
-        with suppress(httpx.HTTPError, Outage, Misconfigured, ValueError):
+        with suppress(httpx2.HTTPError, Outage, Misconfigured, ValueError):
             url = f"{local_bot.read_bot_address(self.environment)}/operator"
             headers = {"authorization": f"Bearer {local_bot.read_terminal_token(self.environment)}"}
             response = await client.post(url, json={"group": operation}, headers=headers, timeout=STATUS_TIMEOUT_S)
@@ -182,7 +182,7 @@ class MemberProcess(SupervisedProcess):
         process.write(shared.token.encode() if shared else b"")
         return process
 
-    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx2.AsyncClient) -> int:
         """Poll the member's status until its process ends, kill it if it freezes, and return its exit code.
 
         There is no time limit for starting up, since the ledger may be large.
@@ -222,14 +222,14 @@ class RunnerProcess(SupervisedProcess):
         super().__init__(f"the runner of {profile}", runner_environment, log, print_line)
         self._profile = profile
 
-    async def keep_running(self, client: httpx.AsyncClient) -> None:
+    async def keep_running(self, client: httpx2.AsyncClient) -> None:
         await super().keep_running(client)
         self._print_line(f"{self.name} is not restarted: {self.fault}")
 
     async def _start_process(self) -> ChildProcess:
         return await self._spawn_ecos("run", f"--agent={self._profile}", "--child")
 
-    async def _watch_until_exit(self, process: ChildProcess, client: httpx.AsyncClient) -> int:
+    async def _watch_until_exit(self, process: ChildProcess, client: httpx2.AsyncClient) -> int:
         self._print_line(f"{self.name} is started (pid {process.pid})")
         while (code := process.returncode) is None:
             self._rotate_log()

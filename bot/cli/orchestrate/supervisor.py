@@ -6,7 +6,7 @@ import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 
-import httpx
+import httpx2
 
 from bot.api.server import get_socket_url
 from bot.api.shared_socket import SharedSocket
@@ -56,7 +56,7 @@ class GroupSupervisor:
         self._profiles: dict[str, str] = {}
         self._runners: dict[str, tuple[RunnerProcess, asyncio.Task[None]]] = {}
         self._tasks = asyncio.TaskGroup()
-        self._client = httpx.AsyncClient(trust_env=False)
+        self._client = httpx2.AsyncClient(trust_env=False)
         self._last_line_by_topic: dict[object, str] = {}
         self._published_address = ""
         self._leader_seen_at = time.monotonic()

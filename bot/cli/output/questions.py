@@ -1,17 +1,14 @@
 """Asks the user a question on the terminal."""
 
 from collections.abc import Callable
-from typing import TypeVar
 
 import click
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.output.formatting import print_safe_text, wants_json
 
-ParsedAnswer = TypeVar("ParsedAnswer")
 
-
-def prompt_until_valid(question: str, default: str, parse: Callable[[str], ParsedAnswer]) -> ParsedAnswer:
+def prompt_until_valid[ParsedAnswer](question: str, default: str, parse: Callable[[str], ParsedAnswer]) -> ParsedAnswer:
     """Ask ``question`` until ``parse`` accepts the answer, and return the parsed answer."""
     while True:
         try:

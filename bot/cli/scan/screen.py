@@ -333,7 +333,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     total = plan["total"]
     without_work = "no work is left" if plan["dropped"] else "no work is linked yet"
     parts = [f"{done} of {total} done" if total else without_work]
-    labels = _GROUP_LABELS | {"tasks": f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"}
+    labels = _GROUP_LABELS.copy()
+    labels["tasks"] = f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
     if plan["criteria"]:
         parts.append(f"criteria met: {plan['criteria_met']} of {plan['criteria']}")

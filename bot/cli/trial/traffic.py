@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-import httpx
+import httpx2
 
 from bot.basics.vocabulary import RepoName
 from bot.github.http import decode_json
@@ -67,26 +67,26 @@ class Traffic:
         self.exchanges: list[Exchange] = []
         self.fatal: Exchange | None = None
         """The first exchange that shows a fault which no repetition mends."""
-        self._base_path = httpx.URL(api_url).path.rstrip("/")
+        self._base_path = httpx2.URL(api_url).path.rstrip("/")
         self._repositories = {name.casefold() for name in repositories}
 
-    def wrap_transport(self, transport: httpx.AsyncBaseTransport) -> httpx.AsyncBaseTransport:
+    def wrap_transport(self, transport: httpx2.AsyncBaseTransport) -> httpx2.AsyncBaseTransport:
         return _WatchedTransport(self, transport)
 
-    async def send(self, request: httpx.Request, transport: httpx.AsyncBaseTransport) -> httpx.Response:
+    async def send(self, request: httpx2.Request, transport: httpx2.AsyncBaseTransport) -> httpx2.Response:
         """Send and record ``request``, or answer in GitHub's place if a trial may not send it."""
         call = self._read_call(request)
         if not self._is_within_trial(call):
-            return httpx.Response(404, json={"message": "This is outside the trial."})
+            return httpx2.Response(404, json={"message": "This is outside the trial."})
         if call.method == "DELETE":
-            return httpx.Response(204)
+            return httpx2.Response(204)
         exchange = Exchange(call, flaw="the wait for it ended")
         try:
             response = await transport.handle_async_request(request)
             body = decode_json(await response.aread())
             answer = GitHubAnswer(response.status_code, dict(response.headers), response.text if body is None else body)
             exchange = Exchange(call, answer)
-        except httpx.RequestError as error:
+        except httpx2.RequestError as error:
             exchange.flaw = describe_connection_error(error)
             raise
         finally:
@@ -124,7 +124,7 @@ class Traffic:
             if row.answer and not row.is_usual_refusal and (row.call.is_write or row.answer.status in (200, 403))
         ]
 
-    def _read_call(self, request: httpx.Request) -> Call:
+    def _read_call(self, request: httpx2.Request) -> Call:
         path = request.url.path
         is_graphql = path == self._base_path.removesuffix("/v3") + GRAPHQL_PATH
         return Call(
@@ -143,11 +143,11 @@ class Traffic:
 
 
 @dataclass
-class _WatchedTransport(httpx.AsyncBaseTransport):
+class _WatchedTransport(httpx2.AsyncBaseTransport):
     traffic: Traffic
-    transport: httpx.AsyncBaseTransport
+    transport: httpx2.AsyncBaseTransport
 
-    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+    async def handle_async_request(self, request: httpx2.Request) -> httpx2.Response:
         return await self.traffic.send(request, self.transport)
 
     async def aclose(self) -> None:

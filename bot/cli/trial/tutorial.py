@@ -4,7 +4,6 @@ import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import AsyncExitStack, aclosing
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, Language, RepoName
@@ -40,7 +39,6 @@ from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
 from bot.system.tasks import cancel_and_wait
 
-T = TypeVar("T")
 POLL_INTERVAL_SECONDS = 0.5
 GITHUB_INTERVAL_SECONDS = 10
 """The pause before a question to the bot is repeated, if it asks GitHub for the answer."""
@@ -154,7 +152,7 @@ class Tutorial:
         self._workers.append(worker)
         self._stack.push_async_callback(cancel_and_wait, worker, repeat_seconds=10)
 
-    async def _wait_for(self, find: Callable[[], T | None]) -> T:
+    async def _wait_for[T](self, find: Callable[[], T | None]) -> T:
         while not (result := find()):
             for worker in filter(asyncio.Task.done, self._workers):
                 worker.result()

@@ -54,7 +54,7 @@ def show_running_dashboard(environment: Mapping[str, str], *, in_browser: bool) 
 
 def _is_bot_answering(environment: Mapping[str, str]) -> bool:
     """Return whether a bot answers at the saved address, which may also be left over from a crash."""
-    from bot.cli.client.loopback import send_operator_request  # noqa: PLC0415 httpx takes long to import
+    from bot.cli.client.loopback import send_operator_request  # noqa: PLC0415 httpx2 takes long to import
 
     try:
         send_operator_request(environment, {"report": True}, timeout=5)

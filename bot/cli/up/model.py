@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Misconfigured
 from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, READS_CODE_VARIABLE, read_crew_settings
@@ -94,7 +94,7 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
             response = await client.get(f"{address}/models", headers=headers)
     except (ConnectionBlocked, Misconfigured) as blocked:
         return f"The model at {address} cannot be reached: {blocked}."
-    except (httpx.HTTPError, httpx.InvalidURL, UnicodeError):
+    except (httpx2.HTTPError, httpx2.InvalidURL, UnicodeError):
         return f"The model does not answer at {address}: start it, or correct the address with {address_hint}."
     if response.status_code in (401, 403):
         return f"The model at {address} refuses the key: correct it, or name its variable with {key_hint}."

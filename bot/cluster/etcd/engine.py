@@ -5,7 +5,7 @@ An append is acknowledged once etcd has committed it and this replica's ledger h
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.vocabulary import Index, Instant, ReplicaId
 from bot.cluster.etcd.batch import Batch
@@ -22,8 +22,6 @@ from bot.log.history import History
 from bot.log.port import Electorate, Fence, LogGuarantees, Receipt, ReplicaRole, ReplicaStatus
 from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel_and_wait
-
-_Result = TypeVar("_Result")
 
 
 class EtcdEngine:
@@ -156,7 +154,7 @@ class EtcdEngine:
         self._voting_node_count = sum(not member.get("isLearner") for member in members)
         await self._mirror.run()
 
-    async def _await_unless_stopped(self, work: Coroutine[Any, Any, _Result], timeout: float | None) -> _Result:
+    async def _await_unless_stopped[Result](self, work: Coroutine[Any, Any, Result], timeout: float | None) -> Result:
         """Return the result of ``work``. Raises ``Stopped`` if the engine ends first, and ``NoLeader`` after
         ``timeout``.
         """

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import Index
@@ -104,10 +104,10 @@ def _add_connection_advice(error: Outage, endpoint: str) -> Exception:
     cause = error.__cause__
     if "CERTIFICATE_VERIFY_FAILED" in str(cause):
         return Misconfigured(f"{error}: name etcd's CA, and a host that is in its certificate")
-    if cause is None or isinstance(cause, httpx.TimeoutException):
+    if cause is None or isinstance(cause, httpx2.TimeoutException):
         return Outage(f"{error}: check the cluster with `etcdctl endpoint health`")
-    if isinstance(cause, httpx.ConnectError) and str(cause) and "SSL" not in str(cause):
+    if isinstance(cause, httpx2.ConnectError) and str(cause) and "SSL" not in str(cause):
         return Outage(f"{error}: start etcd, or correct the URL")
-    if httpx.URL(endpoint).scheme == "http":
+    if httpx2.URL(endpoint).scheme == "http":
         return Misconfigured(f"{error}: if this is etcd and it uses TLS, write https://")
     return Misconfigured(f"{error}: name a client certificate that it accepts, or write http:// if it has no TLS")

@@ -9,7 +9,7 @@ from contextlib import suppress
 from time import monotonic
 from typing import Any, cast
 
-import httpx
+import httpx2
 import structlog
 
 from bot.basics.errors import Misconfigured, Outage
@@ -78,7 +78,7 @@ class EtcdGateway:
         self._watch_restart_needed = asyncio.Event()
         self._errors_by_call: dict[object, str] = {}
         self._warned_at = -math.inf
-        self._http = httpx.AsyncClient(
+        self._http = httpx2.AsyncClient(
             verify=_create_tls_context(address),
             trust_env=False,
             # A node that is cut off from its cluster then refuses at once.
@@ -110,7 +110,7 @@ class EtcdGateway:
                     self._errors_by_call[call_key] = str(error)
                     self._fail_over(failover_count, error)
                     failures += 1
-                    if isinstance(error.__cause__, httpx.TimeoutException):
+                    if isinstance(error.__cause__, httpx2.TimeoutException):
                         attempt_timeout = min(attempt_timeout * 2 ** (1 / len(self._endpoints)), MAX_TIMEOUT_SECONDS)
                     if isinstance(error, Full):
                         await asyncio.sleep(min(QUOTA_RETRY_DELAY_SECONDS, seconds_left))
@@ -124,7 +124,7 @@ class EtcdGateway:
         """Send a request to ``endpoint`` once, and return the answer. Raises Outage or Misconfigured."""
         try:
             response = await self._http.post(_build_url(endpoint, path), json=body, timeout=timeout_seconds)
-        except (httpx.RequestError, OSError) as error:
+        except (httpx2.RequestError, OSError) as error:
             reason = str(error) or type(error).__name__
             raise Outage(f"etcd at {endpoint} does not answer ({reason})") from error
         match _parse_json_or_none(response.content):
@@ -174,8 +174,8 @@ class EtcdGateway:
             self._warned_at = monotonic()
             _logger.warning(str(error))
 
-    async def _close_if_abandoned(self, request: httpx.Request) -> None:
-        """A request hook that closes a new connection where httpcore 1.0 leaks it.
+    async def _close_if_abandoned(self, request: httpx2.Request) -> None:
+        """A request hook that closes a new connection where httpcore2 leaks it.
 
         Remove it when ``tests/cluster/test_etcd_setups.py`` passes without it.
         """
@@ -185,7 +185,7 @@ class EtcdGateway:
             nonlocal connection
             if step == "connection.connect_tcp.complete":
                 connection = details["return_value"]
-            # httpcore closes it after an error in the handshake, but not after a cancellation.
+            # httpcore2 closes it after an error in the handshake, but not after a cancellation.
             handshake_failed = step == "connection.start_tls.failed"
             # The first step after connecting. Closing the client skipped this connection, since it was not open yet.
             client_closed = step == "http11.send_request_headers.started" and self._http.is_closed
@@ -197,7 +197,7 @@ class EtcdGateway:
     async def _stream_watch_events(self, name: str, on_change: Callable[[Stored | None], None]) -> None:
         """Open one watch on the current endpoint, and pass its events to ``on_change`` until the connection ends."""
         url, body = (_build_url(self._current_endpoint, "watch"), {"create_request": self.keys.build_range(name)})
-        with suppress(httpx.RequestError, OSError):  # calls report what is wrong with the endpoint
+        with suppress(httpx2.RequestError, OSError):  # calls report what is wrong with the endpoint
             async with self._http.stream("POST", url, json=body, timeout=WATCH_TIMEOUT_SECONDS) as response:
                 async for line in response.aiter_lines():
                     match _parse_json_or_none(line):
@@ -224,9 +224,9 @@ def _parse_json_or_none(data: str | bytes) -> object:
 def _validate_endpoints(address: EtcdAddress) -> None:
     for endpoint in address.endpoints or ("",):
         try:
-            url = httpx.URL(endpoint)
-        except httpx.InvalidURL:
-            url = httpx.URL()
+            url = httpx2.URL(endpoint)
+        except httpx2.InvalidURL:
+            url = httpx2.URL()
         if url.userinfo:
             raise Misconfigured(_USER_LOGIN_ADVICE)
         if url.scheme not in {"http", "https"} or not url.host or not 0 <= (url.port or 0) < 2**16:
@@ -242,7 +242,7 @@ def _create_tls_context(address: EtcdAddress) -> ssl.SSLContext:
     try:
         if address.ca:
             context.load_verify_locations(address.ca)
-        elif any(httpx.URL(endpoint).scheme == "https" for endpoint in address.endpoints):
+        elif any(httpx2.URL(endpoint).scheme == "https" for endpoint in address.endpoints):
             context.load_default_certs()
     except OSError as error:
         raise Misconfigured(f"{address.ca}: name a PEM file with etcd's CA ({error})") from error

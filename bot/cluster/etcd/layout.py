@@ -18,7 +18,6 @@ after a compaction.
 
 import zlib
 from collections.abc import Iterable, Sequence
-from typing import TypeVar
 
 import msgspec
 
@@ -46,8 +45,6 @@ MAX_TEXT_KEYS_PER_TRANSACTION = 100
 MAX_TRANSACTION_BYTES = 1_300_000
 """The most bytes of values in one transaction. etcd accepts 1.5 MiB, including the keys."""
 TEXT_PIECE_BYTES = MAX_TRANSACTION_BYTES // 4
-
-_Value = TypeVar("_Value")
 
 
 class EtcdEntry(msgspec.Struct, array_like=True, frozen=True):
@@ -91,7 +88,7 @@ def encode_value(value: object) -> bytes:
     return zlib.compress(msgspec.msgpack.encode(value), 1)
 
 
-def decode_value(data: bytes, value_type: type[_Value]) -> _Value:
+def decode_value[Value](data: bytes, value_type: type[Value]) -> Value:
     """Decode a value that :func:`encode_value` wrote. Raises ``BrokenInvariant`` for other bytes."""
     try:
         return msgspec.msgpack.decode(zlib.decompress(data), type=value_type)

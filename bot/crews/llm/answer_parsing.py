@@ -8,11 +8,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import MISSING, fields, is_dataclass
 from itertools import islice
-from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from bot.crews.strict_json import MalformedJson, parse_dataclass
-
-AnswerT = TypeVar("AnswerT")
 
 _REASONING_START = re.compile(r"\s*(?:<think(?:ing)?>|\[THINK\])")
 _REASONING_END = re.compile(r"</think(?:ing)?>|\[/THINK\]")
@@ -36,7 +34,7 @@ def strip_reasoning(text: str) -> str:
     return text[end.end() :].strip()
 
 
-def parse_model_answer(kind: type[AnswerT], text: str) -> AnswerT:
+def parse_model_answer[AnswerT](kind: type[AnswerT], text: str) -> AnswerT:
     """Parse the last JSON object in ``text`` that has the first field of the dataclass ``kind``, and return it as such.
 
     Unknown keys are dropped, a missing key gets its default, and a string may stand for a list with one

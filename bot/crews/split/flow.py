@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from threading import Lock
-from typing import Any, TypeVar
+from typing import Any
 
 from crewai import Agent, Task
 from crewai.flow import Flow, listen, or_, router, start
@@ -85,8 +85,6 @@ _TOOL_ARGUMENTS = {
     },
 }
 _NO_ROOM_ANSWER = '{"error":"There is no room for more. Give your answer now."}'
-
-AnswerT = TypeVar("AnswerT")
 
 
 def run_split_steps(
@@ -292,7 +290,7 @@ class _SplitRun:
             task_data = {"answer": text, "error": str(error)}
         return self._propose_without_tools(PROMPTS["repair"], task_data)
 
-    def _ask_for_valid_answer(
+    def _ask_for_valid_answer[AnswerT](
         self, role: SplitRole, parse_answer: Callable[[str], AnswerT], instruction: str, task_data: dict[str, Any]
     ) -> AnswerT:
         """Run the agent of ``role`` without tools, with a JSON schema and a guardrail, and return its parsed answer."""

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Mapping
 from itertools import accumulate
-from typing import Generic, Literal, NotRequired, TypedDict, TypeVar
+from typing import Literal, NotRequired, TypedDict
 from unicodedata import east_asian_width
 
 from bot.basics.vocabulary import IssueId, RepoId
@@ -23,9 +23,6 @@ MAX_REPOSITORY_NAME_WIDTH = 17
 """The number of narrow characters that fit into a repository's node."""
 _INVALID_XML_CHARACTERS = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
-Node = TypeVar("Node", bound=IssueId | RepoId)
-NodeRow = TypeVar("NodeRow")
-
 
 class EdgeStyle(TypedDict):
     kind: Literal["waits", "met", "part", "used"]
@@ -34,7 +31,7 @@ class EdgeStyle(TypedDict):
     count: NotRequired[int]
 
 
-Edges = dict[tuple[Node, Node], EdgeStyle]
+type Edges[Node: IssueId | RepoId] = dict[tuple[Node, Node], EdgeStyle]
 _EdgeEnds = TypedDict("_EdgeEnds", {"from": int, "to": int})
 
 
@@ -57,7 +54,7 @@ class PlacedNode(NodeTexts):
     """Its coordinates, x and y."""
 
 
-class Drawing(TypedDict, Generic[NodeRow]):
+class Drawing[NodeRow](TypedDict):
     """A graph that is laid out. Each size is a width and a height."""
 
     size: list[int]
@@ -66,7 +63,7 @@ class Drawing(TypedDict, Generic[NodeRow]):
     edges: list[DrawnEdge]
 
 
-def limit_edges(edges: Edges[Node], max_nodes: int = MAX_NODES) -> Edges[Node]:
+def limit_edges[Node: IssueId | RepoId](edges: Edges[Node], max_nodes: int = MAX_NODES) -> Edges[Node]:
     """Return the edges that fit into a graph of ``max_nodes`` nodes and twice as many edges. Earlier edges
     are preferred.
     """
@@ -81,12 +78,12 @@ def limit_edges(edges: Edges[Node], max_nodes: int = MAX_NODES) -> Edges[Node]:
     return selected
 
 
-def collect_nodes(edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
+def collect_nodes[Node: IssueId | RepoId](edges: Mapping[tuple[Node, Node], object]) -> dict[Node, None]:
     """Return the nodes of ``edges`` as the keys of a dict, in the order of their first appearance."""
     return dict.fromkeys(end for edge in edges for end in edge)
 
 
-def draw_graph(
+def draw_graph[Node: IssueId | RepoId, NodeRow](
     edges: Edges[Node], describe_node: Callable[[Node, list[int]], NodeRow], size: NodeSize = ITEM_NODE_SIZE
 ) -> Drawing[NodeRow]:
     """Lay out ``edges``, and return the graph as data for a template. Its nodes are listed from left to right.

@@ -8,7 +8,6 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.dashboard.graphs.drawing import (
     REPOSITORY_NODE_SIZE,
     Edges,
-    Node,
     build_item_node_texts,
     build_repository_node_texts,
     collect_nodes,
@@ -262,7 +261,7 @@ class DependencyMap:
         return {"name": str(name), "short": short, "url": _build_map_url(repository=str(name))}
 
 
-def _rank_edges_by_count(counts: Counter[tuple[Node, Node]]) -> Edges[Node]:
+def _rank_edges_by_count[Node: IssueId | RepoId](counts: Counter[tuple[Node, Node]]) -> Edges[Node]:
     """Turn counts of dependencies into edges, those with the most dependencies first."""
     ranked = sorted(counts.items(), key=lambda pair: (-pair[1], pair[0]))
     return {edge: {"kind": "waits", "count": count} for edge, count in ranked}

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from bot.basics.vocabulary import DraftId, IssueId
-from bot.dashboard.home.rows import FoundNeeds, Group, MergeRow, Needs, PlanToReview, ReviewRow, Reviews, Row
+from bot.dashboard.home.rows import FoundNeeds, Group, MergeRow, Needs, PlanToReview, ReviewRow, Reviews
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
@@ -63,7 +63,7 @@ def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
     for entry in entries:
         groups[NEED_GROUPS.get(entry.rule, "obstacles")].append(entry)
 
-    def build_group(name: str, build_row: Callable[[Entry], Row | None]) -> Group[Row]:
+    def build_group[Row](name: str, build_row: Callable[[Entry], Row | None]) -> Group[Row]:
         rows = map(build_row, groups[name][:MAX_ROWS_PER_GROUP])
         return Group([row for row in rows if row is not None], len(groups[name]))
 

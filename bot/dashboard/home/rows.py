@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Generic, TypedDict, TypeVar
+from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.agent_rows import ClaimRow
@@ -16,11 +16,9 @@ from bot.features.oversight.awareness.next_step.wording import StepDescription
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem
 
-Row = TypeVar("Row")
-
 
 @dataclass(frozen=True)
-class Group(Generic[Row]):
+class Group[Row]:
     """The first rows of a list, and the length of the whole list."""
 
     rows: list[Row]

@@ -5,7 +5,6 @@ from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import partial
-from typing import TypeVar
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Index, Instant, IssueId
@@ -49,8 +48,6 @@ from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
 from bot.system.local_time import to_local_time
 from bot.work.runnable import list_issues_to_request
-
-Body = TypeVar("Body")
 
 PLAN_VIEWS = ("tree", "board", "graph")
 WORK_ROWS_PER_PAGE = 100
@@ -233,7 +230,7 @@ async def show_work_list(viewer: Viewer, request: Request) -> WorkListPage:
     return {**head, **work_list}
 
 
-async def _compute_cached_plan_page(
+async def _compute_cached_plan_page[Body](
     cache_key: Hashable, viewer: Viewer, request: Request, build_data: Callable[[PlanPresenter, str | None], Body]
 ) -> tuple[PlanHead, Body]:
     """Return what ``build_data`` makes of the requested master issue, now or at the requested time, through

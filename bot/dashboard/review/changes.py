@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
@@ -44,7 +44,6 @@ HEAD_CACHE_MS = 60_000
 """For this long GitHub is not asked again for a pull request's head, unless ecos hears of a push."""
 CHECKS_CACHE_MS = 10_000
 """For this long GitHub is not asked again for a pull request's checks, unless ecos hears of a result."""
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,7 +143,7 @@ class DiffFetcher:
         """Tell whether the file says on the base branch that it is generated."""
         return await self._read_base_branch(repo, path, has_generated_header)
 
-    async def _read_base_branch(self, repo: RepoId, path: str, parse: Callable[[bytes], Result]) -> Result:
+    async def _read_base_branch[Result](self, repo: RepoId, path: str, parse: Callable[[bytes], Result]) -> Result:
         """Parse a file of the base branch. One that GitHub does not give counts as empty."""
         base = find_configured_base(self._parts.state, repo)
 
@@ -158,7 +157,7 @@ class DiffFetcher:
         except Outage:
             return parse(b"")
 
-    async def _get_or_fetch(self, key: Hashable, fetch: Callable[[], Awaitable[Result]]) -> Result:
+    async def _get_or_fetch[Result](self, key: Hashable, fetch: Callable[[], Awaitable[Result]]) -> Result:
         """Return the cached result for ``key``, or fetch it. A fetch goes on when its visitor has left."""
 
         async def fetch_and_cache() -> Result:

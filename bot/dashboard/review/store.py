@@ -6,7 +6,6 @@ Notes decide nothing, so they are not in the log. Each is a small private file i
 import re
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Generic, TypeVar
 
 import msgspec
 import structlog
@@ -23,11 +22,10 @@ MAX_NOTE_BYTES = 500_000
 MAX_NOTES_PER_VIEWER = 100
 MAX_NOTES = 1_000
 """Both numbers count the notes of one kind. Those that were saved longest ago make room."""
-Note = TypeVar("Note")
 
 
 @dataclass(frozen=True)
-class NoteKind(Generic[Note]):
+class NoteKind[Note]:
     """A kind of note, of which each viewer has one for each plan."""
 
     name: str
@@ -46,7 +44,7 @@ class NoteStore:
         self._folder = parts.data_dir / "review-notes" if parts.data_dir else None
         self._notes_without_folder = BoundedCache[Path, bytes](MAX_NOTES_PER_VIEWER)
 
-    def load(self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Note:
+    def load[Note](self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Note:
         """Return the viewer's note on ``plan``, or an empty one. Raises Outage."""
         if viewer.user is None:
             return kind.shape()
@@ -65,7 +63,7 @@ class NoteStore:
         except OSError as error:
             raise Outage(f"cannot read a note of a review: {error}") from error
 
-    def save(self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId, note: Note) -> None:
+    def save[Note](self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId, note: Note) -> None:
         """Replace the note of a viewer who is signed in. Raises UserMistake if it has no room, and Outage."""
         if viewer.user is None or note == self.load(kind, viewer, plan):
             return
@@ -91,7 +89,7 @@ class NoteStore:
         except OSError as error:
             raise Outage(f"cannot save a note of a review: {error}") from error
 
-    def _make_room(self, kind: NoteKind[Note], paths: list[Path], max_files: int) -> None:
+    def _make_room[Note](self, kind: NoteKind[Note], paths: list[Path], max_files: int) -> None:
         """Remove the oldest of ``paths`` until one more fits. Raises UserMistake and OSError."""
         excess = max(0, len(paths) + 1 - max_files)
         if kind.refusal_when_full:
@@ -109,6 +107,6 @@ class NoteStore:
         return plan is not None and plan.state is ItemState.OPEN
 
 
-def _name_file(kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Path:
+def _name_file[Note](kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Path:
     assert viewer.user is not None
     return Path(kind.name, f"{viewer.user.id}_{plan.repo}_{plan.number}.json")

@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.github import ci
@@ -16,7 +16,6 @@ from bot.github.evidence.job_log import extract_failed_step_lines
 from bot.github.feedback import FeedbackReader
 from bot.record.snapshots import RunKind
 
-T = TypeVar("T")
 MAX_WORKFLOW_RUNS = 10
 """The greatest number of failed workflow runs of one commit whose jobs are listed."""
 MAX_ANNOTATED_FAILURES = 20
@@ -112,7 +111,7 @@ async def fetch_failures(github: FeedbackReader, commit: str, failed_runs: Colle
     return failures
 
 
-async def _fetch_list_as_shape(github: FeedbackReader, listing: ListEndpoint[Any], shape: type[T]) -> list[T]:
+async def _fetch_list_as_shape[T](github: FeedbackReader, listing: ListEndpoint[Any], shape: type[T]) -> list[T]:
     return await github.fetch_list(replace(listing, shape=shape))
 
 

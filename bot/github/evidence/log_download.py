@@ -5,7 +5,7 @@ A log can have hundreds of megabytes, so only the lines before its errors and th
 
 import asyncio
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Misconfigured
 from bot.github.evidence.job_log import ERROR_PREFIX, GAP_MARKER
@@ -71,14 +71,14 @@ class _LogSampler:
         return f"{GAP_MARKER}\n".encode() if self._has_skipped_lines else b""
 
 
-async def download_log(link: str, api: httpx.URL) -> GitHubAnswer | NoAnswer:
+async def download_log(link: str, api: httpx2.URL) -> GitHubAnswer | NoAnswer:
     """Download the log at ``link``, and return an answer whose body is a sample of it.
 
     No reason for a failure quotes ``link``, since the link gives access to the log.
     """
     try:
         url = api.join(link)
-    except httpx.InvalidURL:
+    except httpx2.InvalidURL:
         return NoAnswer("the link to the log is no URL", sent=False)
     if url.scheme not in ("https", api.scheme):
         return NoAnswer("the link to the log is not encrypted", sent=False)
@@ -92,13 +92,13 @@ async def download_log(link: str, api: httpx.URL) -> GitHubAnswer | NoAnswer:
     try:
         async with client, asyncio.timeout(DOWNLOAD_TIMEOUT_SECONDS):
             return await _read_log(client, url, sample)
-    except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:  # TimeoutError is an OSError
+    except (httpx2.HTTPError, httpx2.InvalidURL, OSError) as error:  # TimeoutError is an OSError
         if lines := sample.finish().rpartition("\n")[0]:
             return GitHubAnswer(200, body=f"{lines}\n{UNFINISHED_NOTICE}\n")
         return NoAnswer(describe_connection_error(error), sent=True)
 
 
-async def _read_log(client: httpx.AsyncClient, url: httpx.URL, sample: _LogSampler) -> GitHubAnswer:
+async def _read_log(client: httpx2.AsyncClient, url: httpx2.URL, sample: _LogSampler) -> GitHubAnswer:
     """Read the log into ``sample`` and return the result. If the log is long and its end has an error, return
     only a sample of that end.
     """
@@ -113,11 +113,11 @@ async def _read_log(client: httpx.AsyncClient, url: httpx.URL, sample: _LogSampl
     return GitHubAnswer(200, body=sample.finish())
 
 
-async def _read_log_tail(client: httpx.AsyncClient, url: httpx.URL, size: int) -> str | None:
+async def _read_log_tail(client: httpx2.AsyncClient, url: httpx2.URL, size: int) -> str | None:
     """Return a sample of the log's end if that end has an error, and otherwise None."""
     sample = _LogSampler()
     async with client.stream("GET", url, headers={"range": f"bytes={size - TAIL_BYTES}-"}) as response:
-        if response.status_code != httpx.codes.PARTIAL_CONTENT:
+        if response.status_code != httpx2.codes.PARTIAL_CONTENT:
             return None
         async for piece in response.aiter_bytes():
             sample.add(piece)

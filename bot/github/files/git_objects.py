@@ -4,7 +4,6 @@ https://docs.github.com/rest/git. ``tree.py`` builds the requests for a commit a
 """
 
 from base64 import b64decode
-from typing import TypeVar
 
 from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.files.comparison import CommitId, ComparedCommit
@@ -12,7 +11,6 @@ from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_if_present, quote_path_segment, require_answer
 
-T = TypeVar("T")
 _NO_OBJECT_STATUSES = (409, 422)
 """The statuses for an empty repository, and for an id that names no object of the kind that was asked for."""
 
@@ -125,7 +123,7 @@ def read_blob(outcome: Outcome) -> bytes | None:
     return content if len(content) == blob.size else None
 
 
-def _parse_object(outcome: Outcome, shape: type[T], subject: str) -> T | None:
+def _parse_object[T](outcome: Outcome, shape: type[T], subject: str) -> T | None:
     if require_answer(outcome, subject).status in _NO_OBJECT_STATUSES:
         return None
     return parse_if_present(outcome, shape, subject)

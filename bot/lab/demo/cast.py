@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.api.arguments import JsonObject, NameArguments
 from bot.app.operations import TOOLS
@@ -20,7 +20,6 @@ from bot.record.session import TASK_KINDS
 from bot.runner_api.agent_tools import AgentRow
 from bot.state.feature_tables.agents import find_agent_by_name
 
-Answer = TypeVar("Answer")
 TRIES = 30
 """More than the kills of a run under chaos."""
 
@@ -119,13 +118,13 @@ class Cast:
             raise (Outage if result["reason"] == "unavailable" else UserMistake)(result["message"])
         return result
 
-    async def _retried(self, step: Callable[[], Awaitable[Answer]]) -> Answer:
+    async def _retried[Answer](self, step: Callable[[], Awaitable[Answer]]) -> Answer:
         for _ in range(TRIES - 1):
             with suppress(Outage):
                 return await self._tried(step)
         return await self._tried(step)
 
-    async def _tried(self, step: Callable[[], Awaitable[Answer]]) -> Answer:
+    async def _tried[Answer](self, step: Callable[[], Awaitable[Answer]]) -> Answer:
         """Only ``rest`` moves the clock, and an answer may have to wait for that."""
         await self.stage.rest()
         kills, task = self.stage.bot.kills, asyncio.ensure_future(step())

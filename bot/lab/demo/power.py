@@ -6,7 +6,7 @@ sectors. Not for production: a replica there needs a real disk.
 """
 
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Buffer, Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import count
@@ -165,7 +165,7 @@ class _File(apsw.VFSFile):
     def xRead(self, amount: int, offset: int) -> bytes:  # noqa: N802 - SQLite's name
         return self._disk.read(self._name, amount, offset)
 
-    def xWrite(self, data: bytes, offset: int) -> None:  # noqa: N802 - SQLite's name
+    def xWrite(self, data: Buffer, offset: int) -> None:  # noqa: N802 - SQLite's name
         self._disk.write(self._name, bytes(data), offset)
         super().xWrite(data, offset)
 

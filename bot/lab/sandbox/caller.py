@@ -108,7 +108,7 @@ def _decode_jwt(text: str, public_key: str) -> Mapping[str, Any]:
     try:
         claims: dict[str, Any] = jwt.decode(
             text,
-            public_key,
+            jwt.Key.load(public_key, "RS256"),
             algorithms=["RS256"],
             options=options | {"require": ["iat", "exp", "iss"]},  # type: ignore[arg-type]
         )

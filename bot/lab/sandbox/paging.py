@@ -4,12 +4,10 @@ https://docs.github.com/rest/using-the-rest-api/using-pagination-in-the-rest-api
 """
 
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 from urllib.parse import urlencode
 
 from bot.lab.sandbox.call import Call, Outcome
 
-T = TypeVar("T")
 MOST_PER_PAGE = 100
 
 
@@ -19,7 +17,7 @@ def count(call: Call, name: str, default: int) -> int:
     return max(1, int(text)) if text.isdecimal() else default
 
 
-def paged(call: Call, items: Sequence[T], shape: Callable[[T], object]) -> Outcome:
+def paged[T](call: Call, items: Sequence[T], shape: Callable[[T], object]) -> Outcome:
     size = min(count(call, "per_page", 30), MOST_PER_PAGE)
     page = count(call, "page", 1)
     last = max(1, -(-len(items) // size))

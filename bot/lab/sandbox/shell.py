@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-import httpx
+import httpx2
 import structlog
 import uvicorn
 from starlette.applications import Starlette
@@ -174,7 +174,7 @@ class Sandbox:
 
     async def deliver(self) -> None:
         """Send webhooks when they are due, until cancelled."""
-        async with httpx.AsyncClient(timeout=httpx.Timeout(None), trust_env=False) as client:
+        async with httpx2.AsyncClient(timeout=httpx2.Timeout(None), trust_env=False) as client:
             try:
                 while True:
                     self.changed.clear()
@@ -193,7 +193,7 @@ class Sandbox:
         with suppress(TimeoutError):
             await wait_for(self.changed.wait(), wait)
 
-    async def _deliver_one(self, client: httpx.AsyncClient, hook: Webhook) -> None:
+    async def _deliver_one(self, client: httpx2.AsyncClient, hook: Webhook) -> None:
         status = 0
         try:
             async with self.lines:
@@ -201,7 +201,7 @@ class Sandbox:
                     headers = dict(hook.headers)
                     sent = client.post(self.webhook_url, content=hook.body, headers=headers)
                     status = (await wait_for(sent, self.delivery_timeout)).status_code
-        except (httpx.TransportError, httpx.InvalidURL, TimeoutError):
+        except (httpx2.TransportError, httpx2.InvalidURL, TimeoutError):
             pass  # recorded as a failed delivery, as on GitHub
         except Exception:  # recorded too, or the delivery would never be listed
             log.exception("the sandbox could not send a webhook")

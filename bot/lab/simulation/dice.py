@@ -2,9 +2,6 @@
 
 from collections.abc import Sequence
 from hashlib import sha256
-from typing import TypeVar
-
-Some = TypeVar("Some")
 
 _ALL = 2**64
 _MASK = _ALL - 1
@@ -34,10 +31,10 @@ class Dice:
         """A number from ``low`` to ``high``, both included."""
         return low + self.bits() % (high - low + 1)
 
-    def choice(self, among: Sequence[Some]) -> Some:
+    def choice[Some](self, among: Sequence[Some]) -> Some:
         return among[self.bits() % len(among)]
 
-    def some(self, among: Sequence[Some], least: int, most: int) -> list[Some]:
+    def some[Some](self, among: Sequence[Some], least: int, most: int) -> list[Some]:
         """Between ``least`` and ``most`` of them, each once."""
         left = list(among)
         count = min(self.between(least, most), len(left))

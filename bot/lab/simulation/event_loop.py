@@ -10,13 +10,11 @@ from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
 from contextvars import Context
 from inspect import CORO_CREATED, getcoroutinestate
-from typing import Any, Protocol, TypeVar, TypeVarTuple
+from typing import Any, Protocol
 
 from bot.basics.errors import UserMistake
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 
-Result = TypeVar("Result")
-Arguments = TypeVarTuple("Arguments")
 THREAD = 0.003
 """Seconds that a call in a thread takes."""
 
@@ -74,7 +72,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
             self.turn()
         self.close()
 
-    def call_now(self, callback: Callable[[*Arguments], object], *args: *Arguments) -> None:
+    def call_now[*Arguments](self, callback: Callable[[*Arguments], object], *args: *Arguments) -> None:
         """From outside of the loop."""
         self._fire(asyncio.Handle(callback, args, self))
 
@@ -93,16 +91,17 @@ class VirtualLoop(asyncio.AbstractEventLoop):
     def create_future(self) -> "asyncio.Future[Any]":
         return asyncio.Future(loop=self)
 
-    def create_task(
+    def create_task[Result](
         self,
-        coro: Coroutine[Any, Any, Result],  # type: ignore[override]
+        coro: Coroutine[Any, Any, Result],
         *,
         name: str | None = None,
         context: Context | None = None,
+        eager_start: bool | None = None,
     ) -> "asyncio.Task[Result]":
-        return asyncio.Task(coro, loop=self, name=name, context=context)
+        return asyncio.Task(coro, loop=self, name=name, context=context, eager_start=bool(eager_start))
 
-    def call_soon(
+    def call_soon[*Arguments](
         self, callback: Callable[[*Arguments], object], *args: *Arguments, context: Context | None = None
     ) -> asyncio.Handle:
         handle = asyncio.Handle(callback, args, self, context)
@@ -112,7 +111,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
             self._time.after(0, self.turn)
         return handle
 
-    def call_later(
+    def call_later[*Arguments](
         self, delay: float, callback: Callable[[*Arguments], object], *args: *Arguments, context: Context | None = None
     ) -> asyncio.TimerHandle:
         handle = asyncio.TimerHandle(self.time() + delay, callback, args, self, context)
@@ -120,12 +119,12 @@ class VirtualLoop(asyncio.AbstractEventLoop):
             self._time.after(max(0.0, delay), lambda: self._fire(handle))
         return handle
 
-    def call_at(
+    def call_at[*Arguments](
         self, when: float, callback: Callable[[*Arguments], object], *args: *Arguments, context: Context | None = None
     ) -> asyncio.TimerHandle:
         return self.call_later(when - self.time(), callback, *args, context=context)
 
-    def run_in_executor(  # type: ignore[override]
+    def run_in_executor[Result](  # type: ignore[override]
         self, executor: object, func: Callable[..., Result], *args: Any
     ) -> "asyncio.Future[Result]":
         done = self.create_future()

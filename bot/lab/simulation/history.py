@@ -6,7 +6,6 @@ Moments are numbers of any one clock, such as the count of events so far. Events
 from collections.abc import Hashable
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Generic, TypeVar
 
 from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
@@ -69,13 +68,8 @@ class History:
     applied: tuple[Applied, ...] = ()
 
 
-# No slots below: Python 3.11 cannot create ``Call[…](…)`` of a frozen generic class with slots.
-Op = TypeVar("Op")
-Result = TypeVar("Result")
-
-
-@dataclass(frozen=True)
-class Call(Generic[Op, Result]):
+@dataclass(frozen=True, slots=True)
+class Call[Op, Result]:
     """``returned`` is None if the outcome is unknown: it may take effect at any time after ``invoked``, or never.
 
     What was certainly refused is not recorded as a call. ``history.py`` says how time is counted.

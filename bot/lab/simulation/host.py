@@ -122,7 +122,7 @@ class Program(ABC):
 Runs_co = TypeVar("Runs_co", bound=Program, covariant=True)
 
 
-class Host(Generic[Runs_co]):
+class Host(Generic[Runs_co]):  # noqa: UP046 type parameters cannot be declared covariant
     """A disk, a clock, and at most one process. ``ended`` is called with its name when that has ended."""
 
     def __init__(self, name: NodeId, world: World, ended: Callable[[NodeId], None]) -> None:
@@ -179,7 +179,7 @@ class Host(Generic[Runs_co]):
         self.disk = Disk()
 
 
-class Hosts(ABC, Generic[Runs_co]):
+class Hosts(ABC, Generic[Runs_co]):  # noqa: UP046 type parameters cannot be declared covariant
     """All machines that ever existed. Their processes are restarted, except for those in ``idle``."""
 
     replicas: Mapping[NodeId, Host[Runs_co]]

@@ -10,7 +10,6 @@ import uuid
 from collections.abc import Callable
 from dataclasses import replace
 from enum import IntEnum, StrEnum
-from typing import TypeVar
 
 import structlog
 
@@ -23,8 +22,6 @@ from bot.record import codec
 
 MAX_JOBS = 1_000
 MAX_REASON_CHARACTERS = 300
-
-Result = TypeVar("Result")
 
 
 class JobPriority(IntEnum):
@@ -186,7 +183,7 @@ class JobQueue:
 
         return await self._update_atomically(replace_job)
 
-    async def _update_atomically(self, change: Callable[[JobsById], Result]) -> Result:
+    async def _update_atomically[Result](self, change: Callable[[JobsById], Result]) -> Result:
         """Apply ``change`` to the stored jobs with compare-and-swap, repeating it after a conflict, and
         return its result.
         """

@@ -221,7 +221,7 @@ class RedisConnectionPool:
                 await connection.disconnect(nowait=True)
 
     def _create_connection(self, node: NodeAddress) -> Connection:
-        options = self._connection_options | {"socket_timeout": None, "socket_connect_timeout": None}
+        options: dict[str, Any] = self._connection_options | {"socket_timeout": None, "socket_connect_timeout": None}
         connection_class: type[Connection] = options.pop("connection_class", Connection)
         if node is not None:
             options["host"], options["port"] = node
@@ -230,11 +230,18 @@ class RedisConnectionPool:
         return connection_class(**options, protocol=2, driver_info=None)
 
 
+async def _was_closed_while_idle(connection: Connection) -> bool:
+    """Return whether Redis has closed ``connection``. The client then finds data to read, or raises."""
+    try:
+        return bool(connection.is_connected and await connection.can_read())
+    except RedisError:
+        return True
+
+
 async def _send_pipeline(connection: Connection, commands: Sequence[RedisCommand]) -> Any:
     """Send ``commands`` in one write, read all their answers, and return the last."""
-    with suppress(RedisError):
-        if connection.is_connected and await connection.can_read():  # Redis closed it while idle
-            await connection.disconnect(nowait=True)
+    if await _was_closed_while_idle(connection):
+        await connection.disconnect(nowait=True)
     await connection.send_packed_command(connection.pack_commands(commands))
     for _ in commands[:-1]:
         try:

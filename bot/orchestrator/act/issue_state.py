@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.github.port import Call
 from bot.github.writes.single_call import (
@@ -17,10 +16,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
 
-ActionType = TypeVar("ActionType", bound=Action)
 
-
-def define_state_write(
+def define_state_write[ActionType: Action](
     action_type: type[ActionType],
     is_due: Callable[[ActionType, Audience], bool],
     describe: Callable[[ActionType, LogFormatter], str],

@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from enum import IntEnum, StrEnum
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant
@@ -44,9 +44,6 @@ class LateWriteHarm(StrEnum):
     STALE = "stale"
 
 
-ActionT = TypeVar("ActionT", bound=Action)
-
-
 def make_item_target(resource: str) -> Callable[[Action], str]:
     """Return a ``WriteKind.target`` function that gives all writes of ``resource`` on one item the same target."""
     return lambda action: f"{resource}/{action.item.repo}/{action.item.number}"
@@ -78,7 +75,7 @@ def _skip_empty_refresh(task: WriteTask, state: State) -> WritePerformed | None:
 
 
 @dataclass(frozen=True, slots=True)
-class WriteKind(Generic[ActionT]):
+class WriteKind[ActionT: Action]:
     """Describes how the actions of one class are performed on GitHub. ``RefreshItemAspect`` has one of these for each
     ``aspect``.
     """

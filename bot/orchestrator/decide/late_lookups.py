@@ -6,7 +6,6 @@ each. All functions may raise Outage.
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, IssueRef, ItemState, Permission
@@ -42,7 +41,6 @@ from bot.record.observed import (
 from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_readers_know
 
-T = TypeVar("T")
 _HINDRANCE_BY_EVENT = {"reopened": LateCommandSkipReason.REOPENED, "renamed": LateCommandSkipReason.EDITED}
 _REPLY_ORDINAL = 1
 """The position of the reply among the actions for a command. It follows the 👀 reaction."""
@@ -312,7 +310,7 @@ class _ItemHistoryReader:
         state = self.asked.state
         return state.head_commits.get(self.id) != pull.head.sha or state.head_reported_at[self.id] > self.since
 
-    async def _fetch_all_pages(self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]) -> Sequence[T]:
+    async def _fetch_all_pages[T](self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]) -> Sequence[T]:
         """Return the entries of all pages of a list, or none if this GitHub server does not offer it."""
         try:
             return await listing.fetch_all_pages(self.send, call, parse_page)

@@ -1,7 +1,6 @@
 """Defines the types for handling a command (its speaker, handler and answer), and helpers that handlers share."""
 
 from collections.abc import Callable, Iterable, Iterator
-from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import OPERATOR_LOGIN, Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
@@ -110,11 +109,8 @@ class CommandSubject:
     """For a command without a reply: words by which a later comment of ecos shows that it ran."""
 
 
-AnyCommand = TypeVar("AnyCommand", bound=Command)
-
-
 @dataclass(frozen=True, slots=True)
-class CommandHandler(Generic[AnyCommand]):
+class CommandHandler[AnyCommand: Command]:
     """Says how one class of command is carried out, and what the decision needs to know in advance."""
 
     command: type[AnyCommand]

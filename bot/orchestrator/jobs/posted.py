@@ -2,14 +2,11 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.record.draft import CrewFault
-
-Result = TypeVar("Result")
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,7 +19,7 @@ class JobFailure:
 
 
 @dataclass(slots=True, eq=False, kw_only=True)
-class PostedJob(Generic[Result]):
+class PostedJob[Result]:
     """A job with its newest input and result. It is not in the log, so its poster posts it again after a restart."""
 
     job: Job

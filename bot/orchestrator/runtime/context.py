@@ -32,7 +32,7 @@ from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.orchestrator.runtime.payload_cache import PayloadCache
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.scheduler import Result, Scheduler, WakeSignal
+from bot.orchestrator.runtime.scheduler import Scheduler, WakeSignal
 from bot.orchestrator.runtime.text_cache import TextCache
 from bot.record.action import RefreshItemAspect
 from bot.record.draft import ModelUsage
@@ -72,7 +72,7 @@ MAX_REMEMBERED_ABSENCES = 100
 """The number of absences that are kept in memory. An absence that matters is in the log soon after it has ended."""
 
 
-async def run_in_thread(work: Callable[[], Result]) -> Result:
+async def run_in_thread[Result](work: Callable[[], Result]) -> Result:
     """Call ``work`` off the event loop, and return its result."""
     # Do not use the thread that parses texts, since decisions wait for it.
     return await asyncio.to_thread(work)
@@ -441,7 +441,7 @@ class WorkerContext:
     def create_signal(self) -> WakeSignal:
         return WakeSignal(self.scheduler)
 
-    async def run_in_thread(self, work: Callable[[], Result]) -> Result:
+    async def run_in_thread[Result](self, work: Callable[[], Result]) -> Result:
         return await run_in_thread(work)
 
     def is_slow_to_render(self, item: IssueId) -> bool:
@@ -451,7 +451,7 @@ class WorkerContext:
         """
         return len(self.state.links) >= MANY_LINKS and item in find_master_issues(self.state)
 
-    async def render_in_thread(self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
+    async def render_in_thread[Result](self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
         """Call ``render`` in the rendering thread with a function that reads texts, and return its result.
 
         All rendering shares one thread, since each further thread delays the event loop.

@@ -8,11 +8,9 @@ import asyncio
 from collections.abc import Callable, Coroutine, Sequence
 from heapq import heappop, heappush
 from itertools import count
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.vocabulary import Instant
-
-Result = TypeVar("Result")
 
 TIMER_SLACK_SECONDS = 0.01
 """Seconds by which a timer may miss its time before it is set again."""
@@ -86,7 +84,7 @@ class Scheduler:
         self.waiting_count = 0
         """The number of coroutines that wait for a signal or a time."""
 
-    def start(self, work: Coroutine[Any, Any, Result], *, persistent: bool = False) -> "asyncio.Task[Result]":
+    def start[Result](self, work: Coroutine[Any, Any, Result], *, persistent: bool = False) -> "asyncio.Task[Result]":
         """Start the coroutine ``work`` as a task. A ``persistent`` task keeps running when the others are restarted."""
         task = self._loop.create_task(work)
         self._tasks[task] = persistent
@@ -97,7 +95,7 @@ class Scheduler:
         """Schedule ``call`` to run after everything that is ready now."""
         self._loop.call_soon(self._call_and_report_errors, call)
 
-    async def run_concurrently(self, coroutines: Sequence[Coroutine[Any, Any, Result]]) -> tuple[Result, ...]:
+    async def run_concurrently[Result](self, coroutines: Sequence[Coroutine[Any, Any, Result]]) -> tuple[Result, ...]:
         """Run ``coroutines`` concurrently, and return their results in order. None of them may raise."""
         if len(coroutines) == 1:
             return (await coroutines[0],)

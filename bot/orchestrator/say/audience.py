@@ -7,7 +7,7 @@ number or a gap. The module is pure.
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
@@ -265,11 +265,8 @@ def get_other_end(link: Link, item: IssueId) -> IssueId:
     return link.target if link.source == item else link.source
 
 
-AnyMessage = TypeVar("AnyMessage", bound=Message)
-
-
 @dataclass(frozen=True, slots=True)
-class MessageRenderer(Generic[AnyMessage]):
+class MessageRenderer[AnyMessage: Message]:
     """Says how one class of message is rendered as text, and what must be prepared first."""
 
     message: type[AnyMessage]

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
-from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.registry import Registry
@@ -53,11 +52,8 @@ class LogFormatter:
         return quote_as_code(words[span.start : span.end]) if words is not None else "(erased)"
 
 
-AnyLogged = TypeVar("AnyLogged", bound=Fact | WriteOutcomeDetail | FeatureInbound)
-
-
 @dataclass(frozen=True, slots=True)
-class LogDescription(Generic[AnyLogged]):
+class LogDescription[AnyLogged: Fact | WriteOutcomeDetail | FeatureInbound]:
     """Says how ``ecos why`` describes one class of fact, end of a write, or inbound of a feature."""
 
     fact: type[AnyLogged]

@@ -12,7 +12,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, field
@@ -45,8 +45,7 @@ PULLS = "pull requests"
 MAX_PAUSE_WITHOUT_REWIND_MS = MINUTE
 """If an import was interrupted for longer than this, it resumes a list one page earlier."""
 
-Found = TypeVar("Found")
-PageHandler = Callable[[Sequence[Found], ImportProgressAfterPage], Awaitable[None]]
+type PageHandler[Found] = Callable[[Sequence[Found], ImportProgressAfterPage], Awaitable[None]]
 
 
 @dataclass(slots=True)
@@ -208,7 +207,7 @@ class Importer:
             handle_page,
         )
 
-    async def _import_list(self, list_name: str, first_call: Call, handle_page: PageHandler[Found]) -> None:
+    async def _import_list[Found](self, list_name: str, first_call: Call, handle_page: PageHandler[Found]) -> None:
         """Import one list, starting at its next unread page. If GitHub refuses the list, the import goes on
         without it.
         """

@@ -1,7 +1,5 @@
 """Finds the issues that ecos once filed but that its ledger lacks, as after a restore or in a new data folder."""
 
-from typing import Generic, TypeVar
-
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -11,10 +9,8 @@ from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
 from bot.record.payload import Decided
 
-Mark = TypeVar("Mark")
 
-
-class OwnIssueFinder(FeatureWorker, Generic[Mark]):
+class OwnIssueFinder[Mark](FeatureWorker):
     """Collects the issues of ecos's own account that have a feature's mark in their description.
 
     They stay in ``_unlinked`` until the subclass has linked them.

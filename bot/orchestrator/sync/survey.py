@@ -12,7 +12,6 @@ a new one. So its claims and notes are kept.
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
@@ -60,7 +59,6 @@ class Found:
     """Whether GitHub neither lists this known installation any more nor gives a token for it."""
 
 
-Element = TypeVar("Element")
 Send = Callable[[Call], Awaitable[Outcome]]
 
 
@@ -139,7 +137,7 @@ async def _drop_stale_repositories(send: Send, surveyed: Found, state: State) ->
     return replace(surveyed, repositories=tuple(served_repositories))
 
 
-async def _fetch_all_pages(
+async def _fetch_all_pages[Element](
     send: Send, call: Call | None, parse_page: Callable[[Outcome], Iterable[Element]]
 ) -> list[Element] | None:
     """Return the elements of all pages of a list, or None if GitHub gives no token for it."""

@@ -169,6 +169,7 @@ def _collect_comments(text: str, start: int, end: int) -> str:
     gaps = (
         text[max(token.end_mark.index, start) : min(following.start_mark.index, end)]
         for token, following in pairwise(yaml.scan(text))
+        if token.end_mark and following.start_mark
     )
     return "".join(f"{comment}\n" for gap in gaps for comment in re.findall("#.*", gap))
 

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import plan_fence
@@ -19,9 +19,9 @@ from bot.toolchains.toolchain import Link
 class Gateway:
     """The server through which an agent reaches its model."""
 
-    url: httpx.URL
+    url: httpx2.URL
     """The address that is probed. It has no user, password or query."""
-    proxy: httpx.URL | None = None
+    proxy: httpx2.URL | None = None
 
     @property
     def name(self) -> str:
@@ -61,20 +61,20 @@ def _is_operators_file(job: LaunchJob, path: Path) -> bool:
     return plan_fence(job.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
 
 
-def _parse_address(address: str) -> httpx.URL | None:
+def _parse_address(address: str) -> httpx2.URL | None:
     """Return the address of the list of models, which costs nothing, or ``None`` if ``address`` is no web address."""
     try:
-        url = httpx.URL(address.strip())
+        url = httpx2.URL(address.strip())
         has_valid_port = url.port is None or 0 < url.port < 2**16
         has_cut_password = b"@" in url.raw_path or "@" in url.fragment
         if url.scheme not in ("http", "https") or not url.host or not has_valid_port or has_cut_password:
             return None
-        return httpx.URL(scheme=url.scheme, host=url.host, port=url.port, path=f"{url.path.rstrip('/')}/models")
-    except (httpx.InvalidURL, ValueError):
+        return httpx2.URL(scheme=url.scheme, host=url.host, port=url.port, path=f"{url.path.rstrip('/')}/models")
+    except (httpx2.InvalidURL, ValueError):
         return None
 
 
-def _find_proxy_address(url: httpx.URL, variables: Mapping[str, str]) -> str:
+def _find_proxy_address(url: httpx2.URL, variables: Mapping[str, str]) -> str:
     """Return the proxy that the agent's ``variables`` name for ``url``, or an empty text."""
 
     def read_variable(name: str) -> str:

@@ -4,7 +4,7 @@ import asyncio
 import ssl
 import time
 
-import httpx
+import httpx2
 from socksio import SOCKSError
 
 from bot.runner.agents.activity import tell_person
@@ -27,17 +27,17 @@ async def is_answering(gateway: Gateway) -> bool:
     """Probe ``gateway`` once. Any answer but 502, 503 and 504 shows that it is there, also a refusal or a redirect."""
     try:
         return str(await wait_for(_fetch_status(gateway), PROBE_TIMEOUT_SECONDS)) not in _DOWN_STATUSES
-    except httpx.ProxyError as error:  # The proxy may also forbid what it allows the agent.
+    except httpx2.ProxyError as error:  # The proxy may also forbid what it allows the agent.
         return not str(error).startswith(_DOWN_STATUSES)
-    except (httpx.TransportError, SOCKSError, TimeoutError, OSError, UnicodeError) as error:
+    except (httpx2.TransportError, SOCKSError, TimeoutError, OSError, UnicodeError) as error:
         return _is_about_certificate(error)  # The agent may trust other authorities than ecos.
 
 
 async def _fetch_status(gateway: Gateway) -> int:
     # A transport alone reads no .netrc, keeps no cookie and follows no redirect.
     context = await asyncio.to_thread(load_ssl_context)
-    async with httpx.AsyncHTTPTransport(verify=context, proxy=gateway.proxy) as transport:
-        response = await transport.handle_async_request(httpx.Request("GET", gateway.url))
+    async with httpx2.AsyncHTTPTransport(verify=context, proxy=gateway.proxy) as transport:
+        response = await transport.handle_async_request(httpx2.Request("GET", gateway.url))
         await response.aclose()
         return response.status_code
 

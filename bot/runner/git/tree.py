@@ -27,8 +27,10 @@ from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 from bot.toolchains.toolchain import BUILDS_FOLDER
 
-_INHERITED_VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
-_INHERITED_VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
+_INHERITED_VARIABLES = (
+    *("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ", "LC_ALL", "GIT_EXEC_PATH"),
+    *SYSTEM_VARIABLES,
+)
 _UNSAFE_GIT_FILES = (
     *(".git", "commondir", "config.worktree", "shallow"),
     *("info/grafts", "info/sparse-checkout", "info/attributes", "rr-cache"),

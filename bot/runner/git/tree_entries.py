@@ -2,13 +2,11 @@
 
 import asyncio
 from collections.abc import Callable, Collection, Mapping
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, split_nul_separated
 from bot.toolchains.suites.change import CommitFiles
-
-Answer = TypeVar("Answer")
 
 MAX_READ_BYTES = 2_000_000
 """The size above which a file is judged by its path alone."""
@@ -40,7 +38,7 @@ async def read_contents(git: Git, entries: Mapping[str, TreeEntry], paths: Colle
     return {path: contents.get(ids.get(path, ""), b"") for path in paths}
 
 
-async def inspect_files(git: Git, commit: str, ask: Callable[[CommitFiles], Answer]) -> Answer:
+async def inspect_files[Answer](git: Git, commit: str, ask: Callable[[CommitFiles], Answer]) -> Answer:
     """Return what ``ask`` says about the files of ``commit``, once it has got each that it reads. Raises Outage."""
     entries = await read_entries(git, commit)
     files = CommitFiles({*entries})

@@ -11,7 +11,7 @@ from contextlib import asynccontextmanager
 from typing import Self
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 from githubkit import GitHubCore
 from githubkit.exception import RequestError, RequestFailed
 from githubkit.throttling import LocalThrottler
@@ -39,7 +39,7 @@ class _Throttler(LocalThrottler):
     """Limits the time of each request, once it is its turn."""
 
     @asynccontextmanager
-    async def async_acquire(self, request: httpx.Request) -> AsyncGenerator[None, None]:
+    async def async_acquire(self, request: httpx2.Request) -> AsyncGenerator[None]:
         async with super().async_acquire(request), asyncio.timeout(TIMEOUT_SECONDS):
             yield
 
@@ -51,7 +51,7 @@ class RunnerGitHub:
 
     def __init__(self, api_url: str, auth: UserAuth, limit_gate: LimitGate | None = None) -> None:
         self.limit_gate = limit_gate or LimitGate()
-        self._url = httpx.URL(api_url)
+        self._url = httpx2.URL(api_url)
         self._auth = auth
         self._etags = EtagCache()
         self._githubkit = GitHubCore(
@@ -114,7 +114,7 @@ class RunnerGitHub:
         except RequestFailed as failure:
             response = failure.response
         except RequestError as error:
-            is_unsent = isinstance(error.exc, RedirectToOtherHost | httpx.ConnectError)
+            is_unsent = isinstance(error.exc, RedirectToOtherHost | httpx2.ConnectError)
             # Its message may quote a header.
             return NoAnswer(describe_connection_error(error.exc), sent=not is_unsent)
         except TimeoutError:
@@ -124,20 +124,20 @@ class RunnerGitHub:
             self._etags.remember(call, url, answer.headers, response.content)
         return cached.confirm(answer.headers) if cached and answer.status == 304 else answer
 
-    def _parse_response(self, response: httpx.Response) -> GitHubAnswer:
+    def _parse_response(self, response: httpx2.Response) -> GitHubAnswer:
         content: bytes | None = response.content
         if not response.is_success:
             content = remove_token(self._auth.token.value, content)
         return GitHubAnswer(response.status_code, dict(response.headers), decode_json(content))
 
-    async def _authorize(self, request: httpx.Request) -> None:
+    async def _authorize(self, request: httpx2.Request) -> None:
         """Add the current token to ``request``, unless it goes to another host. This also runs for each redirect."""
         if not is_same_origin(request.url, self._url):
             raise RedirectToOtherHost
         request.headers["Authorization"] = f"Bearer {self._auth.token.value}"
 
 
-async def _drop_unreadable_limit_headers(response: httpx.Response) -> None:
+async def _drop_unreadable_limit_headers(response: httpx2.Response) -> None:
     """Remove the times in the headers for which githubkit would raise, such as a date from a proxy."""
     for name in ("retry-after", "x-ratelimit-reset"):
         if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import asynccontextmanager, closing, suppress
-from typing import TYPE_CHECKING, Any, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Protocol
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
@@ -21,8 +21,6 @@ if TYPE_CHECKING:
     from bot.runner.folder import IssueFiles
     from bot.runner.parts import RunnerParts
 
-Input = TypeVar("Input")
-Memory = TypeVar("Memory")
 
 INPUT_POLL_SECONDS = 0.1
 LOCK_POLL_SECONDS = 0.5
@@ -59,14 +57,14 @@ class JobSession:
         self._memory = memory
         self._agent: CountedAgent | None = None
 
-    def read_input(self, input_type: type[Input]) -> Input:
+    def read_input[Input](self, input_type: type[Input]) -> Input:
         """Return the current input. Raises Misconfigured if it is of a version that this runner does not know."""
         try:
             return from_plain(input_type, self._input.content)
         except ValueError as error:
             raise Misconfigured(f"the bot is another version of ecos ({error}): upgrade both") from None
 
-    def recall(self, memory_type: type[Memory]) -> Memory:
+    def recall[Memory](self, memory_type: type[Memory]) -> Memory:
         """Return what the earlier tries of this job have left in an object of ``memory_type``, or a new one."""
         memory: Memory = self._memory.setdefault(memory_type, memory_type())
         return memory

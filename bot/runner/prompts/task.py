@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeVar
 
 from bot.basics.vocabulary import Language
 from bot.record.proof import UnpublishedChange
@@ -23,8 +22,6 @@ from bot.runner_api.pull_rows import FailedCheck, ReviewRow, format_comment_loca
 from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
-
-Entry = TypeVar("Entry")
 
 QUESTION_PREFIX = "QUESTION:"
 """An agent that cannot run ``ecos ask`` begins its summary with this prefix to ask a question."""
@@ -455,7 +452,7 @@ def _render_background_sections(context: ContextReport, noise: NoiseFilter) -> I
         yield f"Some entries were left out. `ecos context '{context['item']}' --size 100000` may show more.\n"
 
 
-def _render_section(
+def _render_section[Entry](
     heading: str, entries: Sequence[Entry] | None, render_entry: Callable[[Entry], Iterator[str]]
 ) -> Iterator[str]:
     """Yield a section with ``entries``, or nothing if there are none."""

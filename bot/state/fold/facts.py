@@ -4,7 +4,7 @@ The facts of a feature have their rows in that feature's folder.
 """
 
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.registry import Registry, cache_until_registries_change
@@ -42,11 +42,9 @@ MAX_MISTAKEN_COMMENTS = 50
 MAX_FORMER_LOGINS = 8
 """How many former logins of an account are kept."""
 
-FactT = TypeVar("FactT", bound=Fact)
-
 
 @dataclass(frozen=True, slots=True)
-class FactFold(Generic[FactT]):
+class FactFold[FactT: Fact]:
     """The registration of the function that applies one type of fact to the state."""
 
     fact: type[FactT]

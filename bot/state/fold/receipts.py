@@ -4,7 +4,7 @@ For the effects of refreshes, see ``bot/state/maintained_aspects.py``.
 """
 
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.basics.frozen import dataclass
 from bot.basics.registry import Registry, cache_until_registries_change
@@ -14,15 +14,13 @@ from bot.record.payload import Done
 from bot.state.model import State
 from bot.state.pending import PendingAction
 
-ActionT = TypeVar("ActionT", bound=Action)
-
 
 def _do_nothing(branch: State, *ignored: object) -> None:
     """Leave the state unchanged. This is the default for the callbacks of a ``ReceiptHandler``."""
 
 
 @dataclass(frozen=True, slots=True)
-class ReceiptHandler(Generic[ActionT]):
+class ReceiptHandler[ActionT: Action]:
     """The callbacks that update the state when an action of one class ends."""
 
     action: type[ActionT]

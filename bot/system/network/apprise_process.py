@@ -10,7 +10,7 @@ import sys
 from contextlib import suppress
 from urllib.parse import urlsplit
 
-import httpx
+import httpx2
 from apprise import Apprise, NotifyFormat
 
 from bot.basics.errors import Misconfigured
@@ -51,8 +51,8 @@ def _fit_lines(body: str, max_lines: int) -> str:
 
 def _configure_network(address: str) -> None:
     """Make Apprise use the certificates and proxies that ecos uses. Raises Misconfigured."""
-    url = httpx.URL("https://localhost")
-    with suppress(ValueError, httpx.InvalidURL):  # Many addresses have a token in place of a host.
+    url = httpx2.URL("https://localhost")
+    with suppress(ValueError, httpx2.InvalidURL):  # Many addresses have a token in place of a host.
         url = url.copy_with(host=urlsplit(address).hostname or url.host)
     configure_libraries(str(url))
     if variable := find_authority_variable():

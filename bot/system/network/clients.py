@@ -7,7 +7,7 @@ wrongly.
 import ssl
 from typing import Any
 
-import httpx
+import httpx2
 from socksio import SOCKSError
 
 from bot.system.network.authorities import load_ssl_context
@@ -24,39 +24,39 @@ PROXY_TIMEOUT_SECONDS = 10.0
 """The time limit for each answer of a proxy while it connects, if the client has no limit for connecting."""
 
 
-def create_client(url: httpx.URL | str, **options: Any) -> httpx.AsyncClient:
-    """Create a client for the origin of ``url``. ``options`` are those of httpx."""
-    return httpx.AsyncClient(transport=create_transport(url), **options)
+def create_client(url: httpx2.URL | str, **options: Any) -> httpx2.AsyncClient:
+    """Create a client for the origin of ``url``. ``options`` are those of httpx2."""
+    return httpx2.AsyncClient(transport=create_transport(url), **options)
 
 
-def create_transport(url: httpx.URL | str, *, use_proxy: bool = True) -> httpx.AsyncHTTPTransport:
+def create_transport(url: httpx2.URL | str, *, use_proxy: bool = True) -> httpx2.AsyncHTTPTransport:
     """Create the connection pool for the origin of ``url``.
 
     Its requests raise ConnectionBlocked if a certificate or the proxy prevents the connection.
     """
-    url = httpx.URL(url)
+    url = httpx2.URL(url)
     return _ExplainingTransport(url, find_proxy(url) if use_proxy else None)
 
 
-def create_blocking_client(url: httpx.URL | str, **options: Any) -> httpx.Client:
+def create_blocking_client(url: httpx2.URL | str, **options: Any) -> httpx2.Client:
     """Create a synchronous client, for use in a thread, that can also be redirected to HTTPS.
 
-    It raises the plain errors of httpx.
+    It raises the plain errors of httpx2.
     """
-    url = httpx.URL(url)
+    url = httpx2.URL(url)
     secure_url = url if url.host in LOOPBACK_HOSTS else url.copy_with(scheme="https")
-    transport = httpx.HTTPTransport(**_build_transport_options(secure_url, find_proxy(url)))
-    return httpx.Client(transport=transport, **options)
+    transport = httpx2.HTTPTransport(**_build_transport_options(secure_url, find_proxy(url)))
+    return httpx2.Client(transport=transport, **options)
 
 
-def _build_transport_options(url: httpx.URL, proxy: Proxy | None) -> dict[str, Any]:
+def _build_transport_options(url: httpx2.URL, proxy: Proxy | None) -> dict[str, Any]:
     # Loading the authorities is slow. A context without any trusts nobody.
     verify = load_ssl_context() if url.scheme == "https" else _create_empty_ssl_context()
-    limits = httpx.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
+    limits = httpx2.Limits(max_connections=100, keepalive_expiry=KEEPALIVE_SECONDS)
     options: dict[str, Any] = {"verify": verify, "limits": limits}
     if proxy is not None:
         context = load_ssl_context() if proxy.url.scheme == "https" else None
-        options["proxy"] = httpx.Proxy(proxy.url, ssl_context=context)
+        options["proxy"] = httpx2.Proxy(proxy.url, ssl_context=context)
     return options
 
 
@@ -66,12 +66,12 @@ def _create_empty_ssl_context() -> ssl.SSLContext:
 
 
 class _ProxyHandshake:
-    """Tracks whether the proxy has connected a request yet, by following httpcore's trace of the request.
+    """Tracks whether the proxy has connected a request yet, by following httpcore2's trace of the request.
 
-    httpcore waits for a SOCKS proxy without a time limit, and leaves the socket open if the handshake fails.
+    httpcore2 waits for a SOCKS proxy without a time limit, and leaves the socket open if the handshake fails.
     """
 
-    def __init__(self, request: httpx.Request) -> None:
+    def __init__(self, request: httpx2.Request) -> None:
         self.is_done = False
         self._stream: Any = None
         self._timeout_seconds = request.extensions.get("timeout", {}).get("connect") or PROXY_TIMEOUT_SECONDS
@@ -101,43 +101,43 @@ class _ProxyHandshake:
         self._stream.read = read_with_timeout
 
 
-class _ExplainingTransport(httpx.AsyncHTTPTransport):
-    """An httpx transport that raises ConnectionBlocked, with advice, if a certificate or the proxy is at fault."""
+class _ExplainingTransport(httpx2.AsyncHTTPTransport):
+    """An httpx2 transport that raises ConnectionBlocked, with advice, if a certificate or the proxy is at fault."""
 
-    def __init__(self, url: httpx.URL, proxy: Proxy | None) -> None:
+    def __init__(self, url: httpx2.URL, proxy: Proxy | None) -> None:
         super().__init__(**_build_transport_options(url, proxy))
         self._proxy = proxy
 
-    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+    async def handle_async_request(self, request: httpx2.Request) -> httpx2.Response:
         if self._proxy is not None:
             return await self._send_through_proxy(self._proxy, request)
         try:
             return await super().handle_async_request(request)
-        except httpx.ConnectError as error:
+        except httpx2.ConnectError as error:
             if explanation := explain_connection_error(error, None):
                 raise ConnectionBlocked(explanation) from error
             raise
 
-    async def _send_through_proxy(self, proxy: Proxy, request: httpx.Request) -> httpx.Response:
+    async def _send_through_proxy(self, proxy: Proxy, request: httpx2.Request) -> httpx2.Response:
         handshake = _ProxyHandshake(request)
         try:
             response = await super().handle_async_request(request)
         except BaseException as error:
-            if handshake.is_done or isinstance(error, httpx.PoolTimeout):
+            if handshake.is_done or isinstance(error, httpx2.PoolTimeout):
                 raise
             self._drop_failed_connections()
             await handshake.close_stream()
-            if isinstance(error, httpx.TransportError | SOCKSError | OSError):
+            if isinstance(error, httpx2.TransportError | SOCKSError | OSError):
                 explanation = explain_connection_error(error, proxy, is_connecting=True)
                 raise ConnectionBlocked(str(explanation)) from error
             raise
-        if response.status_code == httpx.codes.PROXY_AUTHENTICATION_REQUIRED:  # without a tunnel
+        if response.status_code == httpx2.codes.PROXY_AUTHENTICATION_REQUIRED:  # without a tunnel
             await response.aclose()
             raise ConnectionBlocked(explain_proxy_refusal("407", proxy))
         return response
 
     def _drop_failed_connections(self) -> None:
-        """Remove the tunnels whose handshake failed. httpcore counts them as busy forever, until its pool is full."""
+        """Remove the tunnels whose handshake failed. httpcore2 counts them as busy forever, until its pool is full."""
         in_use = [request.connection for request in self._pool._requests]  # noqa: SLF001
         for connection in self._pool.connections:
             if connection not in in_use and not connection.is_idle():

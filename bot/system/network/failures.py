@@ -6,7 +6,7 @@ No explanation quotes an error's message, which may contain a header or a passwo
 import re
 import ssl
 
-import httpx
+import httpx2
 
 from bot.system.network.authorities import CERT_FILE_VARIABLE, find_authority_variable
 from bot.system.network.proxies import Proxy
@@ -15,12 +15,12 @@ from bot.system.network.proxies import Proxy
 _CERTIFICATE_DATE_ERROR_CODES = (9, 10, 0x800B0101)
 _HOST_MISMATCH_ERROR_CODES = (62, 64, 0x800B010F)
 _PROXY_AUTHENTICATION_PATTERN = re.compile(r"407\b|Invalid username|Requested .* from proxy server")
-"""Matches the errors with which httpcore reports that an HTTP or SOCKS proxy wants a password."""
+"""Matches the errors with which httpcore2 reports that an HTTP or SOCKS proxy wants a password."""
 _EXPLANATION_START_PATTERN = re.compile(r"the server's certificate |the proxy in |no connection through the proxy ")
 """Matches the start of each explanation that this module writes."""
 
 
-class ConnectionBlocked(httpx.ConnectError):
+class ConnectionBlocked(httpx2.ConnectError):
     """A request was not sent because of a certificate or a proxy.
 
     The message has the cause and the remedy, and no secret.
@@ -51,9 +51,10 @@ def explain_connection_error(error: BaseException, proxy: Proxy | None, *, is_co
         return None
     # httpx, httpx2 and their cores each have these classes.
     causes_by_class_name = {type(cause).__name__: cause for cause in causes}
-    if "ProxyError" in causes_by_class_name:
-        return explain_proxy_refusal(str(causes_by_class_name["ProxyError"]), proxy)
     is_socks_error = any(type(cause).__module__.startswith("socksio") for cause in causes)
+    # httpcore2 also raises ProxyError for an answer that is not SOCKS at all, which is no refusal.
+    if "ProxyError" in causes_by_class_name and not is_socks_error:
+        return explain_proxy_refusal(str(causes_by_class_name["ProxyError"]), proxy)
     if is_connecting or is_socks_error or causes_by_class_name.keys() & {"ConnectError", "ConnectTimeout"}:
         return (
             f"no connection through the proxy in {proxy.source}: start it or the VPN, "

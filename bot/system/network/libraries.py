@@ -4,7 +4,7 @@ import os
 from contextlib import suppress
 from urllib.request import getproxies
 
-import httpx
+import httpx2
 import truststore
 
 from bot.basics.errors import Misconfigured
@@ -20,7 +20,7 @@ def configure_libraries(address: str) -> None:
 
     Raises Misconfigured.
     """
-    url = httpx.URL(address)
+    url = httpx2.URL(address)
     find_proxy(url)
     if find_authority_variable():
         load_ssl_context()
@@ -32,17 +32,17 @@ def configure_libraries(address: str) -> None:
 def explain_library_failure(error: BaseException, address: str) -> str | None:
     """Return the cause and the remedy, if a certificate or a proxy kept a library from reaching ``address``."""
     try:
-        url = httpx.URL(address)
+        url = httpx2.URL(address)
         if find_authority_variable():
             load_ssl_context()
         return explain_connection_error(error, find_proxy(url))
     except Misconfigured as mistake:
         return str(mistake)
-    except httpx.InvalidURL:
+    except httpx2.InvalidURL:
         return None
 
 
-def _rewrite_proxy_variables(url: httpx.URL) -> None:
+def _rewrite_proxy_variables(url: httpx2.URL) -> None:
     """Rewrite the proxy variables of the environment so that they name only proxies that httpx understands.
 
     httpx fails even for a malformed proxy that it does not need.

@@ -7,7 +7,7 @@ import os
 from dataclasses import dataclass, field
 from urllib.request import getproxies, proxy_bypass
 
-import httpx
+import httpx2
 
 from bot.basics.errors import Misconfigured
 
@@ -21,10 +21,10 @@ class Proxy:
 
     source: str
     """Where the user can change the proxy, such as ``HTTPS_PROXY``."""
-    url: httpx.URL = field(repr=False)
+    url: httpx2.URL = field(repr=False)
 
 
-def find_proxy(url: httpx.URL) -> Proxy | None:
+def find_proxy(url: httpx2.URL) -> Proxy | None:
     """Return the proxy to use for ``url``, or ``None``. An address on this machine needs no proxy.
 
     Raises Misconfigured if the proxy's address is malformed.
@@ -34,13 +34,13 @@ def find_proxy(url: httpx.URL) -> Proxy | None:
     return read_proxy(url.scheme) or read_proxy("all")
 
 
-def is_exempt_from_proxy(url: httpx.URL) -> bool:
+def is_exempt_from_proxy(url: httpx2.URL) -> bool:
     """Return whether ``url`` is reached without any proxy."""
     proxies = getproxies()
     host = url.netloc.decode()
     if url.host in LOOPBACK_HOSTS or not proxies or proxy_bypass(host):
         return True
-    # urllib knows no entry with a scheme, which httpx does.
+    # urllib knows no entry with a scheme, which httpx2 does.
     entries = {entry.strip().lower().rstrip("/") for entry in proxies.get("no", "").split(",")}
     return not entries.isdisjoint({f"{url.scheme}://{host}", f"{url.scheme}://{url.host}"})
 
@@ -62,11 +62,11 @@ def read_proxy(kind: str) -> Proxy | None:
     return Proxy(source, url)
 
 
-def parse_proxy_address(address: str) -> httpx.URL | None:
+def parse_proxy_address(address: str) -> httpx2.URL | None:
     """Parse the address of a proxy, and return ``None`` if ecos cannot use it."""
     try:
-        url = httpx.URL(address if "://" in address else f"http://{address}")
-    except (httpx.InvalidURL, UnicodeError):
+        url = httpx2.URL(address if "://" in address else f"http://{address}")
+    except (httpx2.InvalidURL, UnicodeError):
         return None
     if url.scheme == "socks":  # as GNOME writes it
         url = url.copy_with(scheme="socks5")

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
-from typing import TypeVar
 
 from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineHyperlink, InlineKind, InlineSpan
@@ -14,8 +13,6 @@ _PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
     ),
     "\ufffd",
 )
-
-SpanOrLink = TypeVar("SpanOrLink", InlineSpan, InlineHyperlink)
 
 
 def split_block_into_lines(
@@ -79,14 +76,18 @@ def split_block_into_lines(
     return lines
 
 
-def _skip_spans_ending_by_offset(items: Sequence[SpanOrLink], index: int, offset: int) -> int:
+def _skip_spans_ending_by_offset[SpanOrLink: (InlineSpan, InlineHyperlink)](
+    items: Sequence[SpanOrLink], index: int, offset: int
+) -> int:
     """Return the index of the first item, from ``index`` on, that ends after ``offset``."""
     while index < len(items) and items[index].end <= offset:
         index += 1
     return index
 
 
-def _take_spans_starting_before_offset(items: Sequence[SpanOrLink], index: int, offset: int) -> Iterator[SpanOrLink]:
+def _take_spans_starting_before_offset[SpanOrLink: (InlineSpan, InlineHyperlink)](
+    items: Sequence[SpanOrLink], index: int, offset: int
+) -> Iterator[SpanOrLink]:
     """Yield the items, from ``index`` on, that start before ``offset``."""
     while index < len(items) and items[index].start < offset:
         yield items[index]

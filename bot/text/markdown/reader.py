@@ -48,6 +48,7 @@ _NESTING_MARKERS = compile_lazily(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>])
 _NON_TABLE_BLOCK_START = compile_lazily(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
 _MARKUP_CHARACTERS = "!#$%&*+-:<=>@[\\]^_`{}~"
 """The characters at which markdown-it stops reading plain words."""
+_CHECKBOX = compile_lazily(r"\[[ xX]\][ \t]")
 _PRECEDING_CHECKBOX = compile_lazily(r"\[[ xX]\][ \t]+\Z")
 _FOOTNOTE = compile_lazily(r"\[\^[^\]\s]+\]:")
 _ALERT_HEADER = compile_lazily(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE)
@@ -157,7 +158,7 @@ class _DocumentParser:
         self, token: Token, opening_token: Token, table_row_starts: dict[int, int]
     ) -> bool:
         """Add the lines of one paragraph, heading or cell. Return False if that would exceed ``MAX_MARKUP_COST``."""
-        content = token.content
+        content = mdTrim(token.content)
         self.markup_cost += _estimate_markup_parsing_cost(content)
         if self.markup_cost > MAX_MARKUP_COST:
             return False
@@ -170,7 +171,7 @@ class _DocumentParser:
             starts = [self._find_source_offset_of_next_cell(content, row, table_row_starts)]
         else:
             content_rows = content.split("\n")
-            # markdown-it strips rows of blanks such as U+00A0 from both ends, so count from the last words
+            # Rows of blanks such as U+00A0 are stripped from both ends, so count from the last words
             while not mdTrim(self.rows[end - 1]):
                 end -= 1
             row = end - len(content_rows)
@@ -316,14 +317,34 @@ def _find_parser_rules_that_cannot_match(text: str) -> tuple[str, ...]:
 
 @lru_cache(maxsize=8)
 def _get_parser(disabled_rules: tuple[str, ...]) -> MarkdownIt:
-    parser = MarkdownIt("commonmark", {"tasklists": True})
+    parser = MarkdownIt("commonmark")
     parser.block.ruler.enable(["table"])
     parser.block.ruler.at("table", _parse_table, {"alt": ["paragraph", "reference"]})
     parser.block.ruler.at("reference", _parse_link_definition)
     parser.block.ruler.at("html_block", _parse_html_block, {"alt": ["paragraph", "reference", "blockquote"]})
     parser.block.ruler.at("list", _parse_list, {"alt": ["paragraph", "reference", "blockquote"]})
+    parser.block.ruler.before("table", "task", _parse_task)
     parser.block.ruler.disable(disabled_rules)
     return parser
+
+
+def _parse_task(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Skip the checkbox that begins a list item, and parse the item's blocks from there, as GitHub does.
+
+    markdown-it's own option ``tasklists`` sees a checkbox only in a paragraph, and so none before a table.
+    """
+    item = state.tokens[-1] if state.tokens else None
+    if item is None or item.type != "list_item_open" or item.meta.get("is_task"):
+        return False
+    checkbox = _CHECKBOX.match(state.src, state.bMarks[start] + state.tShift[start], state.eMarks[start])
+    if checkbox is None or item.map is None or item.map[0] != start or state.is_code_block(start):
+        return False
+    item.meta["is_task"] = True
+    line_start, indent = state.bMarks[start], state.tShift[start]
+    state.bMarks[start], state.tShift[start] = checkbox.end(), 0
+    state.md.block.tokenize(state, start, end)
+    state.bMarks[start], state.tShift[start] = line_start, indent
+    return True
 
 
 def _parse_table(state: StateBlock, start: int, end: int, silent: bool) -> bool:

@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
@@ -52,7 +52,7 @@ async def test_dashboard_doctor_and_group_status_show_verifiable_proof_of_confli
 
         async with (
             run_replica(replace(read_settings(given, pbft=file), crews=None), LONG_TIMEOUTS) as run,
-            httpx.AsyncClient(base_url=str(run.dashboard), trust_env=False, timeout=None) as client,
+            httpx2.AsyncClient(base_url=str(run.dashboard), trust_env=False, timeout=None) as client,
         ):
             pages = [(await client.get(path)).text for path in ("/replicas", "/replicas.json")]
             for shown in (*pages, await ecos("doctor"), await ecos("group status")):

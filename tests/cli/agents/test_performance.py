@@ -22,8 +22,7 @@ def monitored(folder: Path, capfd: Capture, *options: str) -> str:
 def drafting(tmp_path: Path) -> Path:
     """A crew has taken two steps of 1,100 tokens."""
     with tarfile.open(LEDGERS / "8268549-drafting.tar.xz") as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(tmp_path)
+        archive.extractall(tmp_path, filter="data")
     return tmp_path / "ledger"
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.errors import Misconfigured, Outage
@@ -261,7 +261,7 @@ def test_no_first_policy_is_written_where_the_user_may_have_one(
     assert not needs_first_policy(read_settings(variables, complete=False))
 
 
-Ask = Callable[[Mapping[str, str]], httpx.Response]
+Ask = Callable[[Mapping[str, str]], httpx2.Response]
 
 
 @pytest.mark.anyio
@@ -278,10 +278,10 @@ async def test_setup_callback_state_is_single_use_and_failed_steps_can_be_retrie
 
     site = SetupSite(new(), "http://127.0.0.1:1", tmp_path, keep, told.append)
     first = site.state
-    wire = httpx.ASGITransport(site.build_asgi_app())
-    async with httpx.AsyncClient(transport=wire, base_url="http://127.0.0.1:1") as browser:
+    wire = httpx2.ASGITransport(site.build_asgi_app())
+    async with httpx2.AsyncClient(transport=wire, base_url="http://127.0.0.1:1") as browser:
 
-        async def back(state: str) -> httpx.Response:
+        async def back(state: str) -> httpx2.Response:
             return await browser.get(CALLBACK_PATH, params={"code": "<b>", "state": state})
 
         assert (await back("a stranger's")).status_code == 400

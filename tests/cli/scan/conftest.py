@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import respx
+from respx.mocks import HTTPCoreMocker
 
 from bot.cli.main import main
 from bot.cli.scan import github
@@ -86,6 +87,13 @@ def run(capfd: pytest.CaptureFixture[str]) -> InProcessCli:
     return InProcessCli(capfd, {"GH_TOKEN": ANNA})
 
 
+class HTTPCore2Mocker(HTTPCoreMocker):
+    """Lets respx answer the requests of httpx2. Its routes still take and give the types of httpx."""
+
+    name = "httpcore2"
+    targets = [target.replace("httpcore.", "httpcore2.") for target in HTTPCoreMocker.targets]  # noqa: RUF012 as in respx
+
+
 @pytest.fixture
 def hub() -> Iterator[MockedGitHub]:
     """Yield a simulated GitHub that intercepts the requests to every host but 127.0.0.1, so none leaves this
@@ -93,7 +101,7 @@ def hub() -> Iterator[MockedGitHub]:
     """
     world = world_from(load_scan_story(), None)
     fake_github = MockedGitHub(world, add_tokens_and_history(world))
-    with respx.mock(assert_all_called=False) as router:
+    with respx.mock(using=HTTPCore2Mocker.name, assert_all_called=False) as router:
         router.route(host="127.0.0.1").pass_through()
         router.route().mock(side_effect=fake_github.answer)
         yield fake_github

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import httpx
+import httpx2
 import pytest
 
 from benchmarks.inputs.generated import Shape
@@ -123,7 +124,7 @@ def test_scan_fails_without_pull_request_access_but_works_without_contents_acces
 
 def test_scan_without_network_reports_error_and_creates_no_data_folder(run: InProcessCli, hub: MockedGitHub) -> None:
     def unreachable(_: httpx.Request) -> None:
-        raise httpx.ConnectError("no route")
+        raise httpx2.ConnectError("no route")
 
     hub.trouble = unreachable
 

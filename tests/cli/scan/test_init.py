@@ -9,6 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import httpx
+import httpx2
 import jsonschema_rs
 import pytest
 import yaml
@@ -255,7 +256,7 @@ def test_init_with_invalid_input_prints_error_and_writes_no_policy(
 
 def time_out_for_web(request: httpx.Request) -> None:
     if "/repos/octo/web" in str(request.url):
-        raise httpx.ReadTimeout("", request=request)
+        raise httpx2.ReadTimeout("")
 
 
 @pytest.mark.parametrize("trouble", [override_urls_containing("/repos/octo/web", BAD_GATEWAY), time_out_for_web])

@@ -9,7 +9,7 @@ from concurrent.futures import Future
 from html import unescape
 from urllib.parse import urldefrag, urljoin
 
-import httpx
+import httpx2
 import pytest
 
 from bot.dashboard import past_states
@@ -18,15 +18,15 @@ from tests.cli.scan.conftest import InProcessCli
 from tests.cli.scan.hub import API, HOSTILE, RITA, MockedGitHub
 
 
-def crawl(start: str) -> dict[str, httpx.Response]:
+def crawl(start: str) -> dict[str, httpx2.Response]:
     """Fetch every page that links lead to, and return the responses by path.
 
     The crawl begins at ``start`` and at two versions of a plan's page: as of now, and as of long ago.
     """
-    root, pages = urljoin(start, "/"), dict[str, httpx.Response]()
+    root, pages = urljoin(start, "/"), dict[str, httpx2.Response]()
     second = int(time.time()) + 1
     due = {start, *(f"{root}masters/octo/api/1?at={at}" for at in (second, "2025-06-01"))}
-    with httpx.Client(trust_env=False) as client:
+    with httpx2.Client(trust_env=False) as client:
         while time.time() <= second:  # a later time means "now"
             time.sleep(0.05)
         while due:
@@ -47,7 +47,7 @@ def crawl(start: str) -> dict[str, httpx.Response]:
 def test_scan_dashboard_has_no_broken_links_and_escapes_html_in_titles(
     run: InProcessCli, hub: MockedGitHub, monkeypatch: pytest.MonkeyPatch, target: str, short: int
 ) -> None:
-    crawled: Future[dict[str, httpx.Response]] = Future()
+    crawled: Future[dict[str, httpx2.Response]] = Future()
 
     def browse(address: str) -> None:
         try:

@@ -3,7 +3,7 @@
 import asyncio
 import json
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.vocabulary import RepoName
@@ -27,9 +27,9 @@ def traffic():
 async def send(traffic, request, status=200, **answer):
     """Send a request such as "GET /user" to a GitHub that gives this answer. Return whether it arrived."""
     method, path = request.split()
-    response = httpx.Response(status, **answer)
-    transport = traffic.wrap_transport(httpx.MockTransport(lambda _: response))
-    return await transport.handle_async_request(httpx.Request(method, API + path)) is response
+    response = httpx2.Response(status, **answer)
+    transport = traffic.wrap_transport(httpx2.MockTransport(lambda _: response))
+    return await transport.handle_async_request(httpx2.Request(method, API + path)) is response
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ import asyncio
 import shutil
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.errors import Misconfigured, UserMistake
@@ -121,7 +121,7 @@ def test_without_a_majority_webhooks_get_503(tmp_path: Path) -> None:
             await asyncio.gather(group.stop("b", kill=True), group.stop("c", kill=True))
             life.world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
             (hook,) = life.world.due_webhooks(wall_clock())
-            async with httpx.AsyncClient(base_url=group.up["a"].url, trust_env=False) as web:
+            async with httpx2.AsyncClient(base_url=group.up["a"].url, trust_env=False) as web:
                 answer = await web.post("/webhooks", content=hook.body, headers=hook.headers)
                 assert (answer.status_code, "retry-after" in answer.headers) == (503, True)
                 assert (await web.get("/readyz")).status_code == 503

@@ -7,7 +7,7 @@ from dataclasses import replace as changed
 from functools import partial
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.errors import UserMistake
@@ -43,7 +43,7 @@ async def post_signed_webhook(group: PbftBotGroup, delivery: str, body: bytes, t
     """Post a webhook with a valid signature to an honest member, and return the status code."""
     signature = "sha256=" + hmac.new(SECRET.encode(), body, "sha256").hexdigest()
     headers = {"x-github-event": "issue_comment", "x-github-delivery": delivery}
-    async with httpx.AsyncClient(trust_env=False) as client:
+    async with httpx2.AsyncClient(trust_env=False) as client:
         url = f"{group.up[to].url}/webhooks"
         answer = await client.post(url, content=body, headers=headers | {"x-hub-signature-256": signature})
     return answer.status_code
@@ -242,7 +242,7 @@ async def test_untrusted_replica_cannot_append_executor_entries_or_write_to_gith
         assert [answer.status for answer in answers] == [200, 403, 201, 403, 403, 403]
         assert set(answers[2].body["permissions"].values()) == {"read"}
         assert isinstance(await send(Call(InstallationId(home + 1), "GET", issue)), NoToken)
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx2.AsyncClient(trust_env=False) as client:
             assert (await client.post(f"{group.up['b'].url}/mcp")).status_code == 404
             metrics = await client.get(f"{group.up['executor'].url}/metrics")
         # the calls above were sent after the garbage, on the same connection

@@ -5,7 +5,7 @@ from asyncio.subprocess import Process
 from html import unescape
 from urllib.parse import urljoin
 
-import httpx
+import httpx2
 
 
 async def read_line_containing(process: Process, words: str) -> str:
@@ -16,7 +16,7 @@ async def read_line_containing(process: Process, words: str) -> str:
     return line
 
 
-async def submit_form(browser: httpx.AsyncClient, page: httpx.Response, **typed: str) -> httpx.Response:
+async def submit_form(browser: httpx2.AsyncClient, page: httpx2.Response, **typed: str) -> httpx2.Response:
     """Send the form of ``page`` as a browser does, from the origin of that page."""
     found = re.search('<form method="post" action="([^"]*)"', page.text)
     assert found, page.text
@@ -31,7 +31,7 @@ async def submit_form(browser: httpx.AsyncClient, page: httpx.Response, **typed:
     return answer
 
 
-def assert_allowed(page: httpx.Response, url: str) -> None:
+def assert_allowed(page: httpx2.Response, url: str) -> None:
     """Assert that the Content Security Policy of ``page`` allows a form to go to ``url``.
 
     Browsers refuse a form's target, and the target of its redirect, unless the policy names that site.
@@ -42,7 +42,7 @@ def assert_allowed(page: httpx.Response, url: str) -> None:
     assert any(url.startswith(source.replace("'self'", own)) for source in allowed[1].split()), url
 
 
-async def create_app_on_github(browser: httpx.AsyncClient, page: str, **typed: str) -> str:
+async def create_app_on_github(browser: httpx2.AsyncClient, page: str, **typed: str) -> str:
     """Submit the setup page and GitHub's confirmation form, and return the URL that GitHub redirects back to."""
     confirm = await submit_form(browser, await browser.get(page))
     assert confirm.status_code == 200, confirm.text

@@ -12,7 +12,7 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.config.settings_file import read_settings_file
@@ -52,7 +52,7 @@ COMMENTS = "/repos/anna/api/issues/1/comments"
 
 
 @asynccontextmanager
-async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[str, str]]]:
+async def github(folder: Path) -> AsyncIterator[tuple[httpx2.AsyncClient, dict[str, str]]]:
     """``ecos sandbox`` with no App: Anna's client, and her variables."""
     (folder / "story.yml").write_text(STORY, "utf-8")
     options = ("--story", str(folder / "story.yml"), "--data", str(folder / "sandbox"))
@@ -61,14 +61,14 @@ async def github(folder: Path) -> AsyncIterator[tuple[httpx.AsyncClient, dict[st
         api = (await read_line_containing(process, "API")).split()[1]
         token = (folder / "sandbox/anna.token").read_text("utf-8")
         headers = {"authorization": f"Bearer {token}"}
-        async with httpx.AsyncClient(base_url=api, headers=headers, trust_env=False, timeout=None) as anna:
+        async with httpx2.AsyncClient(base_url=api, headers=headers, trust_env=False, timeout=None) as anna:
             yield anna, {"GH_TOKEN": token, "ECOS_GITHUB_API_URL": api}
     finally:
         process.terminate()
         await process.communicate()
 
 
-async def poll_until_contains(anna: httpx.AsyncClient, path: str, words: str, bot: EcosProcess) -> Any:
+async def poll_until_contains(anna: httpx2.AsyncClient, path: str, words: str, bot: EcosProcess) -> Any:
     """Poll ``path`` until the response contains ``words``, and return its JSON."""
     while words not in (answer := await anna.get(path)).text:
         assert bot.process.returncode is None
@@ -157,7 +157,7 @@ async def test_two_installations_on_one_account_are_detected_and_takeover_picks_
 
 @pytest.mark.long
 async def test_setup_upgrades_a_personal_token_installation_to_a_polling_github_app(tmp_path: Path) -> None:
-    async with github(tmp_path) as (anna, variables), httpx.AsyncClient(trust_env=False) as browser:
+    async with github(tmp_path) as (anna, variables), httpx2.AsyncClient(trust_env=False) as browser:
         assert (await ecos(variables, "init", "--yes", "--adopt"))[0] == 0
         async with run_ecos_serve(variables | {"ECOS_PORT": "0"}) as bot:
             await poll_until_contains(anna, COMMENTS, "0 of 3 done", bot)

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
 
-import httpx
+import httpx2
 import pytest
 
 from bot.api.shared_socket import SharedSocket
@@ -88,7 +88,7 @@ async def test_orchestrated_replicas_share_the_dashboard_port(tmp_path: Path) ->
         life = replace(plain, environment={**plain.environment, **more})
         async with (
             run_orchestrate(life, "--agents a,b,c") as run,
-            httpx.AsyncClient(trust_env=False, timeout=None) as client,
+            httpx2.AsyncClient(trust_env=False, timeout=None) as client,
         ):
             await run.says(f"(?s)Dashboard http://127.0.0.1:{port}.*3/3 up")
             await run.hit_leader(SIGKILL)
@@ -109,7 +109,7 @@ async def test_frozen_replica_gets_no_requests_and_exits_with_the_orchestrator(t
         await run.says("4 members tolerate 1 failure, the same as 3")
         await run.says("4/4 up")
         name, since = await run.hit_leader(SIGSTOP)
-        async with httpx.AsyncClient(trust_env=False, timeout=None) as client:
+        async with httpx2.AsyncClient(trust_env=False, timeout=None) as client:
             for _ in range(30):
                 answer = await client.get(f"{run.url}/metrics")
                 assert (answer.status_code, answer.headers["connection"]) == (200, "close")
@@ -184,7 +184,7 @@ async def test_persistently_frozen_replica_is_killed_and_restarted_with_backoff(
     monkeypatch.setattr(child, "MAX_LOG_BYTES", 10)
     monkeypatch.setattr(child, "BACKOFF_RESET_AFTER_S", 3_600)
     lines = asyncio.Queue[str]()
-    async with open_live_sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False) as client:
+    async with open_live_sandbox(tmp_path) as life, httpx2.AsyncClient(trust_env=False) as client:
         await asyncio.to_thread(folder.create_group, tmp_path / "data", ["a"], None)
         with socket.create_server(("127.0.0.1", 0)) as listening:
             member = child.MemberProcess("a", life.environment, SharedSocket(listening, "t"), lines.put_nowait)

@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.config.folder import get_settings_path, make_data_folder
@@ -41,7 +41,7 @@ async def test_setup_creates_a_github_app_with_working_webhooks_and_dashboard_si
 ) -> None:
     async with (
         open_live_sandbox(tmp_path, observer) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
     ):
         folder = tmp_path / "data"
         policy = folder / "ecosystem.yml"
@@ -94,7 +94,7 @@ async def test_setup_with_a_webhook_url_turns_off_polling_and_keeps_other_settin
     write_private_file(get_settings_path(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
     async with (
         open_live_sandbox(tmp_path) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
         run_setup(life) as (process, page),
     ):
         await browser.get(await create_app_on_github(browser, page, name="mine"))
@@ -123,7 +123,7 @@ async def test_setup_rejects_the_org_option_for_a_personal_account(tmp_path: Pat
 async def test_setup_accepts_the_redirect_url_pasted_on_stdin(tmp_path: Path) -> None:
     async with (
         open_live_sandbox(tmp_path) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
         run_setup(life) as (process, page),
     ):
         back = await create_app_on_github(browser, page, name="by hand")
@@ -151,7 +151,7 @@ async def test_setup_launches_the_browser_in_the_background_without_the_secret_u
     given = {"DISPLAY": ":0", "BROWSER": f"{program} %s", "ECOS_APP_ID": "77"}
     async with (
         open_live_sandbox(tmp_path) as life,
-        httpx.AsyncClient(trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(trust_env=False, timeout=None) as browser,
         run_setup(life, **given) as (process, page),
     ):
         await wait_until(seen.exists, process)
@@ -170,7 +170,7 @@ async def test_setup_launches_the_browser_in_the_background_without_the_secret_u
 
 
 async def test_setup_with_json_prints_only_the_app_details_to_stdout(tmp_path: Path) -> None:
-    async with open_live_sandbox(tmp_path) as life, httpx.AsyncClient(trust_env=False, timeout=None) as browser:
+    async with open_live_sandbox(tmp_path) as life, httpx2.AsyncClient(trust_env=False, timeout=None) as browser:
         given = {"ECOS_DATA_DIR": life.environment["ECOS_DATA_DIR"]}
         options = ("--github", life.box.api_url, "--url", "https://ecos.example", "--port", "0")
         process = await spawn_ecos(given, "setup", *options, "--org", "gerivdb", "--json", stdin=PIPE)

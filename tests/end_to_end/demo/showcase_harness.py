@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from itertools import takewhile
 
-import httpx
+import httpx2
 
 from tests.end_to_end.demo.demo_harness import start_demo
 
@@ -19,7 +19,7 @@ class RunningDemo:
     process: "subprocess.Popen[str]"
     printed: str
     """All lines that the demo printed before it loaded the story."""
-    visitor: httpx.Client
+    visitor: httpx2.Client
 
     @property
     def addresses(self) -> list[str]:
@@ -46,7 +46,7 @@ class RunningDemo:
 def run_demo() -> Iterator[RunningDemo]:
     with (
         start_demo("--port", "0") as process,
-        httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as visitor,
+        httpx2.Client(trust_env=False, follow_redirects=True, timeout=None) as visitor,
     ):
         assert process.stderr is not None
         printed = "".join(takewhile(lambda line: line != "Loading…\n", process.stderr))

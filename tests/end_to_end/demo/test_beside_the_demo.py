@@ -8,7 +8,7 @@ from pathlib import Path
 from signal import SIGINT, SIGKILL
 from time import sleep
 
-import httpx
+import httpx2
 import pytest
 
 from tests.end_to_end.beside import Beside, wait_for_output
@@ -102,7 +102,7 @@ def test_ten_commands_from_the_project_plan_work_against_the_running_demo(beside
 
 def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
     printed = (beside.folder.parent / "demo.txt").read_text()
-    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
+    with httpx2.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
         visitor = open_first_address(client, printed)
         proposal = client.get(visitor.address).text
         visitor.press("Runs")
@@ -174,7 +174,7 @@ def test_commands_in_the_readme_and_the_try_page_run_successfully(beside: Beside
 def test_orchestrate_demo_still_answers_after_the_suggested_kill_of_its_leader(beside: Beside, tmp_path: Path) -> None:
     with (
         beside.run_in_background(ORCHESTRATE, output := tmp_path / "group.txt") as group,
-        httpx.Client(trust_env=False, follow_redirects=True) as visitor,
+        httpx2.Client(trust_env=False, follow_redirects=True) as visitor,
     ):
         wait_for_output(" leads", output, group)
         said = wait_for_output("4/4 up", output, group)

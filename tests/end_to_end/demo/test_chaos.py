@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urljoin
 
-import httpx
+import httpx2
 import pytest
 
 from tests.end_to_end.demo.demo_harness import (
@@ -84,7 +84,7 @@ def count_terms(folder: Path) -> int:
 def test_demo_kill_button_restarts_the_bot_and_commands_are_answered_again(tmp_path: Path) -> None:
     with (
         start_demo("--story", SMALL_STORY, "--keep", tmp_path) as process,
-        httpx.Client(trust_env=False, follow_redirects=True) as visitor,
+        httpx2.Client(trust_env=False, follow_redirects=True) as visitor,
     ):
         page = read_demo_url(process)
         assert count_terms(tmp_path) == 1
@@ -99,7 +99,7 @@ def test_demo_kill_button_restarts_the_bot_and_commands_are_answered_again(tmp_p
             assert process.poll() is None
 
 
-def say_until_heard(visitor: httpx.Client, page: str) -> None:
+def say_until_heard(visitor: httpx2.Client, page: str) -> None:
     """GitHub does not send again what nobody took: while the new life is not up yet, say it once more."""
     while True:
         visitor.post(page, data={"as": "rita", "body": "/ecos status", "do": "comment"})
@@ -109,7 +109,7 @@ def say_until_heard(visitor: httpx.Client, page: str) -> None:
             return
 
 
-def attempts(visitor: httpx.Client, page: str) -> list[dict[str, int | None]]:
+def attempts(visitor: httpx2.Client, page: str) -> list[dict[str, int | None]]:
     deliveries = visitor.get(urljoin(page, "/_sandbox/deliveries")).json()
     tried: list[dict[str, int | None]] = deliveries[-1]["attempts"]
     return tried or [{"status": None}]

@@ -9,7 +9,7 @@ import sys
 from itertools import groupby, islice, takewhile
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.config.crews import find_crew_python
@@ -259,7 +259,7 @@ def test_two_demos_run_concurrently_and_exit_cleanly_on_ctrl_c() -> None:
 
         assert pages[0] != pages[1]
         for page in pages:
-            assert "/ecos help" in httpx.get(page, trust_env=False).text
+            assert "/ecos help" in httpx2.get(page, trust_env=False).text
         for process in (first, other):
             process.send_signal(signal.SIGINT)
             out, err = process.communicate()
@@ -272,7 +272,7 @@ def test_demo_bot_replies_to_a_command_posted_on_the_sandbox_page() -> None:
     with start_demo("--story", SMALL_STORY) as process:
         page = read_demo_url(process)
         said = {"as": "rita", "body": "/ecos status", "do": "comment"}
-        with httpx.Client(trust_env=False, follow_redirects=True) as visitor:
+        with httpx2.Client(trust_env=False, follow_redirects=True) as visitor:
             before = visitor.get(page).text.count("ecos[bot]")
             answer = visitor.post(page, data=said)
             assert answer.status_code == 200, answer.text
@@ -287,7 +287,7 @@ def test_closing_the_issue_suggested_by_the_demo_turns_a_check_green(tmp_path: P
     pull = '- {at: 2026-03-02T08:00:00Z, by: anna, open-pull: docs, title: Page, body: "Depends-On: #4"}'
     gated = SMALL_STORY.read_text().replace("blocked_label: waiting", "checks: gate")
     story.write_text(gated.replace("acts:\n", f"acts:\n  {pull}\n"))
-    with start_demo("--story", story) as process, httpx.Client(trust_env=False) as visitor:
+    with start_demo("--story", story) as process, httpx2.Client(trust_env=False) as visitor:
         assert process.stderr is not None
         lines = takewhile(lambda line: "Ctrl-C" not in line, process.stderr)
         told = (re.match(r"(?:Or close|and see) +(\S+)", line) for line in lines)

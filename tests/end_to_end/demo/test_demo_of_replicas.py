@@ -4,7 +4,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.vocabulary import Index
@@ -58,7 +58,7 @@ async def test_leader_killed_by_the_demo_button_rejoins_with_the_same_state(
     monkeypatch.setattr("bot.lab.demo.crashable_group.DOWN_S", 3_600)  # until `finish`
     async with (
         demo_run(load_story(SMALL_STORY), tmp_path, 0, Variant(replicas=3)) as stage,
-        httpx.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
+        httpx2.AsyncClient(base_url=stage.box.url, trust_env=False, timeout=None) as browser,
     ):
         assert isinstance(stage.group, CrashableGroup)
         await stage.rest()

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from tests.end_to_end.process import ROOT, get_fork_client_command
@@ -83,7 +83,7 @@ def test_sandbox_reports_a_failed_webhook_delivery(tmp_path: Path) -> None:
     with run_sandbox(tmp_path, "--webhook", nobody) as (told, process):
         token = (tmp_path / "zoe.token").read_text()
         api, path = told.split()[1], "/repos/gerivdb/WAZAA/issues"
-        with httpx.Client(trust_env=False, headers={"authorization": f"token {token}"}) as client:
+        with httpx2.Client(trust_env=False, headers={"authorization": f"token {token}"}) as client:
             assert client.post(api + path, json={"title": "Hello"}).status_code == 201
         assert process.stderr is not None
         assert process.stderr.readline() == f"Webhook issues.opened: {nobody} did not answer\n"

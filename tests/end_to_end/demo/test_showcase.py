@@ -4,7 +4,7 @@ import re
 import signal
 from time import sleep
 
-import httpx
+import httpx2
 import pytest
 
 from bot.cli.lab.stories import SHOWCASE_STORY, read_story, resolve_story_path
@@ -40,7 +40,7 @@ def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard
         issue, proposal = shown.opened(draft)
         assert re.search(r"is ticked, but <a [^>]*>KIVA#51", proposal)
         thumb = re.findall(r'formaction="([^"]+/reactions)"', proposal)[0]
-        shown.visitor.post(httpx.URL(issue).join(thumb), data={"as": "gerivdb", "content": "+1"})
+        shown.visitor.post(httpx2.URL(issue).join(thumb), data={"as": "gerivdb", "content": "+1"})
         shown.until(issue, "Plan and progress")
 
         shown.process.send_signal(signal.SIGINT)

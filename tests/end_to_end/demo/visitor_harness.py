@@ -2,7 +2,7 @@
 
 import re
 
-import httpx
+import httpx2
 import pytest
 
 from tests.end_to_end.beside import Beside
@@ -12,7 +12,7 @@ from tests.end_to_end.text_browser import TextBrowser
 
 @pytest.fixture
 def client():
-    with httpx.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
+    with httpx2.Client(trust_env=False, follow_redirects=True, timeout=None) as client:
         yield client
 
 

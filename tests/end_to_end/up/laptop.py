@@ -13,7 +13,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.persistent_map import Map
@@ -143,7 +143,7 @@ class Laptop:
 
 async def read_page(up, path):
     address = (await up.says("Dashboard: ")).replace("/?", f"{path}?")
-    async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+    async with httpx2.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
         return (await browser.get(address)).raise_for_status().text
 
 
@@ -151,7 +151,7 @@ async def read_page(up, path):
 async def open_dashboard(up):
     """Yield a client that is signed in, and a function that submits a form."""
     address = await up.says("Dashboard: ")
-    async with httpx.AsyncClient(
+    async with httpx2.AsyncClient(
         base_url=address.partition("/?")[0], follow_redirects=True, trust_env=False, timeout=None
     ) as browser:
         csrf = re.findall('name="csrf" value="(.*?)"', (await browser.get(address)).text)[0]

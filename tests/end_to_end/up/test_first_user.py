@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot.lab.sandbox import acts
@@ -19,7 +19,7 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
 
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
         address = await up.says("Dashboard: ")
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
+        async with httpx2.AsyncClient(follow_redirects=True, trust_env=False, timeout=None) as browser:
             assert (await browser.get(address)).status_code == 200
 
         assert (await laptop.run("track", "core#1"))[0] == 0

@@ -11,7 +11,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from bot import __version__
@@ -68,7 +68,7 @@ async def read_first_page_of_demo(laptop):
     try:
         invitation = (await demo.process.stderr.readuntil(b"Ready.")).decode()
         address = re.search(r"http://[^\s,]+", invitation)[0]
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
+        async with httpx2.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
             return (await browser.get(address)).raise_for_status().text
     finally:
         if demo.process.returncode is None:
@@ -92,7 +92,7 @@ async def test_demo_scan_up_and_merge_work_in_a_new_installation(installed_comma
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
         address = await up.says("Dashboard: ")
         await up.says("opened noor/core#3")
-        async with httpx.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
+        async with httpx2.AsyncClient(follow_redirects=True, trust_env=False, timeout=PATIENCE_SECONDS) as browser:
             assert "Weigh the pumpkins" in (await browser.get(address)).text
 
     turn_on_merging(next((laptop.folder / "home").rglob("ecosystem.yml")))

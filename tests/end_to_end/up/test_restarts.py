@@ -3,7 +3,7 @@
 import re
 import socket
 
-import httpx
+import httpx2
 import pytest
 
 from bot.system.private_files import is_exposed
@@ -15,7 +15,7 @@ TRANSCRIPT_PAGE = "/runs/noor/core/1/transcript"
 
 
 async def open_page(address, cookies=None, form=None):
-    async with httpx.AsyncClient(cookies=cookies, trust_env=False) as client:
+    async with httpx2.AsyncClient(cookies=cookies, trust_env=False) as client:
         return await client.request("POST" if form else "GET", address, data=form)
 
 
@@ -59,10 +59,10 @@ async def test_dashboard_whose_port_is_taken_moves_and_ends_its_sign_ins(laptop)
     async with laptop.up("--yes") as up:
         old_address, cookies = await sign_in(up)
 
-    with socket.create_server(("127.0.0.1", httpx.URL(old_address).port)):
+    with socket.create_server(("127.0.0.1", httpx2.URL(old_address).port)):
         async with laptop.up("--yes") as up:
             address, _ = await sign_in(up)
-            assert f"is taken, so the dashboard moves to port {httpx.URL(address).port}" in up.output
+            assert f"is taken, so the dashboard moves to port {httpx2.URL(address).port}" in up.output
             assert (await open_page(address, cookies)).status_code == 401
 
 

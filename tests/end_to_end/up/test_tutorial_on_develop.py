@@ -9,7 +9,7 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 
 from tests.end_to_end.up.terminal_harness import start_command
@@ -71,7 +71,7 @@ class Practice:
     def read_from_api(self, path):
         headers = {"Authorization": f"Bearer {self.token}"}
         address = f"{self.url}/api/v3/repos/noor/{path}"
-        return httpx.get(address, headers=headers, trust_env=False).raise_for_status().json()
+        return httpx2.get(address, headers=headers, trust_env=False).raise_for_status().json()
 
     def find_files_with(self, words):
         """List the installation's files that have ``words``: its ledger, its logs and the simulated GitHub's."""

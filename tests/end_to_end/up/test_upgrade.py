@@ -4,7 +4,6 @@ import json
 import shlex
 import shutil
 import sqlite3
-import sys
 import time
 from contextlib import closing, suppress
 from dataclasses import replace
@@ -25,7 +24,7 @@ from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.provider import Provider, identify_agent, make_completion_reply
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.up.laptop import AGENT
-from tests.promises.releases_harness import RELEASED, unpack_release
+from tests.promises.releases_harness import RELEASE_PYTHON, RELEASED, unpack_release
 from tests.runner.planning_harness import build_answer, build_issue
 
 pytestmark = pytest.mark.anyio
@@ -170,7 +169,7 @@ now = time.time_ns
 time.time_ns = lambda: now() - {DAY_NS}
 runpy.run_module("bot", run_name="__main__")
 """
-RELEASED_YESTERDAY = (sys.executable, "-P", "-c", RUN_YESTERDAY)
+RELEASED_YESTERDAY = (RELEASE_PYTHON, "-P", "-c", RUN_YESTERDAY)
 """Like ``RELEASED``, but the bot's clock is a day behind."""
 
 

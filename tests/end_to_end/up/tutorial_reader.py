@@ -16,7 +16,7 @@ import time
 from contextlib import AsyncExitStack
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from tests.end_to_end.text_browser import PATIENCE_SECONDS, TextBrowser
 
@@ -85,7 +85,7 @@ async def follow_page(page, start_command, run_to_its_end=None):
     """
     running = []
     async with AsyncExitStack() as stack:
-        client = httpx.Client(follow_redirects=True, trust_env=False, timeout=None)
+        client = httpx2.Client(follow_redirects=True, trust_env=False, timeout=None)
         browser = TextBrowser(stack.enter_context(client))
         for instruction, language, block, button, quotation in STEP.findall(page):
             if button:

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-import httpx
+import httpx2
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import OWNER, REVIEWER, TOKEN, Lab
@@ -46,17 +46,17 @@ class Checkout:
     async def resolve(self, revision: str) -> str:
         return (await self.git("rev-parse", revision)).strip()
 
-    async def api(self, path: str, **body: object) -> httpx.Response:
+    async def api(self, path: str, **body: object) -> httpx2.Response:
         url = f"{self.lab.stage.box.api_url}/repos/{API}{path}"
         headers = {"authorization": f"Bearer {TOKEN}"}
-        async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
+        async with httpx2.AsyncClient(trust_env=False, headers=headers) as client:
             return await client.request("POST" if body else "GET", url, json=body or None)
 
-    async def merge(self, number: int, method: str) -> httpx.Response:
+    async def merge(self, number: int, method: str) -> httpx2.Response:
         await self.fetch_merge_state(number)
         url = f"{self.lab.stage.box.api_url}/repos/{API}/pulls/{number}/merge"
         headers = {"authorization": f"Bearer {TOKEN}"}
-        async with httpx.AsyncClient(trust_env=False, headers=headers) as client:
+        async with httpx2.AsyncClient(trust_env=False, headers=headers) as client:
             return await client.put(url, json={"merge_method": method})
 
     async def fetch_merge_state(self, number: int) -> str:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.vocabulary import Visibility
@@ -113,7 +113,7 @@ async def test_the_api_rebases_each_commit_or_squashes_with_the_given_texts(
         assert await checkout.fetch_merge_state(number) == "clean"
         url = f"{lab.stage.box.api_url}/repos/{API}/pulls/{number}/merge"
         body = {"merge_method": method, "commit_title": "Title", "commit_message": "Words"}
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx2.AsyncClient(trust_env=False) as client:
             answer = await client.put(url, json=body, headers={"authorization": f"Bearer {TOKEN}"})
         assert answer.status_code == 200
         await checkout.git("fetch")

@@ -53,7 +53,7 @@ def world_from(story: Story, observer: Observer | None, plan: FaultPlan = NO_FAU
 def app_jwt(now: Instant, key: str | None = None, **claims: Any) -> str:
     seconds = now // 1000
     told = {"iat": seconds - 60, "exp": seconds + 500, "iss": str(APP_ID)} | claims
-    return jwt.encode(told, _parsed(key or private_key()), algorithm="RS256")
+    return jwt.encode(told, jwt.Key.load(_parsed(key or private_key()), "RS256"), algorithm="RS256")
 
 
 @dataclass

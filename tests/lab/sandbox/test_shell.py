@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 from structlog.testing import capture_logs
 
@@ -34,9 +34,9 @@ class Clock:
 
 
 @asynccontextmanager
-async def signed_in(sandbox: shell.Sandbox) -> AsyncIterator[httpx.AsyncClient]:
+async def signed_in(sandbox: shell.Sandbox) -> AsyncIterator[httpx2.AsyncClient]:
     """A client of the API with an installation token."""
-    async with httpx.AsyncClient(base_url=sandbox.api_url) as client:
+    async with httpx2.AsyncClient(base_url=sandbox.api_url) as client:
         signed = {"authorization": f"Bearer {app_jwt(sandbox.clock())}"}
         one = (await client.get("/app/installations", headers=signed)).json()[0]
         path = f"/app/installations/{one['id']}/access_tokens"
@@ -80,7 +80,7 @@ async def test_what_a_person_does_by_control_reaches_the_hook(world: World) -> N
     async with (
         catching() as (url, hooks),
         shell.running(world, None, None, Clock()) as sandbox,
-        httpx.AsyncClient(base_url=sandbox.url) as client,
+        httpx2.AsyncClient(base_url=sandbox.url) as client,
     ):
         await client.put("/_sandbox/hook", json={"url": url, "ping": True})
         done = await client.post("/_sandbox/act", json=told)
@@ -94,7 +94,7 @@ async def test_what_a_person_does_by_control_reaches_the_hook(world: World) -> N
 
 @pytest.mark.parametrize("url", [None, "http://127.0.0.1:no-port/"])
 async def test_a_hook_that_is_away_is_a_failed_delivery(world: World, url: str | None) -> None:
-    async with shell.running(world, url, None, Clock()) as sandbox, httpx.AsyncClient(base_url=sandbox.url) as client:
+    async with shell.running(world, url, None, Clock()) as sandbox, httpx2.AsyncClient(base_url=sandbox.url) as client:
         world.act(acts.Comment("tom", WAZAA, 29, "hi"), START)
         sandbox.touched()
         while not (await client.get("/_sandbox/idle")).json()["idle"]:
@@ -127,7 +127,7 @@ async def test_an_unexpected_error_is_a_failed_delivery_and_a_shutdown_is_none(
         both.set()
         await asyncio.Event().wait()
 
-    monkeypatch.setattr(httpx.AsyncClient, "post", post)
+    monkeypatch.setattr(httpx2.AsyncClient, "post", post)
     with capture_logs() as logs:
         async with shell.running(world, "http://127.0.0.1/", None, Clock()) as sandbox:
             sandbox.delivered = lambda _, status: statuses.append(status)
@@ -144,7 +144,7 @@ async def test_a_write_may_be_done_without_an_answer(world: World) -> None:
     world.faults = FaultPlan((Rule(TimeoutAfter(), path="comments$"),))
     async with shell.running(world, None, None, Clock()) as sandbox, signed_in(sandbox) as client:
         sandbox.silence = 0.0
-        with pytest.raises(httpx.RemoteProtocolError):
+        with pytest.raises(httpx2.RemoteProtocolError):
             await client.post(COMMENTS, json={"body": "lost"})
         assert [one["body"] for one in (await client.get(COMMENTS)).json()] == ["lost"]
 
@@ -153,7 +153,7 @@ async def test_a_broken_connections_write_lands_late(world: World) -> None:
     world.faults = FaultPlan((Rule(LateWrite(Duration(5_000)), path="comments$"),))
     clock = Clock()
     async with shell.running(world, None, None, clock) as sandbox, signed_in(sandbox) as client:
-        with pytest.raises(httpx.RemoteProtocolError):
+        with pytest.raises(httpx2.RemoteProtocolError):
             await client.post(COMMENTS, json={"body": "late"})
         assert (await client.get(COMMENTS)).json() == []
         clock.now = Instant(START + 5_000)
@@ -161,7 +161,7 @@ async def test_a_broken_connections_write_lands_late(world: World) -> None:
 
 
 async def test_a_form_of_another_site_is_refused(world: World) -> None:
-    async with shell.running(world, None, None, Clock()) as sandbox, httpx.AsyncClient(base_url=sandbox.url) as client:
+    async with shell.running(world, None, None, Clock()) as sandbox, httpx2.AsyncClient(base_url=sandbox.url) as client:
         headers = {"origin": "https://evil.example"}
         answer = await client.put("/_sandbox/hook", json={"url": "x"}, headers=headers)
     assert answer.status_code == 403

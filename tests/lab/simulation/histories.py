@@ -2,7 +2,6 @@
 
 from dataclasses import replace
 from itertools import combinations, permutations, product
-from typing import TypeVar
 
 from hypothesis import strategies as st
 
@@ -11,7 +10,6 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, History, Slot, Unplaced
 
-T = TypeVar("T")
 KINDS = ("acked", "acked", "acked late", "lost answer", "never came", "refused", "read")
 
 
@@ -117,7 +115,7 @@ def _with(one: Applied, at: int, *instead: Slot) -> Applied:
     return replace(one, slots=(*one.slots[:at], *instead, *one.slots[at + 1 :]))
 
 
-def _put(many: tuple[T, ...], nth: int, one: T) -> tuple[T, ...]:
+def _put[T](many: tuple[T, ...], nth: int, one: T) -> tuple[T, ...]:
     return (*many[:nth], one, *many[nth + 1 :])
 
 

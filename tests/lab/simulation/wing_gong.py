@@ -8,24 +8,20 @@ overlap: what judges the registers themselves, ``bot/lab/simulation/zones.py``, 
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable
 from dataclasses import dataclass, field
-from typing import Generic, TypeVar
 
-from bot.lab.simulation.history import Call, Op, Result
-
-# No slots below: Python 3.11 cannot make ``Model[…](…)`` of a class that is frozen, generic and has them.
-State = TypeVar("State", bound=Hashable)
+from bot.lab.simulation.history import Call
 
 
-@dataclass(frozen=True)
-class Model(Generic[State, Op, Result]):
+@dataclass(frozen=True, slots=True)
+class Model[State: Hashable, Op, Result]:
     """What one key does when it is asked one thing at a time. ``apply`` is pure; states compare by value."""
 
     initial: State
     apply: Callable[[State, Op], tuple[State, Result]]
 
 
-@dataclass(frozen=True)
-class Unexplained(Generic[Op, Result]):
+@dataclass(frozen=True, slots=True)
+class Unexplained[Op, Result]:
     """No order of ``key``'s calls gives their results; ``longest`` is as far as one came."""
 
     key: Hashable
@@ -38,7 +34,7 @@ class Unexplained(Generic[Op, Result]):
 
 
 @dataclass(slots=True, eq=False)
-class _Moment(Generic[Op, Result]):
+class _Moment[Op, Result]:
     """A call's invocation or return, in a list by time. ``returns``: of an invocation, its return, if it had one."""
 
     call: Call[Op, Result] | None = None
@@ -62,7 +58,9 @@ class _Moment(Generic[Op, Result]):
                     one.after.before = one
 
 
-def unexplained(model: Model[State, Op, Result], calls: Iterable[Call[Op, Result]]) -> list[Unexplained[Op, Result]]:
+def unexplained[State: Hashable, Op, Result](
+    model: Model[State, Op, Result], calls: Iterable[Call[Op, Result]]
+) -> list[Unexplained[Op, Result]]:
     """One for each key that is not linearizable."""
     by_key: defaultdict[Hashable, list[Call[Op, Result]]] = defaultdict(list)
     for call in calls:
@@ -71,7 +69,9 @@ def unexplained(model: Model[State, Op, Result], calls: Iterable[Call[Op, Result
     return [Unexplained(key, longest, len(mine)) for key, mine, longest in found if longest is not None]
 
 
-def _search(model: Model[State, Op, Result], calls: list[Call[Op, Result]]) -> tuple[Call[Op, Result], ...] | None:
+def _search[State: Hashable, Op, Result](
+    model: Model[State, Op, Result], calls: list[Call[Op, Result]]
+) -> tuple[Call[Op, Result], ...] | None:
     """None when an order exists; else the longest that fits. Whoever returned must be in it; others may be."""
     head = _listed(calls)
     state, done = model.initial, 0
@@ -107,7 +107,7 @@ def _search(model: Model[State, Op, Result], calls: list[Call[Op, Result]]) -> t
     return None
 
 
-def _changing_nothing(
+def _changing_nothing[State: Hashable, Op, Result](
     model: Model[State, Op, Result], state: State, head: _Moment[Op, Result]
 ) -> _Moment[Op, Result] | None:
     """A call that fits and leaves ``state`` as it is, if there is one: if any order exists, one begins with it."""
@@ -120,7 +120,7 @@ def _changing_nothing(
     return None
 
 
-def _listed(calls: list[Call[Op, Result]]) -> _Moment[Op, Result]:
+def _listed[Op, Result](calls: list[Call[Op, Result]]) -> _Moment[Op, Result]:
     """The moments by time, after a head that is none of them; what begins when another ends overlaps it."""
     moments: list[tuple[int, int, _Moment[Op, Result]]] = []
     for nth, call in enumerate(calls):

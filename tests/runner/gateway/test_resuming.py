@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.record.readings import ANSWER_FILE, ReadingInput
@@ -102,7 +102,7 @@ async def run_with_outage(
 )
 async def test_probe_sends_one_request_and_reads_its_status(gateway: FakeGateway, status: int, is_up: bool) -> None:
     gateway.status = status
-    assert await watch.is_answering(Gateway(httpx.URL(f"http://127.0.0.1:{gateway.port}"))) is is_up
+    assert await watch.is_answering(Gateway(httpx2.URL(f"http://127.0.0.1:{gateway.port}"))) is is_up
     assert len(gateway.requests) == 1
 
 
@@ -111,17 +111,17 @@ async def test_hanging_connection_and_closed_port_are_down(
 ) -> None:
     monkeypatch.setattr(watch, "PROBE_TIMEOUT_SECONDS", 0.3)
     gateway.status = 0
-    assert not await watch.is_answering(Gateway(httpx.URL(f"http://127.0.0.1:{gateway.port}")))
+    assert not await watch.is_answering(Gateway(httpx2.URL(f"http://127.0.0.1:{gateway.port}")))
     async with await asyncio.start_server(gateway.answer, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-    assert not await watch.is_answering(Gateway(httpx.URL(f"http://127.0.0.1:{port}")))
+    assert not await watch.is_answering(Gateway(httpx2.URL(f"http://127.0.0.1:{port}")))
 
 
 @pytest.mark.parametrize(("status", "is_up"), [(502, False), (403, True)])
 async def test_proxy_tells_whether_the_gateway_is_down(gateway: FakeGateway, status: int, is_up: bool) -> None:
     gateway.status = status
     address = f"127.0.0.1:{gateway.port}"
-    assert await watch.is_answering(Gateway(httpx.URL(f"https://{address}"), httpx.URL(f"http://{address}"))) is is_up
+    assert await watch.is_answering(Gateway(httpx2.URL(f"https://{address}"), httpx2.URL(f"http://{address}"))) is is_up
     assert gateway.requests[0].startswith("CONNECT ")
 
 

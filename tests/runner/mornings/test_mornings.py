@@ -9,7 +9,7 @@ from tests.runner.sweep.network import shorten_pauses
 pytestmark = pytest.mark.anyio
 
 
-# A kill can cancel a request while httpcore closes its expired connections. The garbage collector closes the rest.
+# A kill can cancel a request while httpcore2 closes its expired connections. The garbage collector closes the rest.
 @pytest.mark.filterwarnings("ignore:unclosed (transport <_SelectorSocketTransport|<socket):ResourceWarning")
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(100), ids="seed-{}".format)

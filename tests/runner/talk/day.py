@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from itertools import count
 from random import Random
 
-import httpx
+import httpx2
 
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.pulls.merging.operations import LIST_OPERATION
@@ -106,7 +106,7 @@ class Day:
 
     async def read_review(self):
         home = self.lab.stage.run.dashboard
-        async with httpx.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
+        async with httpx2.AsyncClient(trust_env=False, follow_redirects=True, timeout=None) as http:
             github = await http.get(f"{home}/sign-in", follow_redirects=False)
             await http.get(f"{github.headers['location']}&as={USER}")
             return (await http.get(f"{home}/review/{PLAN.replace('#', '/')}")).raise_for_status().text

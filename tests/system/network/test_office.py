@@ -6,7 +6,7 @@ import socket
 import ssl
 from pathlib import Path
 
-import httpx
+import httpx2
 import pytest
 import truststore
 
@@ -122,7 +122,7 @@ async def test_error_names_proxy_variable_when_proxy_hangs_or_speaks_another_pro
 
     with serve_tcp(hold) as proxy:
         environment["ALL_PROXY"] = f"{scheme}://127.0.0.1:{proxy}"
-        async with create_client(API, timeout=httpx.Timeout(None, connect=0.1)) as client:
+        async with create_client(API, timeout=httpx2.Timeout(None, connect=0.1)) as client:
             with pytest.raises(ConnectionBlocked, match="through the proxy in ALL_PROXY: start it"):
                 await client.get(API)
 
@@ -149,7 +149,7 @@ def test_malformed_proxy_url_is_rejected_without_leaking_password(environment, a
 )
 def test_no_proxy_entry_with_scheme_exempts_host_only_for_that_scheme(environment, entry, is_direct):
     environment.update(HTTPS_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
-    assert is_exempt_from_proxy(httpx.URL("https://git.example/api/v3")) == is_direct
+    assert is_exempt_from_proxy(httpx2.URL("https://git.example/api/v3")) == is_direct
 
 
 async def test_requests_to_localhost_bypass_proxy(environment, certificate, port):
@@ -206,7 +206,7 @@ def test_missing_or_utf16_ssl_cert_file_is_rejected(environment, certificate, tm
 
 @pytest.mark.usefixtures("locked_proxy")
 async def test_log_download_model_check_and_event_client_report_proxy_407():
-    assert "(407)" in (await download_log("/log", httpx.URL(API))).reason
+    assert "(407)" in (await download_log("/log", httpx2.URL(API))).reason
     assert "(407)" in await find_model_fault(ModelSettings("openai/small", base_url=API), {})
     client = HttpxRpcClient(BotAddress(API, "token"))
     with pytest.raises(Unreachable, match=r"\(407\)"):
@@ -249,21 +249,21 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
 
 @pytest.mark.slow
 def test_third_party_libraries_get_same_proxy_and_certificate_settings(environment, certificate, port, monkeypatch):
-    # The suite caches httpx's certificate authorities, which an earlier test may have loaded.
-    monkeypatch.setattr("httpx._transports.default.create_ssl_context", httpx.create_ssl_context)
+    # The suite caches httpx2's certificate authorities, which an earlier test may have loaded.
+    monkeypatch.setattr("httpx2._transports.default.create_ssl_context", httpx2.create_ssl_context)
     with serve_socks_proxy(port) as proxy:
         environment.update(all_proxy=f"socks://127.0.0.1:{proxy}", HTTP_PROXY="socks4://unused")
         environment["SSL_CERT_FILE"] = certificate
         configure_libraries(API)
-        assert httpx.get(API).is_success
+        assert httpx2.get(API).is_success
     configure_libraries(f"https://localhost:{port}")
-    assert httpx.get(f"https://localhost:{port}").is_success
+    assert httpx2.get(f"https://localhost:{port}").is_success
 
 
 @pytest.mark.slow
 def test_only_allowlisted_modules_create_their_own_httpx_clients():
     root = Path(authorities.__file__).parents[2]
-    own_client = re.compile(r"httpx\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")
+    own_client = re.compile(r"httpx2?\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")
     files = {path: path.read_text("utf-8") for path in root.rglob("*.py")}
     makers = {
         path.relative_to(root).as_posix()

@@ -20,7 +20,6 @@ from bot.state.feature_tables.agents import PROFILES
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
-from bot.state.table import Key, Value
 from bot.state.tables import FeatureTable
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind, WorkStatus
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
@@ -145,7 +144,9 @@ def decide_staffing_change(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((*offers, *inbound.rounds, *inbound.profiles, TerminalCommandAnswered(())))
 
 
-def _put_or_drop(table: FeatureTable[Key, Value], branch: State, key: Key, value: Value | None, index: Index) -> None:
+def _put_or_drop[Key, Value](
+    table: FeatureTable[Key, Value], branch: State, key: Key, value: Value | None, index: Index
+) -> None:
     if value is None:
         table.drop(branch, key, index)
     else:

@@ -7,7 +7,6 @@ a sentence says that work goes there, or where a plan uses it as a label.
 import re
 from collections.abc import Callable, Iterator
 from functools import partial
-from typing import TypeVar
 
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief
@@ -16,8 +15,7 @@ from bot.features.agents.proposals.passages import footer
 from bot.orchestrator.say.audience import Audience
 from bot.text.lazy_pattern import compile_lazily
 
-Repo = TypeVar("Repo")
-RepositoryResolver = Callable[[str], Repo | None]
+type RepositoryResolver[Repo] = Callable[[str], Repo | None]
 """Returns the id or the full name of the repository that ``NAME`` or ``OWNER/NAME`` means, if there is one."""
 
 _CONTEXT_CHARS = 40
@@ -69,7 +67,7 @@ def read_given_names(description: str) -> list[str]:
     return _WORD.findall(lines[-1]) if lines else []
 
 
-def find_named_repositories(text: str, resolve: RepositoryResolver[Repo]) -> list[Repo]:
+def find_named_repositories[Repo](text: str, resolve: RepositoryResolver[Repo]) -> list[Repo]:
     """List the repositories in which ``text`` asks for work, in the order of the text.
 
     In "support for docs in api", only ``api`` is one: "for" and "of" count only if no place is named.
@@ -100,7 +98,7 @@ def find_named_repositories(text: str, resolve: RepositoryResolver[Repo]) -> lis
     return [*dict.fromkeys(places or owners)]
 
 
-def find_repository_words(text: str, resolve: RepositoryResolver[Repo]) -> Iterator[tuple[re.Match[str], Repo]]:
+def find_repository_words[Repo](text: str, resolve: RepositoryResolver[Repo]) -> Iterator[tuple[re.Match[str], Repo]]:
     """Yield each word of ``text`` that is the name of a repository, whatever it means there."""
     repo_by_word = {word: resolve(word) for word in set(_WORD.findall(text))}
     for word in _WORD.finditer(text):

@@ -3,7 +3,7 @@
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
-from bot.commands.canonical import format_item_argument
+from bot.commands.canonical import CanonicalWords, format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.agents.reverts.facts import RevertList, RevertRefusal
@@ -47,7 +47,7 @@ def _parse_arguments(filling: ArgumentParser) -> Revert:
     return Revert(filling.filled.target, is_confirmed=parse_confirmation(filling))
 
 
-def _format_arguments(command: Revert) -> tuple[str, ...]:
+def _format_arguments(command: Revert) -> CanonicalWords:
     options = (f"--{YES_OPTION}",) if command.is_confirmed else ()
     return *format_item_argument(command.target), *options
 

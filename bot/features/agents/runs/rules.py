@@ -431,7 +431,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         booking = find_booking(inbound.profile, inbound.token, state)
         item = booking.item if booking else item  # it may have been transferred
     run = AGENT_RUNS.of(state).get(item)
-    pulls = (run and run.pull, None if isinstance(inbound, BeatCalled) else inbound.pull)
+    pulls = (run.pull if run else None, None if isinstance(inbound, BeatCalled) else inbound.pull)
     yield from map(
         make_item_key, (PROFILES_PLACEHOLDER_ITEM, item, *find_closing_items(item, state), *filter(None, pulls))
     )
@@ -446,7 +446,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if not isinstance(inbound, BeatCalled):
         member = JOINT_RUN_MEMBERS.of(state).get(item)
         joint_plan = inbound.joint if isinstance(inbound, StartCalled) else None
-        for plan in filter(None, (joint_plan, member and member.plan)):
+        for plan in filter(None, (joint_plan, member.plan if member else None)):
             yield from map(make_item_key, joint_rules.list_joint_run_items(plan, state))
 
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from itertools import takewhile
-from typing import TypeVar
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
@@ -96,11 +95,6 @@ class SessionDeleted(Fact):
     session: SessionId
 
 
-SessionUpdateFact = TypeVar(
-    "SessionUpdateFact", bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed
-)
-
-
 def _store_new_session(branch: State, fact: SessionOpened, index: Index, now: Instant) -> None:
     """Add the opened session to the state, as a copy of its source if it has one, unless its id is taken.
 
@@ -138,7 +132,7 @@ def _move_notes(branch: State, fact: SessionNotesMoved, index: Index, now: Insta
         SESSIONS.put(branch, session_id, replace(session, logged=logged), index)
 
 
-def _make_update_fold(
+def _make_update_fold[SessionUpdateFact: SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed](
     fact_type: type[SessionUpdateFact], update: Callable[[SessionRecord, SessionUpdateFact, Instant], SessionRecord]
 ) -> FactFold[SessionUpdateFact]:
     """Return a fold that applies ``update`` to the session that a fact names, if that session belongs to the

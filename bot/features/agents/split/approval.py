@@ -249,7 +249,8 @@ def _list_texts_to_verify(draft: Draft, state: State) -> tuple[TextId, ...]:
     """List the stored texts of a proposal and of its plan."""
     entries = PLAN_ENTRIES.of(state).get(draft.item)
     plan_texts = get_plan_version(draft.item, state).texts
-    return tuple(filter(None, (draft.body, *plan_texts, entries and entries.text, dict(draft.steps).get(LOOK_STEP))))
+    entries_text = entries.text if entries else None
+    return tuple(filter(None, (draft.body, *plan_texts, entries_text, dict(draft.steps).get(LOOK_STEP))))
 
 
 def _parse_and_verify_parts(

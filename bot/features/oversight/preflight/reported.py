@@ -1,13 +1,11 @@
 """Reduces what a runner reports to what it was asked. It is text from another machine. Pure."""
 
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.frozen import replace
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.preflight import Problem
 from bot.runner_api.preflight_jobs import MachineCheckInput, MachineReport
-
-Result = TypeVar("Result")
 
 MAX_TEXT_CHARS = 8_000
 MAX_ROWS = 1_000
@@ -18,7 +16,7 @@ _MACHINE_PROBLEMS = (
 )
 
 
-def limit_size(result: Result) -> Result:
+def limit_size[Result](result: Result) -> Result:
     """Return ``result`` with each text and each list cut to a length that a page can show."""
 
     def cut(value: Any) -> Any:

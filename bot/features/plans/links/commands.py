@@ -1,7 +1,5 @@
 """The syntax of ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm``."""
 
-from typing import TypeVar
-
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission, Relation
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
@@ -45,9 +43,6 @@ class Confirm(Command):
     source: ItemMention | None = None
 
 
-Among = TypeVar("Among", Unlink, Confirm)
-
-
 def _build_link_command(arguments: ParsedArguments) -> Link:
     relation = arguments.relation
     return Link(
@@ -58,7 +53,9 @@ def _build_link_command(arguments: ParsedArguments) -> Link:
     )
 
 
-def _build_existing_link_command(command_class: type[Among], arguments: ParsedArguments) -> Among:
+def _build_existing_link_command[Among: (Unlink, Confirm)](
+    command_class: type[Among], arguments: ParsedArguments
+) -> Among:
     """Build an ``Unlink`` or ``Confirm`` command. It applies to all relations, unless one is named."""
     relation = arguments.relation
     return command_class(

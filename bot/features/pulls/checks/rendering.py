@@ -5,7 +5,6 @@ The functions are pure. The wording is in the templates ``texts.*.md``.
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.basics.vocabulary import CheckLevel, IssueId
 from bot.features.pulls.checks.facts import HEAD_CHECK
@@ -45,8 +44,6 @@ ANNOTATION_PATH = ".github"
 
 An annotation must name a path. GitHub Actions uses this one for remarks that belong to no file.
 """
-
-Row = TypeVar("Row")
 
 
 def render_check_run(
@@ -190,7 +187,7 @@ def _render_pull_summary(report: DependencyReport, audience: Audience) -> str:
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))
 
 
-def _render_list(heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: TemplateMacros) -> str:
+def _render_list[Row](heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: TemplateMacros) -> str:
     """Render ``rows`` as a Markdown list of limited length below ``heading``, or nothing if there are no rows."""
     lines = [f"- {render_row(row)}" for row in rows[:MAX_LIST_ROWS]]
     if len(rows) > MAX_LIST_ROWS:

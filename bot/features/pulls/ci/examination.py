@@ -6,7 +6,6 @@ This way no repair can begin while these answers are still unknown. The function
 
 import dataclasses
 from datetime import datetime
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
@@ -31,7 +30,6 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.model import State
 
-T = TypeVar("T")
 MAX_JOB_PAGES = 3
 """The maximum number of pages of jobs to fetch for one run. A workflow has at most 256 jobs in a matrix."""
 MAX_CANCELLED_JOBS_EXAMINED = 20
@@ -59,7 +57,7 @@ class _RepositoryReader:
     installation: InstallationId
     name: RepoName
 
-    async def fetch_list(self, listing: ListEndpoint[T], pages: int = 1) -> list[T]:
+    async def fetch_list[T](self, listing: ListEndpoint[T], pages: int = 1) -> list[T]:
         """Fetch the entries on the first ``pages`` pages of a list. A list that ecos may not read counts as empty."""
         call: Call | None = self._build_first_page_call(listing)
         entries: list[T] = []
@@ -82,12 +80,12 @@ class _RepositoryReader:
         call = self._build_first_page_call(ci.build_statuses_endpoint(ref))
         return await self._fetch_object(call, ci.CombinedStatus, "commit statuses")
 
-    async def _fetch_object(self, call: Call, shape: type[T], description: str) -> T | None:
+    async def _fetch_object[T](self, call: Call, shape: type[T], description: str) -> T | None:
         (outcome,) = await ask_github(self.asking, (call,), self.installation)
         is_readable = reader.require_answer(outcome, description).status == 200
         return reader.parse_answer(outcome, shape, description) if is_readable else None
 
-    def _build_first_page_call(self, listing: ListEndpoint[T]) -> Call:
+    def _build_first_page_call[T](self, listing: ListEndpoint[T]) -> Call:
         """Build the call for the first page of ``listing``. It has no ETag, since the client keeps that itself."""
         return dataclasses.replace(listing.build_call(self.installation, self.name), etag=None)
 

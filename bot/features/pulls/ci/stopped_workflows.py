@@ -9,7 +9,7 @@ https://docs.github.com/rest/actions/workflows#get-a-workflow
 from collections import defaultdict
 from functools import partial
 from itertools import pairwise
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, HOUR, InstallationId, Instant, IssueId, RepoId, RepoName
@@ -30,7 +30,6 @@ from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.ci_runs import CI_RUNS, WorkflowStopped, list_latest_failed_runs
 from bot.state.model import State
 
-T = TypeVar("T")
 COMMITS_WITHOUT_CHECK = 5
 """A check of another CI may be removed if this many of the newest commits lack it."""
 COMMITS_SEARCHED_FOR_FILTER = 20
@@ -158,12 +157,12 @@ class StoppedWorkflowWatcher(FeatureWorker):
         page = await self._context.send(listing.build_call(installation, repo), background=True)
         return [commit.read.sha for commit in listing.parse_page(page)]
 
-    async def _fetch_list(self, installation: InstallationId, repo: RepoName, listing: ListEndpoint[T]) -> list[T]:
+    async def _fetch_list[T](self, installation: InstallationId, repo: RepoName, listing: ListEndpoint[T]) -> list[T]:
         send = partial(self._context.send, background=True)
         entries = await fetch_all_pages(send, listing.build_call(installation, repo), listing.parse_page)
         return [entry.read for entry in entries]
 
-    async def _fetch_object(self, call: Call, shape: type[T], description: str) -> T:
+    async def _fetch_object[T](self, call: Call, shape: type[T], description: str) -> T:
         answer = reader.require_answer(await self._context.send(call, background=True), description)
         return reader.parse_answer(reader.require_success(answer, description), shape, description)
 

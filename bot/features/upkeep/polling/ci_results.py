@@ -8,7 +8,7 @@ While another CI fails on a default branch, the commits since then are read too,
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import DAY, Instant, RepoId
@@ -30,7 +30,6 @@ from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 
-T = TypeVar("T")
 CiResult = ci.Check | ci.RestCommitStatus | ci.WorkflowRun
 QUIET_TIME_DIVISOR = 10
 """A commit is read again after the time for which nothing has changed there, divided by this number."""
@@ -137,7 +136,7 @@ class CiResultPoll:
             if runs is not None and all(run.conclusion for run in runs):
                 watch.runs_on = ""
 
-    async def _poll_list_unless_refused(
+    async def _poll_list_unless_refused[T](
         self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit, kind: ListEndpoint[T]
     ) -> list[T] | None:
         """Read one list of CI results, log them, and return its entries.

@@ -3,7 +3,6 @@
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from hashlib import sha256
-from typing import Generic, TypeVar
 
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import FOREVER, Instant
@@ -12,7 +11,6 @@ from bot.github.changes import ListEndpoint, ListEntry
 from bot.github.port import Call, GitHubAnswer, Outcome
 from bot.orchestrator.runtime.limits import PollingSettings
 
-T = TypeVar("T")
 Send = Callable[[Call], Awaitable[Outcome]]
 NOT_MODIFIED = 304
 MAX_SEARCHED_ENTRIES = 1_000
@@ -23,7 +21,7 @@ GitHub lists no more workflow runs than this.
 
 
 @dataclass(frozen=True, slots=True)
-class ListChanges(Generic[T]):
+class ListChanges[T]:
     """What one read of a list found."""
 
     new: list[ListEntry[T]] = field(default_factory=list)
@@ -36,7 +34,7 @@ class ListChanges(Generic[T]):
     """The callback that saves the reader's progress. It is to be called once ``new`` is in the log."""
 
 
-class ListReader(Generic[T]):
+class ListReader[T]:
     """Reads one list of a repository again and again, and returns the entries that changed in between."""
 
     def __init__(self, kind: ListEndpoint[T], get_entry_time: Callable[[T], Instant], since: Instant) -> None:
@@ -116,6 +114,6 @@ def _parse_total_count(outcome: Outcome) -> int | None:
             return None
 
 
-def _hash_entry(entry: ListEntry[T]) -> bytes:
+def _hash_entry[T](entry: ListEntry[T]) -> bytes:
     """Return a hash of the parsed entry, which tells one version of it from another."""
     return sha256(repr(entry.read).encode()).digest()

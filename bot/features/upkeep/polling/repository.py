@@ -6,7 +6,7 @@ otherwise.
 
 import json
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
@@ -32,7 +32,6 @@ from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.webhooks.translate import Malformed, Texts, TranslatedDelivery, translate
 
-T = TypeVar("T")
 POLL_CAUSE_PREFIX = "poll:"
 POLL_DELIVERY_ID = DeliveryId("poll")
 FOLLOW_UP_INTERVALS = 6
@@ -174,11 +173,11 @@ class RepositoryPoll:
         if batch:
             await context.commit(*batch)
 
-    async def _read_list(self, repo_import: RepositoryImport, list_reader: ListReader[T]) -> ListChanges[T]:
+    async def _read_list[T](self, repo_import: RepositoryImport, list_reader: ListReader[T]) -> ListChanges[T]:
         call = list_reader.kind.build_call(repo_import.installation, repo_import.repository.snapshot.name)
         return await list_reader.read_changes(repo_import.send_request, call, self._pace, repo_import.context.now)
 
-    async def _read_list_if_due(
+    async def _read_list_if_due[T](
         self, repo_import: RepositoryImport, list_reader: ListReader[T], due_lists: list[ListReader[Any]]
     ) -> ListChanges[T]:
         """Read a list if it is among ``due_lists``. If GitHub refuses it, note that, and do not ask for it

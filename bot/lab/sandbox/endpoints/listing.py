@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from typing import TypeVar
 
 from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.call import Call
@@ -10,8 +9,7 @@ from bot.lab.sandbox.model.records import Issue, User
 from bot.lab.sandbox.model.refusal import invalid
 from bot.lab.sandbox.shapes.timestamps import instant
 
-T = TypeVar("T")
-Keys = Mapping[str, Callable[[T], tuple[int, int]]]
+type Keys[T] = Mapping[str, Callable[[T], tuple[int, int]]]
 """Sort keys by GitHub's name for them; ``created`` is the default."""
 
 
@@ -26,7 +24,7 @@ def since(call: Call) -> Instant:
         raise invalid("Issue", "since") from wrong
 
 
-def ordered(call: Call, items: Iterable[T], keys: Keys[T], direction: str) -> list[T]:
+def ordered[T](call: Call, items: Iterable[T], keys: Keys[T], direction: str) -> list[T]:
     """In the requested order; ``direction`` is the default."""
     wanted, way = call.query.get("sort", "created"), call.query.get("direction", direction)
     if wanted not in keys:

@@ -25,6 +25,8 @@ def label(store: Store, one: Label) -> Json:
         "color": one.color,
         "default": False,
         "description": one.description,
+        "archived_at": None,
+        "archived_by": None,
     }
 
 

@@ -98,4 +98,4 @@ class GitHub:
 def _jwt(since: Instant) -> str:
     seconds = since // 1000
     claims = {"iat": seconds - 60, "exp": seconds + 500, "iss": str(APP_ID)}
-    return jwt.encode(claims, _key(), algorithm="RS256")
+    return jwt.encode(claims, jwt.Key.load(_key(), "RS256"), algorithm="RS256")

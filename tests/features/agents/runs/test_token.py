@@ -5,7 +5,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 
 from bot.api.operation import Operation
@@ -35,7 +35,7 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,
-        httpx.AsyncClient(base_url=replica.url, timeout=None, trust_env=False) as web,
+        httpx2.AsyncClient(base_url=replica.url, timeout=None, trust_env=False) as web,
     ):
 
         async def runner(operation: Operation[Any, Any], asked: object) -> Any:

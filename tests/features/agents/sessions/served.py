@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Any
 
-import httpx
+import httpx2
 import yaml
 
 from bot.app.lifecycle import Running
@@ -34,7 +34,7 @@ class SessionHarness:
     life: living.LiveSandbox
     up: dict[str, Running]
     """The running replicas by name."""
-    web: httpx.AsyncClient
+    web: httpx2.AsyncClient
     session: str = ""
     """The id of the session that was created last."""
     tokens: dict[str, str] = field(default_factory=dict)
@@ -109,8 +109,8 @@ class SessionHarness:
 @asynccontextmanager
 async def open_session_harness(life: living.LiveSandbox, up: dict[str, Running]) -> AsyncIterator[SessionHarness]:
     """Yield a harness for the replicas ``up`` with the agents ada and bob, and disconnect its editors at the end."""
-    limits = httpx.Limits(max_keepalive_connections=0)
-    async with httpx.AsyncClient(trust_env=False, limits=limits) as web:
+    limits = httpx2.Limits(max_keepalive_connections=0)
+    async with httpx2.AsyncClient(trust_env=False, limits=limits) as web:
         served = SessionHarness(life, up, web)
         for name in ("ada", "bob"):
             await served.add(name)

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-import httpx
+import httpx2
 import pytest
 from structlog.testing import capture_logs
 
@@ -210,7 +210,7 @@ async def test_brief_tells_of_a_sleep_but_not_of_a_stop(tmp_path: Path, has_stea
 
 @pytest.mark.long
 async def test_user_token_never_appears_in_output_logs_data_files_or_backups(tmp_path: Path) -> None:
-    async with laptop_in(tmp_path) as laptop, httpx.AsyncClient(trust_env=False) as http:
+    async with laptop_in(tmp_path) as laptop, httpx2.AsyncClient(trust_env=False) as http:
         life = laptop.life
         for repo, number in ((WAZAA, 29), (RepoName("gerivdb", "FLUENCE"), 20)):
             life.world.act(acts.Comment("anna", repo, number, "So it is polled often"), wall_clock())
@@ -266,7 +266,7 @@ async def test_user_token_never_appears_in_output_logs_data_files_or_backups(tmp
     assert (FIRST.encode() in everything, SECOND.encode() in everything) == (False, False)
 
 
-async def mcp(http: httpx.AsyncClient, url: str, token: str, tool: str) -> str:
+async def mcp(http: httpx2.AsyncClient, url: str, token: str, tool: str) -> str:
     call: dict[str, Any] = {"jsonrpc": "2.0", "id": 1, "method": "tools/call"}
     call["params"] = {"name": tool, "arguments": {}}
     headers = {"authorization": f"Bearer {token}", "accept": "application/json, text/event-stream"}

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from urllib.parse import urlencode
 
-import httpx
+import httpx2
 import pytest
 
 from bot.basics.vocabulary import Instant, RepoName
@@ -105,7 +105,7 @@ async def test_the_page_is_on_the_air_and_takes_no_forms_of_others(world: World)
     killed: list[int] = []
     async with (
         shell.running(world, None, None, lambda: START) as sandbox,
-        httpx.AsyncClient(base_url=sandbox.url) as browser,
+        httpx2.AsyncClient(base_url=sandbox.url) as browser,
     ):
         assert "Kill the bot" not in (await browser.get("/break")).text
         sandbox.kill = lambda: killed.append(1)

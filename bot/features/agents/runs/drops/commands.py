@@ -3,7 +3,7 @@
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
-from bot.commands.canonical import format_item_argument
+from bot.commands.canonical import CanonicalWords, format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.agents.runs.drops.asked_item import fetch_asked_item
@@ -60,7 +60,7 @@ def parse_confirmation(filling: ArgumentParser) -> bool:
     return bool(words)
 
 
-def _format_arguments(command: Drop) -> tuple[str, ...]:
+def _format_arguments(command: Drop) -> CanonicalWords:
     options = (f"--{YES_OPTION}",) if command.is_confirmed else ()
     return *format_item_argument(command.target), *options
 

@@ -57,7 +57,7 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     merged_pull = None
     joint_pulls = _list_joint_pulls(issue, state)
     run = AGENT_RUNS.of(state).get(issue)
-    own_pulls = {*find_closing_items(issue, state), *filter(None, [run and run.pull])}
+    own_pulls = {*find_closing_items(issue, state), *filter(None, [run.pull if run else None])}
     work = build_work_for_readers(state, issue.repo)
     implementing = work.get_neighbours(issue).implemented_by
     own_pulls.update(pull for pull in implementing if issue in list_stated_issues(pull, state))

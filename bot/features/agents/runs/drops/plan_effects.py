@@ -46,7 +46,7 @@ def can_be_closed(item: IssueId, state: State) -> bool:
 def list_pulls_of_runners(issue: IssueId, state: State) -> set[IssueId]:
     """List the pull requests that runners have reported for ``issue``. ecos may not have read them yet."""
     run = AGENT_RUNS.of(state).get(issue)
-    reported = filter(None, (run and run.pull, find_joined_pull(issue, state)))
+    reported = filter(None, (run.pull if run else None, find_joined_pull(issue, state)))
     return {pull for pull in reported if not is_persons_pull(pull, state)}
 
 

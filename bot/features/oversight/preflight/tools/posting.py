@@ -2,17 +2,14 @@
 
 from collections.abc import Callable
 from contextlib import ExitStack
-from typing import Generic, TypeVar
 
 from bot.features.oversight.preflight.reported import limit_size
 from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.posted import JobFailure, PostedJob
 
-Result = TypeVar("Result")
 
-
-class OneResultJob(Generic[Result]):
+class OneResultJob[Result]:
     """A job that is on ``board`` until it has a result or has failed. One of the two callbacks then gets that."""
 
     def __init__(

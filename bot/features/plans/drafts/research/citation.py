@@ -78,8 +78,7 @@ def _parse_marked_title(line: str) -> tuple[str, tuple[str, ...]] | None:
         if names := re.fullmatch(_AUTHOR_LIST, before) or re.fullmatch(_AUTHOR_LIST, before + "."):
             return match[1], _extract_family_names(names[0])
         if not before or match[0][0] in '"“«':
-            # Not `*+`: before Python 3.11.5, that goes wrong after a group.
-            lead = rf"(?>(?:[\W_]|{_YEAR})*)(?:by |par |de )?(?P<names>{_AUTHOR_LIST})"
+            lead = rf"(?:[\W_]|{_YEAR})*+(?:by |par |de )?(?P<names>{_AUTHOR_LIST})"
             names = re.match(lead, line[match.end() :])
             return match[1], _parse_authors_after_title(names["names"]) if names else ()
     return None

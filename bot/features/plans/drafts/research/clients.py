@@ -8,10 +8,10 @@ import re
 import time
 from collections.abc import Iterator
 from typing import Any
-from urllib.parse import quote
+from urllib.parse import quote, urlencode
 
 import arxiv
-import httpx
+from arxiv._feed import parse as parse_feed
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
@@ -75,26 +75,22 @@ def _parse_retry_after(retry_after: str) -> float:
     return date.timestamp() - time.time() if date else 0
 
 
-class _ArxivSession:
-    """Replaces the HTTP session of the ``arxiv`` client.
+def _fetch_arxiv_results(url: str, timeout: float) -> list[arxiv.Result]:
+    """Fetch one page of arXiv's feed, and return its entries.
 
-    The client's own session has no timeout, and takes an error, a truncated feed or a web page for an empty
-    result.
+    The package's own client is not used, since it has no timeout, ignores Retry-After, and takes an error or a web
+    page for a result.
     """
-
-    def __init__(self, timeout: float) -> None:
-        self._timeout = timeout
-
-    def get(self, url: str, headers: dict[str, str]) -> httpx.Response:
-        with create_blocking_client(url, timeout=self._timeout, follow_redirects=True) as client:
-            response = client.get(url, headers=headers)
-        feed = response.content.rstrip()
-        if re.search(rb"<id>[^<]*/api/errors#incorrect_id", feed):
-            raise IdRefused
-        response.raise_for_status()
-        if not feed.endswith(b"</feed>") or re.search(rb"<id>[^<]*/api/errors", feed):
-            raise ValueError("no feed of papers")
-        return response
+    with create_blocking_client(url, timeout=timeout, follow_redirects=True) as client:
+        response = client.get(url, headers={"user-agent": "ecos"})
+    feed = response.content.rstrip()
+    if re.search(rb"<id>[^<]*/api/errors#incorrect_id", feed):
+        raise IdRefused
+    response.raise_for_status()
+    parsed = parse_feed(feed)
+    if parsed.malformed or not feed.endswith(b"</feed>") or re.search(rb"<id>[^<]*/api/errors", feed):
+        raise ValueError("no feed of papers")
+    return list(parsed.results)
 
 
 def _query_arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
@@ -114,11 +110,9 @@ def _query_arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Pape
     ids = query.id.split(",") if query.id else []
     start = query.page * RESULTS_PER_PAGE
     size = max(RESULTS_PER_PAGE, len(ids))
-    client = arxiv.Client(size, num_retries=0)
-    client.query_url_format = settings.arxiv + "?{}"
-    search = arxiv.Search(terms, ids, start + size)
-    client._session = _ArxivSession(settings.timeout)  # noqa: SLF001 see _ArxivSession
-    for result in client.results(search, start):
+    parameters = {"search_query": terms, "id_list": ",".join(ids), "start": start, "max_results": size}
+    url = f"{settings.arxiv}?{urlencode(parameters)}&sortBy=relevance&sortOrder=descending"
+    for result in _fetch_arxiv_results(url, settings.timeout)[:size]:
         later_years = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{result.journal_ref} {result.comment}")
         yield Paper(
             re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", result.get_short_id()),

@@ -6,7 +6,6 @@ If GitHub fails for many, that is an outage, and the whole merge waits for its e
 from collections import Counter
 from collections.abc import Awaitable, Callable, Collection, Iterable
 from contextlib import suppress
-from typing import TypeVar
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
@@ -24,8 +23,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.state.model import State
-
-ResultT = TypeVar("ResultT")
 
 MAX_FAILURES = 3
 MAX_FAILING_REPOS = 10
@@ -45,7 +42,7 @@ def select_called_repos(calls: Collection[Call], repos: Iterable[RepoId], state:
     return {repo for repo in known if build_repository_path(state.repositories[repo].snapshot.name) in paths}
 
 
-async def read_without_failing_repos(
+async def read_without_failing_repos[ResultT](
     item: IssueId, audience: Audience, reads: SharedReads, read: Callable[[Collection[RepoId]], Awaitable[ResultT]]
 ) -> ResultT:
     """Repeat ``read``, which gets the repositories to leave out, until it succeeds. Raises Outage.

@@ -5,7 +5,6 @@ https://docs.github.com/rest/pulls/pulls#get-a-pull-request
 
 import dataclasses
 from collections.abc import Iterable
-from typing import TypeVar
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import InstallationId, Instant, IssueId, IssueRef, ItemState, Permission, RepoId, RepoName
@@ -32,7 +31,6 @@ from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.text.issue_commits import BranchCommit
 
-T = TypeVar("T")
 _UNMATCHED_ETAG = '"none"'
 _BRANCH_REPLACING_EVENTS = ("base_ref_changed", "automatic_base_change_succeeded", "head_ref_force_pushed")
 
@@ -123,7 +121,7 @@ class RemoteRepository:
             call = dataclasses.replace(call, etag=_UNMATCHED_ETAG)
         return reader.parse_if_present(await self.send(call), MergeablePull, "a pull request")
 
-    async def fetch_list(self, entries: ListEndpoint[T]) -> list[T] | None:
+    async def fetch_list[T](self, entries: ListEndpoint[T]) -> list[T] | None:
         """Fetch all pages of a list. Return ``None`` if ecos may not read it."""
         call = dataclasses.replace(entries.build_call(self.installation, self.name), etag=None)
         try:

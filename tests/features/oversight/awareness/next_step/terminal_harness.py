@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from io import StringIO
 from types import SimpleNamespace
 
-import httpx
+import httpx2
 
 from bot.api.arguments import CommandLine
 from bot.api.handlers import OperatorHandlers
@@ -73,8 +73,8 @@ class Terminal:
     def _answer_operator(self, _url, body, *_):
         request = json.loads(body)
         if "report" in request:
-            return httpx.Response(202, json={"running": True, "turns": to_plain(self._bot.collect_live_facts())})
-        return httpx.Response(202, json=self._carry_out(request["words"]))
+            return httpx2.Response(202, json={"running": True, "turns": to_plain(self._bot.collect_live_facts())})
+        return httpx2.Response(202, json=self._carry_out(request["words"]))
 
     def _carry_out(self, words):
         bot = self._bot

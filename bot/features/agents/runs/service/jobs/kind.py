@@ -1,7 +1,7 @@
 """Defines what the bot must know of a kind of job."""
 
 from collections.abc import Iterable
-from typing import ClassVar, Generic, TypeVar
+from typing import ClassVar
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -9,14 +9,12 @@ from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 
-Result = TypeVar("Result")
-
 
 def build_view(caller: Caller) -> JobView:
     return JobView(caller.state, caller.ports.history.get_text, caller.ports.now())
 
 
-class JobKind(Generic[Result]):
+class JobKind[Result]:
     """A kind of job. A caller is the agent that has the lease, and may do the job. The coroutines raise Outage."""
 
     name: ClassVar[str]

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.api.bugs import convert_bugs
 from bot.api.caller import Caller
@@ -29,8 +29,6 @@ from bot.runner_api import jobs as types
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ProfilePause, find_job_booking
 from bot.state.feature_tables.job_waits import JobObstacle
 
-Kind = TypeVar("Kind", bound=JobKind[Any])
-
 
 class JobService:
     """The handlers of ``runs.take_job`` and ``runs.report_job``. They raise Outage and UserMistake."""
@@ -43,7 +41,7 @@ class JobService:
         self._posted_jobs = PostedJobs(calls, runner_calls)
         self.board.sources = [kind.list_jobs for kind in self.kinds.values()]
 
-    def add_kind(self, kind_type: type[Kind]) -> Kind:
+    def add_kind[Kind: JobKind[Any]](self, kind_type: type[Kind]) -> Kind:
         """Add a kind of a feature that builds on this one. Its jobs come last."""
         kind = self.kinds[kind_type.name] = kind_type(self.calls, self._runner_calls)
         self.board.sources = [*self.board.sources, kind.list_jobs]
