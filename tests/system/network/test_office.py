@@ -6,6 +6,7 @@ import socket
 import ssl
 from pathlib import Path
 
+import httpx
 import httpx2
 import pytest
 import truststore
@@ -248,16 +249,15 @@ async def test_git_honours_ssl_cert_file_and_explains_certificate_and_proxy_erro
 
 
 @pytest.mark.slow
-def test_third_party_libraries_get_same_proxy_and_certificate_settings(environment, certificate, port, monkeypatch):
-    # The suite caches httpx2's certificate authorities, which an earlier test may have loaded.
-    monkeypatch.setattr("httpx2._transports.default.create_ssl_context", httpx2.create_ssl_context)
+def test_third_party_libraries_get_same_proxy_and_certificate_settings(environment, certificate, port):
+    # CrewAI calls models with httpx.
     with serve_socks_proxy(port) as proxy:
         environment.update(all_proxy=f"socks://127.0.0.1:{proxy}", HTTP_PROXY="socks4://unused")
         environment["SSL_CERT_FILE"] = certificate
         configure_libraries(API)
-        assert httpx2.get(API).is_success
+        assert httpx.get(API).is_success
     configure_libraries(f"https://localhost:{port}")
-    assert httpx2.get(f"https://localhost:{port}").is_success
+    assert httpx.get(f"https://localhost:{port}").is_success
 
 
 @pytest.mark.slow
