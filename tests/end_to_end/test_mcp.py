@@ -11,9 +11,9 @@ from typing import Any
 
 import httpx2
 import pytest
-from mcp import ClientSession, McpError, StdioServerParameters, stdio_client
+from mcp import ClientSession, MCPError, StdioServerParameters, stdio_client
 from mcp.client.streamable_http import streamable_http_client
-from mcp.types import CallToolResult, ErrorData, ListToolsResult, TextContent
+from mcp.types import CallToolResult, ListToolsResult, TextContent
 
 from bot.api.mcp_route import McpEndpoint
 from bot.api.operator import OperatorEndpoint
@@ -84,7 +84,7 @@ async def connect_external_client(name: str, revision: str, given: dict[str, str
     async def call(name: str, arguments: dict[str, Any]) -> CallToolResult:
         calls.write(json.dumps({"name": name, "arguments": arguments}).encode() + b"\n")
         if "code" in (answer := await read()):
-            raise McpError(ErrorData(**answer))
+            raise MCPError(**answer)
         return CallToolResult.model_validate(answer)
 
     try:
@@ -99,10 +99,10 @@ async def call_tool_and_validate(call: Call, name: str, ok: bool = True, **argum
     result = await call(name, arguments)
     (text,) = result.content
     assert isinstance(text, TextContent)
-    assert result.isError is not ok, text.text
-    assert json.loads(text.text) == result.structuredContent
-    build_output_validator(TOOLS[name]).validate(result.structuredContent)
-    return result.structuredContent
+    assert result.is_error is not ok, text.text
+    assert json.loads(text.text) == result.structured_content
+    build_output_validator(TOOLS[name]).validate(result.structured_content)
+    return result.structured_content
 
 
 @pytest.mark.parametrize("transport", ["http", "stdio"])
@@ -122,10 +122,10 @@ async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         url = f"{replica.url}/mcp" if transport == "http" else None
         async with client(await register_agent(life, replica), url) as (listed, call):
-            reads = {tool.name: tool.annotations.readOnlyHint for tool in listed.tools}
+            reads = {tool.name: tool.annotations.read_only_hint for tool in listed.tools}
             reading = ("ready", "context", "status", "session_show", "session_list")
             assert reads == {name: name in reading for name in TOOLS}
-            fields = [field_schema for t in listed.tools for field_schema in t.inputSchema["properties"].values()]
+            fields = [field_schema for t in listed.tools for field_schema in t.input_schema["properties"].values()]
             assert {field_schema["type"] for field_schema in fields} == {"string", "integer", "boolean", "array"}
 
             assert len((await call_tool_and_validate(call, "ready", limit=None))["ready"]) == 2
@@ -155,9 +155,9 @@ async def test_mcp_clients_can_list_and_call_the_tools_over_http_and_stdio(
 
             assert "FLUENCE#99" in str(await call_tool_and_validate(call, "claim", ok=False, item="FLUENCE#99"))
             assert "`item`" in str(await call_tool_and_validate(call, "claim", ok=False))
-            with pytest.raises(McpError, match="no tool 'take'") as unknown:
+            with pytest.raises(MCPError, match="no tool 'take'") as unknown:
                 await call("take", {})
-            assert unknown.value.error.code == -32602
+            assert unknown.value.code == -32602
 
 
 async def test_stdio_mcp_server_offers_a_restricted_tool_set_inside_an_agent_run() -> None:

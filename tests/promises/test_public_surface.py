@@ -199,9 +199,9 @@ def test_rpc_params_and_results_match_golden_file() -> None:
 async def tool_lines(bot: BotProbe) -> list[str]:
     async with bot.mcp() as session:
         server, listed = await session.initialize(), await session.list_tools()
-    lines = [f"server {server.serverInfo.name}: {server.instructions}"]
+    lines = [f"server {server.server_info.name}: {server.instructions}"]
     for tool in listed.tools:
-        facts = tool.model_dump(mode="json", exclude_none=True, exclude={"name"})
+        facts = tool.model_dump(mode="json", by_alias=True, exclude_none=True, exclude={"name"})
         arguments = facts["inputSchema"].pop("properties")
         lines += [f"{tool.name}: {key} {spelled(value)}" for key, value in facts.items()]
         lines += [f"{tool.name} {key}: {spelled(value)}" for key, value in arguments.items()]

@@ -185,7 +185,7 @@ class BotProbe:
         url = f"{self.replica.url}/mcp"
         async with (
             httpx2.AsyncClient(headers=self.build_auth_headers("agent"), trust_env=False, timeout=None) as http,
-            streamable_http_client(url, http_client=http) as (reading, writing, _),
+            streamable_http_client(url, http_client=http) as (reading, writing),
             ClientSession(reading, writing) as session,
         ):
             yield session
@@ -196,7 +196,7 @@ class BotProbe:
             await session.initialize()
             for tool, arguments in self._fill_tool_calls("FLUENCE#1"):
                 result = await session.call_tool(tool, arguments)
-                await self._record_tool_response(f"mcp {tool}", result.structuredContent)
+                await self._record_tool_response(f"mcp {tool}", result.structured_content)
         for tool, arguments in self._fill_tool_calls("FLUENCE#2"):
             method = tool.replace("_", ".") if "_" in tool else f"work.{tool}"
             await self._record_tool_response(f"rpc {method}", await self.rpc("agent", method, arguments))

@@ -33,7 +33,7 @@ class ScriptedModelServer(ThreadingHTTPServer):
         ``folder``.
         """
         prices = {"input_cost_per_token": DOLLARS_PER_ANSWER, "output_cost_per_token": 0, "mode": "chat"}
-        registry = {"openai/scripted": prices | {"litellm_provider": "openai"}}
+        registry = {"openai/scripted": prices | {"litellm_provider": "openai", "max_input_tokens": 100_000}}
         (folder / "prices.json").write_text(json.dumps(registry), "utf-8")
         return {
             "extends": "mini",
