@@ -117,7 +117,7 @@ def advise_installing_crewai(python: Path, installation: Installation | None = N
         return f"unset it; then {own_advice}"
     if _is_too_new_for_crewai(python):
         newest = _format_version(NEWEST_CREWAI_PYTHON)
-        return f"unset ECOS_CREW_PYTHON, since CrewAI needs Python {newest} or older; then {own_advice}"
+        return f"unset ECOS_CREW_PYTHON, since crews need Python {newest}; then {own_advice}"
     return f"run {_format_commands(_build_addition(python))}"
 
 

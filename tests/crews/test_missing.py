@@ -120,7 +120,7 @@ def test_crewai_is_never_advised_for_a_configured_interpreter_that_is_too_new(tm
 
     advice = advise_installing_crewai(python, installation)
 
-    assert advice.startswith("unset ECOS_CREW_PYTHON, since CrewAI needs Python 3.13 or older")
+    assert advice.startswith("unset ECOS_CREW_PYTHON, since crews need Python 3.13")
     assert read_command(advice).startswith("uv tool install --python 3.13 ")
 
 

@@ -80,7 +80,7 @@ def test_doctor_names_install_command_for_real_interpreter_without_crewai(tmp_pa
     if sys.version_info[:2] <= NEWEST_CREWAI_PYTHON:
         assert advice == f"run `{python} -m pip install 'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'`"
     else:
-        assert advice.startswith("unset ECOS_CREW_PYTHON, since CrewAI needs Python 3.13 or older; then ")
+        assert advice.startswith("unset ECOS_CREW_PYTHON, since crews need Python 3.13; then ")
 
 
 def test_supported_crewai_version_range_matches_pyproject() -> None:
