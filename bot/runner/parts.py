@@ -8,7 +8,7 @@ from typing import Literal
 from bot.basics.vocabulary import Instant, IssueRef, Language, RepoName
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
-from bot.runner.agents import launch
+from bot.runner.agents import known_secrets, launch
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.summary import SummaryStore
@@ -84,7 +84,7 @@ class RunnerParts:
         their format.
         """
         tokens = (self.pulls.token(), job.issue_token if job else "")
-        return launch.gather_secrets(self.profile, self.environment, tokens)
+        return known_secrets.gather_secrets(self.profile, self.environment, tokens)
 
     def build_publish_rules(self, repository: str, job: RunnerJob | None = None) -> PublishRules:
         """Return what the check before a push to ``repository`` refuses and allows."""

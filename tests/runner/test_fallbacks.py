@@ -12,7 +12,7 @@ from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
-from bot.runner.agents.launch import list_secret_values
+from bot.runner.agents.known_secrets import list_secret_values
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.probe import PROBE_FILE_NAME
 from bot.runner.connection import MAX_FAILED_CALLS

@@ -10,7 +10,8 @@ import pytest
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.bubblewrap import iter_arguments
 from bot.runner.agents.fence.mounts import Fence
-from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, list_secret_values
+from bot.runner.agents.known_secrets import list_secret_values
+from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
 from bot.runner.agents.progress import ProgramProgress

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.errors import Misconfigured
 from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.record.reverts import REVERT_PROFILE
-from bot.runner.agents.launch import gather_secrets
+from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.local_sources import MAX_SECRETS_PER_FILE, build_secret_variables, read_local_files
 from bot.runner.agents.profiles import AGENT_VARIABLE, load_profiles
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, LocalFiles, find_obstacle

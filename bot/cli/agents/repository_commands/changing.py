@@ -19,7 +19,7 @@ from bot.config.installation import is_in_agent_run
 from bot.features.oversight.preflight.operations import SEARCH
 from bot.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
-from bot.runner.agents.launch import gather_secrets
+from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,

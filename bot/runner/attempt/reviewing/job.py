@@ -6,7 +6,8 @@ from pathlib import Path
 
 from bot.basics.vocabulary import Language
 from bot.record.proof import MAX_PROOF_ROWS, ModelReview
-from bot.runner.agents.launch import LaunchJob, list_secret_values
+from bot.runner.agents.known_secrets import list_secret_values
+from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
