@@ -28,7 +28,7 @@ from bot.record.import_pages import PageListed
 from bot.record.inbound import CommentWritten, Inbound, TextRereadDue
 from bot.state.model import State
 
-RULES_VERSION = 13
+RULES_VERSION = 14
 """The version of the rules. Raise it whenever the same situation would be decided differently.
 
 A replay compares only decisions of its own version.

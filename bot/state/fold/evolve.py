@@ -52,7 +52,7 @@ from bot.state.fold import erasing, facts, outbox, repository_history
 from bot.state.model import State
 from bot.state.pending import WaitingCause
 
-FOLD_VERSION = 14
+FOLD_VERSION = 15
 """The version of the fold's rules. Snapshots of another version are not used.
 
 Raise it whenever the same log would fold to a different state than before.
