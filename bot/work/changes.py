@@ -12,7 +12,12 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
-from bot.state.feature_tables.holds import HOLD_TABLES, find_unconfirmed_no_change
+from bot.state.feature_tables.holds import (
+    HOLD_TABLES,
+    find_open_question,
+    find_unconfirmed_no_change,
+    list_excess_release_times,
+)
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.plans import (
@@ -113,6 +118,7 @@ def _collect_inputs_affecting_others(item: IssueId, state: State) -> object:
         blocking_statements,
         find_unconfirmed_no_change(item, state),
         has_own_stop(item, state),
+        bool(find_open_question(item, state) or list_excess_release_times(item, state)),
         find_unapproved_workflows(item, state) is None,
     )
 
@@ -156,6 +162,7 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
         (PLAN_ENTRIES.of(state).get(item), work.list_plan_work_entries(item), BRANCHES.of(state).get(item)),
         (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
         (has_own_stop(item, state), find_stopped_plan(item, work)),
+        (work.find_hold_for_parts(item) if work.find_child_work_items(item) else None, work.find_plan_hold(item)),
     )
 
 

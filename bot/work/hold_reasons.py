@@ -26,11 +26,7 @@ HoldLabelLookup = Callable[[RepoId], Mapping[str, str]]
 
 def find_hold_reasons(item: IssueId, work: DependencyGraph, get_hold_labels: HoldLabelLookup) -> Iterator[StatusReason]:
     """Yield the reasons why the open ``item`` is on hold."""
-    if question := find_open_question(item, work.state):
-        reason_kind = ReasonKind.DROP_PROPOSED if question.not_planned else ReasonKind.QUESTION
-        yield StatusReason(reason_kind, asker=str(question.by))
-    if list_excess_release_times(item, work.state):
-        yield StatusReason(ReasonKind.GIVEN_BACK)
+    yield from _find_holds_by_agents(item, work)
     if has_own_stop(item, work.state):
         yield StatusReason(ReasonKind.STOPPED)
     if work.state.items[item].kind is ItemKind.ISSUE and (plan := find_stopped_plan(item, work)):
@@ -41,18 +37,49 @@ def find_hold_reasons(item: IssueId, work: DependencyGraph, get_hold_labels: Hol
         yield StatusReason(ReasonKind.WORK_REMOVED, (pull,))
     if (held := find_unapproved_workflows(item, work.state)) and not held.repaired_pull:
         yield StatusReason(ReasonKind.WORKFLOWS)
-    yield from (StatusReason(ReasonKind.LABEL, label=label) for label in _find_hold_labels(item, work, get_hold_labels))
-    if work.is_linked(item):
-        originals = sorted(work.get_neighbours(item).originals)
-        if remaining_originals := tuple(
-            original for original in originals if _takes_precedence_over_duplicate(original, item, work)
-        ):
-            yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
-        if dropped_ancestors := work.find_dropped_ancestors(item):
-            yield StatusReason(ReasonKind.PARENT_DROPPED, dropped_ancestors)
+    yield from _find_holds_by_people(item, work, get_hold_labels)
+    if work.is_linked(item) and (dropped_ancestors := work.find_dropped_ancestors(item)):
+        yield StatusReason(ReasonKind.PARENT_DROPPED, dropped_ancestors)
     # A plan that is split goes on in the repositories of its issues.
     if work.state.repositories[item.repo].snapshot.archived and item not in PLAN_APPROVERS.of(work.state):
         yield StatusReason(ReasonKind.ARCHIVED)
+
+
+def find_hold_for_parts(plan: IssueId, work: DependencyGraph, get_hold_labels: HoldLabelLookup) -> StatusReason | None:
+    """Return the reason that the parts of ``plan`` get if it is on hold itself, or None.
+
+    A stop has its own reason. A manual step waits for its parts, and an archived repository pauses no other one.
+    """
+    if plan not in work.state.items or not work.is_open(plan):
+        return None
+    holds = [*_find_holds_by_people(plan, work, get_hold_labels)]
+    # An agent may have asked or given up because the issue was too large, and the approved split answers that.
+    if plan not in PLAN_APPROVERS.of(work.state):
+        holds += _find_holds_by_agents(plan, work)
+    return StatusReason(ReasonKind.PLAN_ON_HOLD, (plan,), label=holds[0].label) if holds else None
+
+
+def _find_holds_by_agents(item: IssueId, work: DependencyGraph) -> Iterator[StatusReason]:
+    """Yield the reasons by which agents have left ``item`` to a person."""
+    if question := find_open_question(item, work.state):
+        reason_kind = ReasonKind.DROP_PROPOSED if question.not_planned else ReasonKind.QUESTION
+        yield StatusReason(reason_kind, asker=str(question.by))
+    if list_excess_release_times(item, work.state):
+        yield StatusReason(ReasonKind.GIVEN_BACK)
+
+
+def _find_holds_by_people(
+    item: IssueId, work: DependencyGraph, get_hold_labels: HoldLabelLookup
+) -> Iterator[StatusReason]:
+    """Yield the reasons by which people have set ``item`` aside: its labels, and being a duplicate."""
+    yield from (StatusReason(ReasonKind.LABEL, label=label) for label in _find_hold_labels(item, work, get_hold_labels))
+    if not work.is_linked(item):
+        return
+    originals = sorted(work.get_neighbours(item).originals)
+    if remaining_originals := tuple(
+        original for original in originals if _takes_precedence_over_duplicate(original, item, work)
+    ):
+        yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
 
 
 def _find_joint_run_issue_to_restart_first(item: IssueId, work: DependencyGraph) -> IssueId | None:

@@ -54,6 +54,8 @@ class ReasonKind(StrEnum):
     """The finished work on the issue changes a workflow, which nobody has approved yet."""
     LABEL = "label"
     DUPLICATE = "duplicate"
+    PLAN_ON_HOLD = "plan-on-hold"
+    """A plan that contains the issue, at any depth, is on hold."""
     PARENT_DROPPED = "parent-dropped"
     ARCHIVED = "archived"
     MANUAL_STEP = "manual-step"
@@ -103,6 +105,7 @@ STATUS_BY_REASON = {
     ReasonKind.WORKFLOWS: WorkStatus.ON_HOLD,
     ReasonKind.LABEL: WorkStatus.ON_HOLD,
     ReasonKind.DUPLICATE: WorkStatus.ON_HOLD,
+    ReasonKind.PLAN_ON_HOLD: WorkStatus.ON_HOLD,
     ReasonKind.PARENT_DROPPED: WorkStatus.ON_HOLD,
     ReasonKind.ARCHIVED: WorkStatus.ON_HOLD,
     ReasonKind.MANUAL_STEP: WorkStatus.ON_HOLD,
@@ -141,7 +144,7 @@ class StatusReason:
     taken: TakenReason | None = None
     """Who works on the item, if the reason is that it is taken."""
     label: str = ""
-    """The label that puts the item on hold or marks it as manual, spelled as in the configuration."""
+    """The label that puts the item or its plan on hold, or marks it as manual, spelled as in the configuration."""
     plan: IssueId | None = None
     """The plan whose entry states the dependency."""
     asker: str = ""

@@ -39,7 +39,7 @@ def find_issue_open_to_repair(pull: IssueId, work: WorkModel) -> IssueId | None:
     if issue is None or not work.sees(issue.repo) or get_repair_state(pull, state).attempts >= MAX_FAILED_REPAIRS:
         return None
     is_free = work.get_status(issue) is WorkStatus.IN_REVIEW and not is_taken_by_person(issue, state)
-    return issue if is_free else None
+    return issue if is_free and not work.find_plan_hold(issue) else None
 
 
 def will_be_repaired(pull: IssueId, work: WorkModel) -> bool:
@@ -54,7 +54,7 @@ def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
     """Return whether an agent or a script would begin, once ecos has accepted a request to repair ``pull``."""
     state = work.state
     issue = find_issue_for_repair(pull, state)
-    if issue is None or not work.sees(issue.repo) or is_taken_by_person(issue, state):
+    if issue is None or not work.sees(issue.repo) or is_taken_by_person(issue, state) or work.find_plan_hold(issue):
         return False
     if issue != pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         return False

@@ -24,7 +24,7 @@ from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import get_end_reason, is_open
 from bot.work.graph import find_reachable
-from bot.work.hold_reasons import find_hold_reasons
+from bot.work.hold_reasons import find_hold_for_parts, find_hold_reasons
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, StatusReason, WorkStatus
 from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
@@ -76,6 +76,7 @@ class WorkModel(DependencyGraph):
         self.today = self.now // DAY
         self._explained_statuses: dict[IssueId, ExplainedStatus] = {}
         self._has_joined_cache: dict[tuple[IssueId, IssueId], bool] = {}
+        self._holds_for_parts: dict[IssueId, StatusReason | None] = {}
         self._hold_labels_by_repo: dict[RepoId, Mapping[str, str]] = {}
 
     @cached_property
@@ -292,6 +293,9 @@ class WorkModel(DependencyGraph):
                 *build_reasons_for_unresolved_references(item, self.list_unresolved_blocker_references(item)),
                 *find_in_progress_reasons(item, self, self.count_idle_days),
             ]
+            # A pull request stays in review, since people may still finish and merge it.
+            if self.state.items[item].kind is ItemKind.ISSUE and (plan_hold := self.find_plan_hold(item)):
+                visible_reasons.append(plan_hold)
             yield from visible_reasons
             if self._waits_for_unreachable_item(item, visible_reasons):
                 yield StatusReason(ReasonKind.UNRESOLVED)
@@ -299,6 +303,19 @@ class WorkModel(DependencyGraph):
                 is_blocked = self.is_blocked(item)
                 reason_kind = ReasonKind.LATER_MANUAL_STEP if is_blocked else ReasonKind.MANUAL_STEP
                 yield StatusReason(reason_kind, label=MANUAL_STEP_LABEL)
+
+    def find_plan_hold(self, item: IssueId) -> StatusReason | None:
+        """Return the hold of a plan that contains ``item`` at any depth, or None. No agent starts on such an item."""
+        if not self.is_linked(item):
+            return None
+        plans = sorted(find_reachable(item, self.find_containing_items))
+        return next(filter(None, map(self.find_hold_for_parts, plans)), None)
+
+    def find_hold_for_parts(self, plan: IssueId) -> StatusReason | None:
+        """Return the reason that the parts of ``plan`` get if it is on hold itself, or None. The result is cached."""
+        if plan not in self._holds_for_parts:
+            self._holds_for_parts[plan] = find_hold_for_parts(plan, self, self._get_hold_labels_by_digest)
+        return self._holds_for_parts[plan]
 
     def is_manual_step_due(self, item: IssueId) -> bool:
         """Return whether ``item`` is a manual step that waits for nothing but its person."""

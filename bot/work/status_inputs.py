@@ -34,6 +34,8 @@ def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[Issue
                 yield from (target, *work.find_ancestors(target), *work.get_neighbours(target).named_by)
         yield from find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals)
     yield from filter(None, (find_stopped_plan(item, work),))
+    if plan_hold := work.find_plan_hold(item):
+        yield from plan_hold.items
     neighbours = work.get_neighbours(item)
     yield from (*neighbours.closed_by, *(link.source for link in neighbours.unconfirmed[:MAX_DEPENDENCIES_READ]))
     open_pulls = [*filter(work.is_open, neighbours.implemented_by)]

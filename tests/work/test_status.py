@@ -121,6 +121,39 @@ def test_hold_label_puts_issue_on_hold_only_if_added_by_a_person() -> None:
     assert harness.call("ada", tools.Claim(TOOLS))["message"].endswith("has the label `Parked`.")
 
 
+def test_hold_label_of_a_plan_puts_its_issues_on_hold_at_any_depth() -> None:
+    harness = harness_with()
+    sub_plan = harness.create_issue("anna", "WAZAA", "A sub-plan", "Part of #29")
+    detail = harness.create_issue("anna", "WAZAA", "A detail", f"Part of {sub_plan}")
+    harness.comment_and_settle("anna", sub_plan, "/ecos track")
+
+    harness.act_and_settle(acts.AddLabel, "anna", PLAN, "on hold")
+
+    reason = f"waits, since its plan {PLAN} has the label `on hold`"
+    assert standing(harness, detail) == f"on hold; {reason}"
+    assert "has the label `on hold`" in harness.call("ada", Claim(detail))["message"]
+    assert "1 on hold" in harness.list_roll_up_texts(sub_plan)[0]
+    harness.comment_and_settle("anna", PLAN, "/ecos run")
+    assert "Nothing was started" in harness.list_reply_texts(PLAN)[-1]
+
+    harness.act_and_settle(acts.RemoveLabel, "anna", PLAN, "on hold")
+
+    assert standing(harness, detail) == "ready"
+    assert "1 ready" in harness.list_roll_up_texts(sub_plan)[0]
+
+
+def test_open_question_on_a_plan_puts_its_issues_on_hold_until_the_answer() -> None:
+    harness = harness_with()
+    token = harness.call("ada", Claim(CHORE))["token"]
+    harness.call("ada", tools.Ask(CHORE, "Is this still wanted?", token))
+    part = harness.create_issue("anna", "WAZAA", "A part", "Part of #31")
+    assert standing(harness, part) == f"on hold; waits, since its plan {CHORE} is on hold"
+
+    harness.comment_and_settle("anna", CHORE, "Yes.")
+
+    assert standing(harness, part) == "ready"
+
+
 def test_outsider_pull_request_keeps_issue_in_review_for_two_weeks() -> None:
     harness = AgentHarness()
     harness.comment_and_settle("anna", CHORE, "Part of #29")

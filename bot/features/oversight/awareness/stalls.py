@@ -97,5 +97,6 @@ def _find_common_subject(turn: Turn, work: OpenWork) -> Hashable:
     if turn.cause in CAUSES_OF_RUNNERS:
         return turn.profile
     if turn.cause is TurnCause.HELD:
-        return turn.item
+        plan_hold = work.model.find_plan_hold(turn.item)
+        return plan_hold.items[0] if plan_hold else turn.item
     return turn.pull or min(work.model.find_containing_items(turn.item), default=turn.item)

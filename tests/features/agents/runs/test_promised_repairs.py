@@ -50,6 +50,9 @@ CHANGES = {
     "issue closed": lambda harness: harness.act(acts.CloseIssue("anna", WAZAA, harness.number)),
     "issue stopped": lambda harness: harness.comment("anna", harness.issue, "/ecos stop"),
     "plan stopped": lambda harness: harness.comment("anna", harness.plan, "/ecos stop"),
+    "plan on hold": lambda harness: harness.act(
+        acts.AddLabel("anna", WAZAA, harness.get_item_id(harness.plan).number, "on hold")
+    ),
     "plan dropped": lambda harness: harness.act(
         acts.CloseIssue("anna", WAZAA, harness.get_item_id(harness.plan).number, completed=False)
     ),

@@ -1,9 +1,10 @@
-"""A choice of Together, and a stop, hold for all issues of a plan from the moment they are stored."""
+"""A choice of Together, a stop and a hold apply to all issues of a plan from the moment they are stored."""
 
 import pytest
 
 from bot.basics.vocabulary import HOUR
 from bot.features.agents.runs.facts import StartCalled
+from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -84,4 +85,33 @@ def test_stop_of_a_plan_holds_its_running_waiting_and_later_issues_until_its_rel
 def test_log_refuses_a_start_in_a_stopped_plan():
     harness = RunHarness()
     harness.run_terminal_command("stop", harness.plan)
+    assert not submit_lone_start(harness, harness.issue)
+
+
+def test_hold_label_of_a_plan_holds_its_running_waiting_and_nested_issues_until_its_removal():
+    harness = JointHarness()
+    job = harness.job()
+    sub_plan = harness.add(WEB)
+    detail = harness.create_issue("anna", WEB, "A detail", f"Part of gerivdb/{sub_plan}")
+    harness.settle()
+    harness.preview()
+
+    harness.act_and_settle(acts.AddLabel, "anna", harness.plan, "on hold")
+
+    harness.check_board()
+    assert harness.beat(job).stop is AgentAttemptEnding.STOPPED
+    harness.end(job, AgentAttemptEnding.STOPPED)
+    assert harness.next().job is None
+    assert {harness.standing(issue) for issue in (harness.issue, sub_plan, detail)} == {"on hold"}
+    assert len([entry for entry in read_needs(harness) if entry.rule != "review"]) == 1
+
+    harness.act_and_settle(acts.RemoveLabel, "anna", harness.plan, "on hold")
+
+    harness.check_board()
+    assert len({harness.job(slot).item for slot in (1, 2)}) == 2
+
+
+def test_log_refuses_a_start_in_a_plan_that_is_on_hold():
+    harness = RunHarness()
+    harness.act_and_settle(acts.AddLabel, "anna", harness.plan, "on hold")
     assert not submit_lone_start(harness, harness.issue)

@@ -51,6 +51,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
     TurnCause.STOPPED: "stopped (`ecos release` for the stopped issue or plan ends that)",
+    TurnCause.HELD: "on hold",
     TurnCause.MANUAL_STEP: "for a person (do the step that `ecos brief` names, then close it)",
     TurnCause.WORKFLOWS: "with a changed workflow or local action (`ecos approve --workflows PLAN` shows it)",
     TurnCause.KEPT_ELSEWHERE: "left to the runner that keeps the approved work",
@@ -279,7 +280,7 @@ class IssueSelector:
             for item in sorted_items.list_with_status(WorkStatus.BLOCKED)
             if item not in self._startable_blocked_issues
         ]
-        reasons["on hold"] = on_hold
+        reasons[SKIP_REASON_TEXTS[TurnCause.HELD]] += on_hold
         placeholders = {"label": self._state.policy.agent_rules.runner_label, "profile": self.budget.profile}
         placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
         waiting = (item.repo for item in reasons.get(SKIP_REASON_TEXTS[TurnCause.BASE], ()) if item.repo in caller.sees)

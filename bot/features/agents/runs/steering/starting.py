@@ -74,6 +74,8 @@ def _find_refusal(item: IssueId, work: WorkModel) -> SteeringRefused | None:
     state = work.state
     if stopped := item if has_own_stop(item, state) else find_stopped_plan(item, work):
         return SteeringRefused(stopped, RefusalReason.STOPPED)
+    if is_plan(item, work) and (work.find_hold_for_parts(item) or work.find_plan_hold(item)):
+        return SteeringRefused(item, RefusalReason.TAKEN)
     if is_plan(item, work) and list_issues_to_run(item, work):
         return None
     if any(list_open_drafts(item, state, DraftPurpose.SPLIT)):

@@ -55,6 +55,8 @@ class StartGuard:
             return fault
         if find_intervention_reason(issue, state) or find_stopped_plan(issue, self._all_work):
             return TurnCause.STOPPED
+        if self._all_work.find_plan_hold(issue):
+            return TurnCause.HELD
         if issue in self._running_issues:
             return TurnCause.RUNNING
         batch = BATCH_ISSUES.of(state).get(issue)

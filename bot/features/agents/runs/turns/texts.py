@@ -46,6 +46,8 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
     work = audience.work
     reasons = work.explain_status(turn.item).reasons
+    if turn.cause is TurnCause.HELD and turn.item == turn.pull and (plan_hold := work.find_plan_hold(turn.item)):
+        reasons = (plan_hold,)  # The status of a person's pull request does not say why its repair waits.
     named_item = _find_item_for_command(turn, audience)
     is_dropped_work = turn.cause is TurnCause.DROPPED_WORK
     fault = find_last_set_up_fault(turn.item.repo, audience.state) if turn.cause in _CAUSES_AFTER_FAULT else None
