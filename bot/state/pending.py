@@ -62,6 +62,17 @@ class PostedReply:
     """The items whose titles the reply contains."""
     mistaken: tuple[str, ...] = ()
     """The digests of the mistaken commands, if the reply does nothing but explain them."""
+    is_old: bool = False
+    """Whether the reply is tracked only for its names and titles, and apart from its thread's version.
+
+    Before fold version 15, such a reply was forgotten. The decisions in those logs count only if each item
+    has the version that they read, so a change to an old reply must not raise it.
+    """
+
+
+def list_recent_replies(replies: tuple[PostedReply, ...]) -> list[PostedReply]:
+    """Return those of ``replies`` whose changes raise the version of their thread."""
+    return [reply for reply in replies if not reply.is_old]
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,10 +6,12 @@ import pytest
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import (
+    DAY,
     CommentId,
     Index,
     InstallationId,
     Instant,
+    IssueId,
     Permission,
     ReplicaId,
     RepoId,
@@ -19,6 +21,7 @@ from bot.basics.vocabulary import (
     Visibility,
 )
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.orchestrator.inputs.correction import find_obsolete_replies
 from bot.record.action import BLOCKED_LABEL, RefreshItemAspect, Reply, WithdrawOwnComment, make_action_id
 from bot.record.entry import CommittedEntry
 from bot.record.fact import (
@@ -34,6 +37,9 @@ from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, Provenanc
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed, Parked, TermStarted, UnparkChoice, Unparked
 from bot.state.fold import evolve
+from bot.state.keys import make_item_key
+from bot.state.pending import TRANSFERRED_REPLIES_ID
+from bot.state.visibility import find_replies_naming_hidden_repos
 from tests.state.golden_log import golden_log
 from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, LogBuilder
 
@@ -205,21 +211,66 @@ def test_repositories_named_by_bot_comment_accumulate_over_attempts_and_edits(lo
     assert write(f"1/{len(log.entries)}", 8, (4,)) == (4,), "another comment has another past"
 
 
-def test_reply_naming_other_repositories_is_tracked_for_90_days_or_until_withdrawn(log: LogBuilder) -> None:
-    def reply(comment: int, wait: int = 1_000) -> set[int]:
-        cause = f"1/{len(log.entries)}"
-        log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),)),))
-        log.write(Attempting(cause, make_action_id(cause, 0), Term(1), (RepoId(2),)), wait=wait)
-        log.write(Done(cause, make_action_id(cause, 0), Term(1), 201, CommentId(comment)))
-        return known()
-
-    def known() -> set[int]:
-        return {tracked_reply.comment for tracked_reply in log.state.posted_replies.get(ITEMS[0], ())}
-
-    assert reply(3) == {3}
-    assert reply(4, wait=89 * 24 * 3_600_000) == {3, 4}
-    assert reply(5, wait=2 * 24 * 3_600_000) == {4, 5}
+def post_reply(
+    log: LogBuilder,
+    comment: int,
+    *,
+    after_days: int = 0,
+    names: tuple[RepoId, ...] = (),
+    titles: tuple[IssueId, ...] = (),
+    mistaken: tuple[str, ...] = (),
+) -> None:
     cause = f"1/{len(log.entries)}"
-    log.record_decision(do=(WithdrawOwnComment(ITEMS[0], CommentId(4)),))
+    log.record_decision(do=(Reply(ITEMS[0], (HelpShown(),), mistaken=mistaken),))
+    log.write(Attempting(cause, make_action_id(cause, 0), Term(1), names, titles=titles), wait=after_days * DAY)
+    log.write(Done(cause, make_action_id(cause, 0), Term(1), 201, CommentId(comment)))
+
+
+def withdraw_reply(log: LogBuilder, comment: int) -> None:
+    cause = f"1/{len(log.entries)}"
+    log.record_decision(do=(WithdrawOwnComment(ITEMS[0], CommentId(comment)),))
     log.write(Done(cause, make_action_id(cause, 0), Term(1), 204))
-    assert known() == {5}
+
+
+def test_reply_that_names_a_hidden_repository_is_found_at_any_age_until_it_is_withdrawn(log: LogBuilder) -> None:
+    post_reply(log, 3, names=(RepoId(2),))
+    post_reply(log, 4, names=(RepoId(2),), after_days=91)
+    post_reply(log, 5, after_days=4_000)
+    assert find_replies_naming_hidden_repos(ITEMS[0], log.state) == (3, 4)
+
+    withdraw_reply(log, 3)
+    assert find_replies_naming_hidden_repos(ITEMS[0], log.state) == (4,)
+
+
+def test_reply_is_withdrawn_for_a_corrected_mistake_only_for_90_days(log: LogBuilder) -> None:
+    post_reply(log, 3, mistaken=("typo",))
+    post_reply(log, 4, mistaken=("typo",), names=(RepoId(2),))
+    post_reply(log, 5, after_days=89)
+    assert [*find_obsolete_replies(ITEMS[0], log.state)] == [3, 4]
+
+    post_reply(log, 6, after_days=2)
+    assert [*find_obsolete_replies(ITEMS[0], log.state)] == []
+
+
+def test_old_reply_follows_the_transfers_of_its_thread_and_of_the_item_whose_title_it_has(log: LogBuilder) -> None:
+    new_thread, hidden_item = ITEMS[2], IssueId(RepoId(3), 1)
+    log.record_decision(observed(1, NAMES[0]), observed(2, NAMES[2]))
+    post_reply(log, 3, titles=(ITEMS[1],))
+    post_reply(log, 4, after_days=91)
+    log.record_decision(ItemRemoved(ITEMS[0], new_thread, carried=True))
+    assert find_replies_naming_hidden_repos(new_thread, log.state) == ()
+    version = log.state.versions[make_item_key(new_thread)]
+
+    log.record_decision(ItemRemoved(ITEMS[1], hidden_item, followed=True))
+    assert find_replies_naming_hidden_repos(new_thread, log.state) == (TRANSFERRED_REPLIES_ID,)
+    assert log.state.versions[make_item_key(new_thread)] == version
+
+
+def test_old_reply_leaves_the_versions_that_decisions_of_earlier_releases_have_read(log: LogBuilder) -> None:
+    """Those releases raised the version when they forgot the reply, and never again for it."""
+    post_reply(log, 3, names=(RepoId(2),))
+    post_reply(log, 4, after_days=91)
+    forgotten_at = log.state.applied_index
+
+    withdraw_reply(log, 3)
+    assert log.state.versions[make_item_key(ITEMS[0])] == forgotten_at

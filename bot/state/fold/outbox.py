@@ -4,7 +4,7 @@ Decisions add actions, and receipts remove them. A newer ``DesiredStateAction`` 
 been started.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
@@ -27,13 +27,13 @@ from bot.state.fold import refusals
 from bot.state.fold.receipts import get_receipt_handlers
 from bot.state.maintained_aspects import get_maintained_aspects
 from bot.state.model import State
-from bot.state.pending import PendingAction, PostedReply, WrittenAspect, is_recent
+from bot.state.pending import PendingAction, PostedReply, WrittenAspect, is_recent, list_recent_replies
 
 REPLY_BUDGET_WINDOW = HOUR
 """How long a reply counts against its thread's budget."""
 
-REPLY_TRACKING_WINDOW = Duration(90 * DAY)
-"""How long ecos tracks a reply that it may have to withdraw."""
+RECENT_REPLY_WINDOW = Duration(90 * DAY)
+"""How long a reply is also withdrawn when the mistakes that it explains are corrected."""
 
 MAX_REMEMBERED_RESTORES = 8
 """How many restored edits are remembered for each item, so that their webhooks are not mistaken for more lost edits."""
@@ -242,28 +242,31 @@ def _inherit_progress(older: PendingAction, newer: PendingAction) -> PendingActi
 
 
 def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index: Index) -> None:
-    """Track a posted reply that may have to be withdrawn later, and forget a reply that was withdrawn.
-
-    A reply is tracked for :data:`REPLY_TRACKING_WINDOW`.
-    """
+    """Track a posted reply that may have to be withdrawn later, and forget a reply that was withdrawn."""
     item = pending.action.item
     now = branch.recorded_at
-    old_replies = branch.posted_replies.get(item, ())
+    earlier_replies = branch.posted_replies.get(item, ())
     withdrawn_comment = pending.action.comment if isinstance(pending.action, WithdrawOwnComment) else None
-    replies = tuple(
-        posted
-        for posted in old_replies
-        if posted.comment != withdrawn_comment and posted.at > now - REPLY_TRACKING_WINDOW
-    )
+    replies = tuple(posted for posted in _age_replies(earlier_replies, now) if posted.comment != withdrawn_comment)
     if isinstance(pending.action, Reply) and done.comment is not None:
         reply = PostedReply(done.comment, pending.names, now, pending.titles, pending.action.mistaken)
         if reply.names or reply.titles or reply.mistaken:
             replies = (*replies, reply)
-    if replies != old_replies:
+    if replies != earlier_replies:
         branch.posted_replies = (
             branch.posted_replies.set(item, replies) if replies else branch.posted_replies.delete(item)
         )
+    if list_recent_replies(replies) != list_recent_replies(earlier_replies):
         graph.bump_item_version(branch, item, index)
+
+
+def _age_replies(replies: Iterable[PostedReply], now: Instant) -> Iterator[PostedReply]:
+    """Yield the recent replies, and as old those others that may still come to show something hidden."""
+    for reply in replies:
+        if reply.at > now - RECENT_REPLY_WINDOW:
+            yield reply
+        elif reply.names or reply.titles:  # An item with that title may yet be transferred to a hidden repository.
+            yield replace(reply, mistaken=(), is_old=True)
 
 
 def _record_refresh_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import Index, IssueId, RepoId, Visibility
 from bot.record.link import Link, Origin
 from bot.state import graph, tables
 from bot.state.model import LinkRecord, Proof, State, Statement
-from bot.state.pending import TRANSFERRED_REPLIES_ID, PostedReply
+from bot.state.pending import TRANSFERRED_REPLIES_ID, PostedReply, list_recent_replies
 
 MAX_REMEMBERED_TRANSFERS = 5_000
 """The maximum number of transferred items that can still be found by their old numbers."""
@@ -37,6 +37,7 @@ def follow_transfer(branch: State, item: IssueId, new_item: IssueId, index: Inde
         )
         if updated_replies != replies:
             branch.posted_replies = branch.posted_replies.set(place, updated_replies)
+        if list_recent_replies(updated_replies) != list_recent_replies(replies):
             graph.bump_item_version(branch, place, index)
     for (place, aspect), own in [*branch.written_aspects.items()]:
         if own.comment is not None and item.repo in (place.repo, *own.names):
@@ -71,7 +72,7 @@ def transfer_links(branch: State, item: IssueId, new_item: IssueId, index: Index
 
 
 def transfer_replies(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
-    """Track all of ecos's replies on ``item`` as one combined reply on ``new_item``.
+    """Track all of ecos's replies on ``item`` as one combined reply on ``new_item``, and a second for old titles.
 
     Only replies from a public repository are tracked, since those from a hidden repository are deleted on
     arrival.
@@ -81,11 +82,11 @@ def transfer_replies(branch: State, item: IssueId, new_item: IssueId, index: Ind
         return
     replies = branch.posted_replies.get(item, ())
     names = _add_repository(tuple(repo for reply in replies for repo in reply.names), item.repo)
-    titles = tuple(sorted({title for reply in replies for title in reply.titles}))
-    combined_reply = PostedReply(TRANSFERRED_REPLIES_ID, names, branch.recorded_at, titles)
-    branch.posted_replies = branch.posted_replies.set(
-        new_item, (combined_reply, *branch.posted_replies.get(new_item, ()))
-    )
+    titles = tuple(sorted({title for reply in list_recent_replies(replies) for title in reply.titles}))
+    combined = [PostedReply(TRANSFERRED_REPLIES_ID, names, branch.recorded_at, titles)]
+    if old_titles := {title for reply in replies if reply.is_old for title in reply.titles}:
+        combined.append(replace(combined[0], titles=tuple(sorted(old_titles)), is_old=True))
+    branch.posted_replies = branch.posted_replies.set(new_item, (*combined, *branch.posted_replies.get(new_item, ())))
     graph.bump_item_version(branch, new_item, index)
 
 
