@@ -7,7 +7,7 @@ https://docs.github.com/rest/checks/runs and https://docs.github.com/rest/commit
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime
 from hashlib import sha256
 
@@ -168,15 +168,18 @@ WORKFLOWS = ListEndpoint("workflows", "actions/workflows", Workflow, within="wor
 
 
 def is_own_check(name: str) -> bool:
-    """Return whether a check, status or workflow is ecos's own, as ``ecos / dependencies`` and the workflow
-    ``ecos`` are.
-    """
-    return name.partition(" / ")[0] == "ecos"
+    """Return whether a check run or status that is no job of a workflow is one that ecos writes."""
+    return name.startswith("ecos / ")
 
 
 def is_own_job(name: str) -> bool:
     """Return whether a job in somebody's workflow is that of ecos's Action. A job called ``ecos`` may be their test."""
     return name == "ecos / dependencies"
+
+
+def are_only_own_jobs(names: Collection[str]) -> bool:
+    """Return whether a workflow whose jobs have ``names`` runs ecos's Action and nothing else."""
+    return bool(names) and all(map(is_own_job, names))
 
 
 def find_run_of_job(check_id: int, app: CiApp | None, details_url: str | None) -> int | None:

@@ -156,7 +156,7 @@ class ReviewStance(StrEnum):
 class RunKind(StrEnum):
     WORKFLOW = "workflow"
     GATE = "gate"
-    """The workflow that runs ecos's Action."""
+    """The workflow that runs ecos's Action, and no other job."""
     CHECK = "check"
     """A check run that is no job of GitHub Actions: one of another CI, or one that a step publishes."""
     STATUS = "status"

@@ -123,9 +123,7 @@ def _select_failed_workflow_runs(runs: Sequence[_WorkflowRun]) -> list[_Workflow
     """Choose the newest run of each workflow and event, if it may have failed."""
     oldest_first = sorted(runs, key=lambda run: run.id)
     newest = {(run.workflow_id, run.event): run for run in oldest_first}
-    chosen = [
-        run for run in newest.values() if _may_have_failed(run.conclusion) and not ci.is_own_check(run.name or "")
-    ]
+    chosen = [run for run in newest.values() if _may_have_failed(run.conclusion)]
     return sorted(chosen, key=lambda run: run.conclusion == ci.CANCELLED)[:MAX_WORKFLOW_RUNS]
 
 
@@ -159,7 +157,8 @@ def _merge_checks_with_jobs(checks: Sequence[_DetailedCheck], run_failures: Sequ
     jobs = {failure.check: failure for failure in run_failures if failure.check}
     failures = []
     for check in checks:
-        if not _may_have_failed(check.conclusion) or ci.is_own_check(check.name):
+        is_own = ci.is_own_job(check.name) if check.run_id else ci.is_own_check(check.name)
+        if is_own or not _may_have_failed(check.conclusion):
             continue
         failure = _convert_check_to_failure(check)
         if job_failure := jobs.pop(check.id, None):

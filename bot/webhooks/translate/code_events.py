@@ -26,6 +26,8 @@ from bot.webhooks.translate.text_collector import TextCollector
 
 DYNAMIC_EVENT = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
+_ACTION_WORKFLOW_NAME = "ecos"
+"""The manual's name for the Action's workflow. Before a run is recorded as that, its jobs are examined."""
 
 
 class Run(GitHubShape):
@@ -68,7 +70,7 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
     run = event.workflow_run
     repository = event.repository
     name = run.name or run.path
-    cancelled = run.conclusion == CANCELLED and not is_own_check(name)
+    cancelled = run.conclusion == CANCELLED
     failed = cancelled or IS_FAILURE_BY_CONCLUSION.get(run.conclusion or "")
     if failed is None or run.event == DYNAMIC_EVENT:
         return None
@@ -88,7 +90,7 @@ def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) ->
             failed=failed,
             at=to_instant(run.updated_at),
             name=collector.store_text(name, Place(repository.id)) if failed and name else None,
-            kind=RunKind.GATE if is_own_check(name) else RunKind.WORKFLOW,
+            kind=RunKind.GATE if name == _ACTION_WORKFLOW_NAME else RunKind.WORKFLOW,
             began=to_instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
         ),
         tuple(

@@ -93,17 +93,21 @@ class _RepositoryReader:
 async def examine_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
     """For the webhook of a CI run, fetch its place on the default branch, and what its failure is to be blamed on."""
     event = request.inbound
-    if not isinstance(event, CiRunEnded) or event.run.kind is RunKind.GATE:
-        return (), ()
-    if request.own is None or event.source.repository is None:
+    if not isinstance(event, CiRunEnded) or request.own is None or event.source.repository is None:
         return (), ()
     repository = _RepositoryReader(fetcher, request.own, event.source.repository.name)
-    run: RunSnapshot | None = event.run
+    ended = event.run
+    if ended.kind is RunKind.GATE:
+        jobs = await repository.fetch_list(ci.build_jobs_endpoint(ended.id))
+        if ci.are_only_own_jobs([job.name for job in jobs]):
+            return (RunExamined(None),) if event.cancelled else (), ()
+        ended = replace(ended, kind=RunKind.WORKFLOW)  # It only has the name, or runs tests too.
+    run: RunSnapshot | None = ended
     why_unstarted = ""
-    if event.run.kind is not RunKind.WORKFLOW:
-        run = await _place_check(event.run, event.source.repository.id, request.state, repository)
-    elif event.run.failed:
-        run, why_unstarted = await _examine_jobs(event.run, repository, cancelled=event.cancelled)
+    if ended.kind is not RunKind.WORKFLOW:
+        run = await _place_check(ended, event.source.repository.id, request.state, repository)
+    elif ended.failed:
+        run, why_unstarted = await _examine_jobs(ended, repository, cancelled=event.cancelled)
     if run and why_unstarted:
         reason = make_salted_text(why_unstarted, request.salt(), Place(event.source.repository.id))
         return (RunExamined(replace(run, why_unstarted=reason.id)),), (reason,)

@@ -90,6 +90,14 @@ def read_workflow_name(file: bytes) -> str:
     return name if isinstance(name, str) else ""
 
 
+def read_job_names(file: bytes) -> list[str]:
+    """Return the name of each job of the workflow in ``file``, or none if they cannot be read."""
+    jobs = _parse_key(file, "jobs")
+    if not isinstance(jobs, dict):
+        return []
+    return [str(job.get("name", key) if isinstance(job, dict) else key) for key, job in jobs.items()]
+
+
 def _parse_key(file: bytes, key: str) -> object:
     """Return the value of ``key`` at the top of a workflow's ``file``, or None if it cannot be read."""
     if len(file) > MAX_WORKFLOW_FILE_BYTES:

@@ -55,9 +55,14 @@ def test_passing_ci_rerun_cancels_the_need_for_repair(shift: RepairHarness, repo
 
 def test_failing_checks_of_ecos_itself_start_no_repair(shift: RepairHarness) -> None:
     shift.fail("ecos / dependencies")
-    shift.do(acts.EndWorkflow("anna", WAZAA, "ecos", "failure", NUMBER))
+    shift.do(acts.EndWorkflow("anna", WAZAA, "ecos", "failure", NUMBER, job="ecos / dependencies"))
     shift.do(acts.EndCheck("anna", WAZAA, "ecos / configuration", "failure", NUMBER))
     assert not shift.repairs()
+
+
+def test_failing_tests_in_a_workflow_named_ecos_start_a_repair(shift: RepairHarness) -> None:
+    shift.do(acts.EndWorkflow("anna", WAZAA, "ecos", "failure", NUMBER, job="tests"))
+    assert shift.repairs()
 
 
 def test_failing_job_of_ecos_in_a_workflow_of_another_name_starts_no_repair(shift: RepairHarness) -> None:

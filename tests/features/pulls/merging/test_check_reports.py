@@ -94,7 +94,8 @@ RESULTS = {
     "check passed later": ([], [check("a", "success", 2), check("a", "failure")], "passed"),
     "another App passed": ([], [check("a", "success", 2) | {"app": {"slug": "ci"}}, check("a", "failure")], "failed"),
     "another check passed": ([], [check("b", "success", 2), check("a", "failure")], "failed"),
-    "ecos's gate": ([run("failure", name="ecos")], [check("ecos / dependencies", "failure")], "passed"),
+    "ecos's gate": ([], [check("ecos / dependencies", "failure")], "passed"),
+    "check with ecos's name": ([], [check("ecos", "failure")], "failed"),
     "ecos refused a configuration": ([], [check("ecos / configuration", "failure")], "failed"),
 }
 
@@ -110,6 +111,29 @@ def test_newest_result_of_each_check_counts_and_ecos_own_gate_does_not(runs, che
     )
     assert judge_checks(results.checks).outcome == outcome
     assert results.is_whole
+
+
+ACTION = "ecos / dependencies"
+FAILED_RUNS = {
+    "only the Action": ({ACTION: "failure"}, "passed"),
+    "the Action beside tests that pass": ({ACTION: "failure", "tests": "success"}, "passed"),
+    "tests beside the Action": ({ACTION: "success", "tests": "failure"}, "failed"),
+    "tests that the Action has kept from running": ({ACTION: "failure", "tests": "skipped"}, "failed"),
+    "tests of a called workflow": ({"ecos / tests": "failure"}, "failed"),
+    "no jobs": ({}, "failed"),
+}
+
+
+@pytest.mark.parametrize("workflow", ["CI", "ecos", ACTION])
+@pytest.mark.parametrize(("conclusions", "outcome"), **list_rows(FAILED_RUNS))
+def test_only_the_job_of_the_action_is_left_out_whatever_its_workflow_is_called(workflow, conclusions, outcome):
+    failed_run = run("failure", name=workflow)
+    jobs = [check(name, conclusion) | {"steps": [{}]} for name, conclusion in conclusions.items()]
+    answers = {
+        "lib/actions/runs": {"workflow_runs": [failed_run]},
+        f"lib/actions/runs/{failed_run['id']}/jobs": {"jobs": jobs},
+    }
+    assert judge_checks(fetch_results(answers).checks).outcome == outcome
 
 
 @pytest.mark.parametrize("conclusion", ["success", "neutral"])

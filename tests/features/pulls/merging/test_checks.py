@@ -253,8 +253,8 @@ def test_hour_of_waiting_for_a_missing_check_takes_a_bounded_number_of_requests(
 
 def test_merge_waits_while_the_required_job_of_ecos_action_has_not_passed():
     desk = MergeHarness()
-    desk.act(acts.RequireCheck("anna", REPO, "ecos / gate"))
-    desk.act(end_run("ecos", "failure", job="ecos / gate"))
+    desk.act(acts.RequireCheck("anna", REPO, "ecos / dependencies"))
+    desk.act(end_run("ecos", "failure", job="ecos / dependencies"))
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == ["waiting"]
-    assert "requires: `ecos / gate`" in read_note(desk)
+    assert "requires: `ecos / dependencies`" in read_note(desk)

@@ -108,10 +108,11 @@ def test_failed_ecos_configuration_check_blocks_a_merge_but_a_stale_dependency_c
     assert desk.list_stages(FIRST) == [stage]
 
 
+@pytest.mark.parametrize("workflow", ["gate", "ecos"])
 @pytest.mark.parametrize(("job", "stage"), [("ecos / dependencies", "merged"), ("tests", "checks-failed")])
-def test_failed_workflow_of_another_name_stops_a_merge_unless_its_job_is_the_action(job, stage):
+def test_failed_workflow_of_any_name_stops_a_merge_unless_its_job_is_the_action(workflow, job, stage):
     desk, ref = MergeHarness(), parse_issue_name(FIRST)
-    desk.act(acts.EndWorkflow("anna", ref.repo, "gate", "failure", ref.number, job=job))
+    desk.act(acts.EndWorkflow("anna", ref.repo, workflow, "failure", ref.number, job=job))
     desk.merge(FIRST)
     assert desk.list_stages(FIRST) == [stage]
 

@@ -88,7 +88,8 @@ def test_recent_status_of_another_service_does_not_stand_in_for_the_deleted_run(
         ("on: {pull_request: {paths: ['docs/**']}}", "main", ()),
         ("on: {pull_request: {branches: [develop]}}", "develop", ("ci.yml",)),
         ("on: {pull_request: {branches: [main]}}", "develop", ()),
-        ("name: ecos\non: pull_request", "main", ()),
+        ("{name: gate, on: pull_request, jobs: {a: {name: ecos / dependencies}}}", "main", ()),
+        ("{name: ecos, on: pull_request, jobs: {a: {name: ecos / dependencies}, tests: {}}}", "main", ("ecos",)),
     ],
 )
 def test_pull_request_awaits_only_the_workflows_that_its_paths_and_its_base_start(workflow, base, missing):

@@ -12,7 +12,7 @@ from bot.github.objects import to_instant
 from bot.github.writes.check_run import DEPENDENCIES_CHECK_NAME, TESTS_CHECK_NAME
 from bot.state.check_judge import CheckOutcome, CheckResult, classify_conclusion, make_check_key
 
-_CHECKS_JUDGED_AFRESH = ("ecos", DEPENDENCIES_CHECK_NAME, TESTS_CHECK_NAME)
+_CHECKS_JUDGED_AFRESH = (DEPENDENCIES_CHECK_NAME, TESTS_CHECK_NAME)
 _GREEN_OUTCOMES = (CheckOutcome.PASSED, CheckOutcome.SKIPPED)
 _RED_OUTCOMES = (CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
 
@@ -48,29 +48,33 @@ async def fetch_ci_results(commit: str, remote: RemoteRepository, *, ignored_eve
     statuses = await remote.fetch_list(ci.build_statuses_endpoint(commit))
     ignored_runs = {run.id for run in runs if run.event in ignored_events}
     results: list[CheckResult] = []
+    gates: list[CheckResult] = []
     listed_jobs = set[int]()
     for run in _list_newest_runs([run for run in runs if run.id not in ignored_runs]):
         needs_jobs = checks is None or _must_read_jobs(run, checks)
         jobs = await remote.fetch_list(ci.build_jobs_endpoint(run.id)) if needs_jobs else None
         is_red = classify_conclusion(run.conclusion) in _RED_OUTCOMES
         why_unstarted = await fetch_why_unstarted(jobs, remote.fetch_list) if jobs and is_red else None
-        results += _list_run_results(run, jobs, why_unstarted)
+        run_result, *job_results = _list_run_results(run, jobs, why_unstarted)
+        is_only_action = ci.are_only_own_jobs([job.name for job in job_results])
+        (gates if is_only_action else results).append(run_result)
+        for job_result in job_results:
+            (gates if ci.is_own_job(job_result.name) else results).append(job_result)
         listed_jobs.update(job.id for job in jobs or ())
     paths = {run.id: run.path for run in runs}
-    own_runs = {run.id for run in runs if ci.is_own_check(run.name or "")}
     for check in _list_newest_checks(checks or []):
-        if check.id not in listed_jobs and check.run_id not in ignored_runs | own_runs:
-            results.append(_convert_check(check, paths.get(check.run_id or 0)))
-    results += (_convert_status(status, commit) for status in statuses or ())
-    return CiResults(
-        checks=tuple(result for result in results if not _is_gate(result)),
-        gates=tuple(filter(_is_gate, results)),
-        is_whole=checks is not None and statuses is not None,
-    )
+        if check.id not in listed_jobs and check.run_id not in ignored_runs:
+            result = _convert_check(check, paths.get(check.run_id or 0))
+            is_gate = ci.is_own_job(check.name) if check.run_id else _is_gate(result)
+            (gates if is_gate else results).append(result)
+    for status in statuses or ():
+        result = _convert_status(status, commit)
+        (gates if _is_gate(result) else results).append(result)
+    return CiResults(checks=tuple(results), gates=tuple(gates), is_whole=checks is not None and statuses is not None)
 
 
 def _is_gate(result: CheckResult) -> bool:
-    """Return whether ``result`` is one of ecos's own gates, and not a check that must pass before a merge.
+    """Return whether a check run or status is one of ecos's own gates, and need not pass before a merge.
 
     A merge judges its dependencies and its own test afresh. But a check that refused a configuration counts.
     """
@@ -123,8 +127,6 @@ def _list_run_results(
         commit=run.head_sha,
     )
     yield result
-    if ci.is_own_check(result.name):
-        return
     for job in jobs or ():
         job_outcome = classify_conclusion(job.conclusion)
         # Only a job that ran can continue on an error. A red entry without steps may be a step's own check.

@@ -5,7 +5,13 @@ GitHub deletes runs after 90 days, so a quiet repository seems to have no CI. Th
 
 from collections.abc import Sequence
 
-from bot.features.pulls.ci.workflow_events import ChangedPaths, may_run_on_push, must_run_on_pull, read_workflow_name
+from bot.features.pulls.ci.workflow_events import (
+    ChangedPaths,
+    may_run_on_push,
+    must_run_on_pull,
+    read_job_names,
+    read_workflow_name,
+)
 from bot.features.pulls.merging.checks.workflow_files import Workflows, fetch_merged_workflows, fetch_workflows
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import ci, reader
@@ -60,8 +66,11 @@ async def _fetch_changed_paths(number: int, remote: RemoteRepository) -> Changed
 
 async def _list_enabled(files: dict[str, bytes], remote: RemoteRepository) -> list[CheckResult]:
     """List a missing run for each of the workflow ``files`` that GitHub would start, apart from ecos's own Action."""
-    names = {path: read_workflow_name(file) or path.rpartition("/")[2] for path, file in sorted(files.items())}
-    names = {path: name for path, name in names.items() if not ci.is_own_check(name)}
+    names = {
+        path: read_workflow_name(file) or path.rpartition("/")[2]
+        for path, file in sorted(files.items())
+        if not ci.are_only_own_jobs(read_job_names(file))
+    }
     listed = await remote.fetch_list(ci.WORKFLOWS) if names else None
     # Without the right to read this list, ecos would not see the runs either.
     if listed is None or await _is_actions_off(remote):
