@@ -15,7 +15,7 @@ from bot.basics.vocabulary import Duration
 from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
-from bot.crews.llm.providers import resolve_model_route
+from bot.crews.llm.providers import is_providers_own_address, resolve_model_route
 from bot.crews.settings import (
     DEFAULT_DAY_BUDGET,
     DEFAULT_RUN_BUDGET,
@@ -66,10 +66,12 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         return errors.try_parse(parse_whole_number, name, variables[name], minimum, maximum)
 
     name = errors.try_parse(_validate_model_name, variables["ECOS_LLM"])
+    base_url = errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"])
+    key_path = variables[KEY_FILE_VARIABLE]
     model = ModelSettings(
         name=name,
-        base_url=errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"]),
-        key=errors.try_parse(_read_model_key, variables["ECOS_LLM"], variables[KEY_FILE_VARIABLE], environment),
+        base_url=base_url,
+        key=errors.try_parse(_read_model_key, variables["ECOS_LLM"], base_url, key_path, environment),
         price=errors.try_parse(_parse_price, variables["ECOS_LLM_PRICE"]),
         context=parse_number("ECOS_LLM_CONTEXT", MIN_CONTEXT_TOKENS, _MAX_TOKENS),
         answer_tokens=parse_number("ECOS_LLM_ANSWER_TOKENS", 16, _MAX_TOKENS),
@@ -144,16 +146,21 @@ def _validate_model_name(name: str) -> str:
     return name
 
 
-def get_key_variable_name(model: str, environment: Mapping[str, str]) -> str:
-    """Return the name of the environment variable that holds the model's key.
+def get_provider_key_variable(model: str) -> str:
+    """Return the name of the variable that usually holds the key of the model's provider: ``OPENAI_API_KEY``."""
+    provider = model.partition("/")[0].upper().replace("-", "_")
+    return f"{provider}_API_KEY"
 
-    That is the variable that the user named, or else the provider's own, such as ``OPENAI_API_KEY``. Raises
+
+def _find_key_variable(model: str, address: str | None, environment: Mapping[str, str]) -> str | None:
+    """Return the name of the environment variable whose key the server at ``address`` gets, or None.
+
+    That is the variable that the user named, or else the provider's own if the server is the provider's. Raises
     Misconfigured, whose message does not repeat what may be the key itself.
     """
     variable = environment.get(KEY_VARIABLE, "").strip()
     if not variable:
-        provider = model.partition("/")[0].upper().replace("-", "_")
-        return f"{provider}_API_KEY"
+        return get_provider_key_variable(model) if is_providers_own_address(model, address) else None
     if not re.fullmatch(r"[A-Za-z_]\w*", variable, re.ASCII):
         raise Misconfigured(f"{KEY_VARIABLE}: write only a variable's name, such as GATEWAY_KEY")
     if is_credential(variable, environment.get(variable, "")):
@@ -161,10 +168,12 @@ def get_key_variable_name(model: str, environment: Mapping[str, str]) -> str:
     return variable
 
 
-def _read_model_key(model: str, path: str, environment: Mapping[str, str]) -> str | None:
+def _read_model_key(model: str, address: str | None, path: str, environment: Mapping[str, str]) -> str | None:
     """Return the model's key from the file at ``path``, or from its environment variable if ``path`` is empty."""
     if not path:
-        return strip_quotes(environment.get(get_key_variable_name(model, environment), "")).strip() or None
+        variable = _find_key_variable(model, address, environment)
+        key = environment.get(variable, "") if variable else ""
+        return strip_quotes(key).strip() or None
     words = _extract_key(read_key_file(KEY_FILE_VARIABLE, path, "the file with the provider's key")).split()
     if len(words) != 1:
         problem = "holds more than one word" if words else "is empty"

@@ -53,14 +53,24 @@ def merge_settings_file(environment: Mapping[str, str]) -> Mapping[str, str]:
     if not file_settings:
         return environment
     non_empty = {name: value for name, value in environment.items() if value.strip()}
-    if PRIVATE_KEY_VARIABLE in non_empty or PRIVATE_KEY_PATH_VARIABLE in non_empty:
-        file_settings = {
-            name: value
-            for name, value in file_settings.items()
-            if name not in (PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE)
-        }
+    for name in _list_superseded_settings(file_settings, non_empty):
+        file_settings.pop(name, None)
     # The file may have been copied with its folder, so always use the ledger that is beside it.
     return {**environment, **file_settings, **non_empty, "ECOS_DATA_DIR": str(folder)}
+
+
+def _list_superseded_settings(file_settings: Mapping[str, str], given: Mapping[str, str]) -> list[str]:
+    """List the settings that must not come from the file, since the environment sets another in their place."""
+    superseded = []
+    if PRIVATE_KEY_VARIABLE in given or PRIVATE_KEY_PATH_VARIABLE in given:
+        superseded += [PRIVATE_KEY_VARIABLE, PRIVATE_KEY_PATH_VARIABLE]
+    saved_address, given_address = (
+        settings.get("ECOS_LLM_BASE_URL", "").strip().rstrip("/") for settings in (file_settings, given)
+    )
+    if saved_address and given_address not in ("", saved_address):
+        # The model's key was named for the saved address.
+        superseded += ["ECOS_LLM_KEY_VARIABLE", "ECOS_LLM_KEY_FILE"]
+    return superseded
 
 
 def read_settings_file(folder: Path) -> dict[str, str]:

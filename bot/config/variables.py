@@ -64,8 +64,10 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"),
     EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),
     EnvironmentVariable("ECOS_LLM_BASE_URL", "", "address of the model, if it is not its provider's own"),
-    EnvironmentVariable("ECOS_LLM_KEY_FILE", "", "path of the key; without it, the provider's own variable is read"),
-    EnvironmentVariable("ECOS_LLM_KEY_VARIABLE", "", "name of another variable that holds the key"),
+    EnvironmentVariable(
+        "ECOS_LLM_KEY_FILE", "", "path of the key; without it, only the provider gets its usual variable"
+    ),
+    EnvironmentVariable("ECOS_LLM_KEY_VARIABLE", "", "name of the variable that holds the key, as for a gateway"),
     EnvironmentVariable("ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"),
     EnvironmentVariable("ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"),
     EnvironmentVariable("ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"),

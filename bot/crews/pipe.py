@@ -43,11 +43,13 @@ FORCED_ENVIRONMENT = {
     "CREWAI_DISABLE_VERSION_CHECK": "true",
     "CREWAI_TRACING_ENABLED": "false",
     "OTEL_SDK_DISABLED": "true",
+    # On import, CrewAI loads the first `.env` above its own files, which under uv or pipx may be the home folder's.
+    "PYTHON_DOTENV_DISABLED": "1",
     "PYTHONNOUSERSITE": "1",
     "PYTHONUTF8": "1",
     "TOKENIZERS_PARALLELISM": "false",
 }
-"""The variables that turn off the telemetry and messages of CrewAI and its libraries, whatever else is set."""
+"""The variables that turn off the telemetry, messages and `.env` files of CrewAI and its libraries."""
 
 
 class SupervisorGone(Exception):

@@ -40,6 +40,15 @@ def test_model_settings_save_api_key_variable_name_but_not_the_key(variable):
     assert KEY in collect_model_secrets(settings)
 
 
+@pytest.mark.parametrize(("third_word", "key"), [("", None), ("OPENAI_API_KEY", KEY)])
+def test_model_gets_the_key_for_openai_only_if_its_line_names_the_variable(third_word, key):
+    environment = {"OPENAI_API_KEY": KEY}
+
+    settings = environment | parse_model_choice(f"{MODEL} {third_word}", environment)
+
+    assert read_crew_settings(read_variables_with_defaults(settings), settings).model.key == key
+
+
 @pytest.mark.parametrize("answer", [KEY, f"{MODEL} {KEY}", f"{MODEL} GH_TOKEN", f"{MODEL} ALIAS"])
 def test_model_prompt_rejects_literal_key_or_github_token_without_echoing_the_key(answer):
     with pytest.raises(Misconfigured) as refusal:

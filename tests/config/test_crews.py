@@ -62,6 +62,36 @@ def test_llm_key_falls_back_to_the_providers_api_key_variable() -> None:
 
 
 @pytest.mark.parametrize(
+    ("provider", "address", "is_sent"),
+    [
+        ("openai", "https://api.openai.com/v1", True),
+        ("openai", "https://EU.api.openai.com:443/v1", True),
+        ("openai", "http://api.openai.com/v1", False),
+        ("openai", "http://localhost:4000/v1", False),
+        ("openai", "https://api.openai.com.example.org/v1", False),
+        ("openai", "https://api.openai.com@example.org/v1", False),
+        ("openai", "https://example.org/api.openai.com", False),
+        ("openai", "https://openrouter.ai/api/v1", False),
+        ("openrouter", "https://openrouter.ai/api/v1", True),
+        ("openrouter", "https://notopenrouter.ai/api/v1", False),
+        ("anthropic", "https://gateway.example.org", False),
+        ("google", "https://generativelanguage.googleapis.com/v1beta/openai", True),
+        ("azure", "https://mine.openai.azure.com", True),
+        ("azure", "https://proxy.example.org", False),
+        ("ollama", "http://colleague:11434", False),
+        ("together_ai", "https://gateway.example.org", False),
+        ("hosted_vllm", "http://localhost:8000/v1", True),
+    ],
+)
+def test_providers_key_goes_to_another_address_only_if_it_is_named(provider: str, address: str, is_sent: bool) -> None:
+    variable = f"{provider.upper()}_API_KEY"
+    given = {"ECOS_LLM": f"{provider}/some-model", "ECOS_LLM_BASE_URL": address, variable: "s3cret"}
+
+    assert crew_settings(given).model.key == ("s3cret" if is_sent else None)
+    assert crew_settings({**given, "ECOS_LLM_KEY_VARIABLE": variable}).model.key == "s3cret"
+
+
+@pytest.mark.parametrize(
     ("environment", "told"),
     [
         ({"ECOS_LLM": "gpt"}, "ECOS_LLM is 'gpt'"),

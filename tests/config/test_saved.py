@@ -68,6 +68,16 @@ def test_environment_overrides_the_settings_file_including_data_dir_and_key(tmp_
     assert PRIVATE_KEY_PATH_VARIABLE not in merge_settings_file(given | {PRIVATE_KEY_VARIABLE: "a key"})
 
 
+@pytest.mark.parametrize("name", ["ECOS_LLM_KEY_VARIABLE", "ECOS_LLM_KEY_FILE"])
+def test_key_that_is_saved_with_an_address_does_not_follow_another_address(tmp_path: Path, name: str) -> None:
+    write(tmp_path, f"ECOS_LLM_BASE_URL=http://gateway/v1\n{name}=KEY\n")
+    given = {"ECOS_DATA_DIR": str(tmp_path)}
+
+    assert name in merge_settings_file(given)
+    assert name in merge_settings_file(given | {"ECOS_LLM_BASE_URL": "http://gateway/v1/"})
+    assert name not in merge_settings_file(given | {"ECOS_LLM_BASE_URL": "http://colleague/v1"})
+
+
 def test_world_readable_settings_file_is_rejected(tmp_path: Path) -> None:
     write(tmp_path, "ECOS_CREW_PYTHON=/bad/python\n")
     get_settings_path(tmp_path).chmod(0o644)

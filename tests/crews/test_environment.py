@@ -14,6 +14,7 @@ import pytest
 
 import bot
 from bot.config.settings import read_settings
+from bot.crews.pipe import FORCED_ENVIRONMENT
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.record.draft import DraftAuthorKind
 from tests.crews.conftest import CrewHarnessFactory
@@ -50,6 +51,7 @@ sys.addaudithook(heard)
 """
 
 
+@pytest.mark.guard
 def test_crew_process_inherits_no_secrets_from_the_bot(
     homes: CrewHarnessFactory, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -74,11 +76,23 @@ def test_crew_process_inherits_no_secrets_from_the_bot(
 
     assert crew_settings.model.key == "s3cret-model"
     assert "s3cret" not in json.dumps(seen)
-    assert seen["CREWAI_DISABLE_TELEMETRY"] == "true"
+    assert (seen["CREWAI_DISABLE_TELEMETRY"], seen["PYTHON_DOTENV_DISABLED"]) == ("true", "1")
     assert not [name for name in seen if name.startswith(("GITHUB_", "ECOS_", "REDIS"))]
     assert seen["HOME"] != environment.get("HOME")
     assert (here, home, path) == ([], [], ["bot"])
     assert not Path(folder).exists(), "its folders were left behind"
+
+
+def test_crews_library_loads_no_env_file(python: Path, tmp_path: Path) -> None:
+    """CrewAI calls ``load_dotenv`` when it is imported."""
+    (tmp_path / ".env").write_text("OPENAI_BASE_URL=http://localhost:9/v1\n")
+    code = "import dotenv, os; dotenv.load_dotenv(); print('OPENAI_BASE_URL' in os.environ)"
+
+    def is_loaded(environment: dict[str, str]) -> bool:
+        return subprocess.check_output([python, "-c", code], cwd=tmp_path, env=environment, text=True) == "True\n"
+
+    assert is_loaded({})
+    assert not is_loaded(FORCED_ENVIRONMENT)
 
 
 def make_socket_auditing_python(python: Path, tmp_path: Path) -> tuple[Path, Path]:

@@ -12,9 +12,10 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
 from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
-from bot.config.crews import read_crew_settings
+from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, get_provider_key_variable, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
+from bot.crews.llm.providers import is_providers_own_address
 from bot.crews.run_budget import RunBudget, format_dollars
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
 from bot.record.draft import ModelUsage
@@ -28,7 +29,7 @@ FIRST_UNSUPPORTED_CREWAI_VERSION = (1, 16)
 INTERPRETER_TIMEOUT_SECONDS = 30.0
 """The time that an interpreter gets to start and to report its version of CrewAI."""
 _PRINT_VERSION_SCRIPT = "from importlib.metadata import version; print(version('crewai'))"
-_SELF_HOSTED_PROVIDERS = ("OLLAMA", "OLLAMA_CHAT", "HOSTED_VLLM")
+_SELF_HOSTED_PROVIDERS = ("ollama", "ollama_chat", "hosted_vllm")
 
 
 def check_crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Diagnosis]:
@@ -110,12 +111,15 @@ def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: boo
 
 def _check_model_key(model: ModelSettings) -> Diagnosis:
     subject = "crews, key"
-    provider = model.name.partition("/")[0].upper().replace("-", "_")
+    variable = get_provider_key_variable(model.name)
     if model.key:
         return report_ok(subject, "set")
-    if model.base_url or provider in _SELF_HOSTED_PROVIDERS:
+    if not is_providers_own_address(model.name, model.base_url):
+        advice = f"if this server needs a key, name its variable in {KEY_VARIABLE}"
+        return report_skipped(subject, f"not set, since {variable} goes only to its provider; {advice}")
+    if model.name.partition("/")[0].lower() in _SELF_HOSTED_PROVIDERS:
         return report_skipped(subject, "not set; a server of your own may not need one")
-    return report_warning(subject, f"not set: name its file in ECOS_LLM_KEY_FILE, or set {provider}_API_KEY")
+    return report_warning(subject, f"not set: name its file in {KEY_FILE_VARIABLE}, or set {variable}")
 
 
 def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagnosis:

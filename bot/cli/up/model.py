@@ -96,6 +96,8 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
         return f"The model at {address} cannot be reached: {blocked}."
     except (httpx2.HTTPError, httpx2.InvalidURL, UnicodeError):
         return f"The model does not answer at {address}: start it, or correct the address with {address_hint}."
+    if response.status_code in (401, 403) and not model.list_secrets():
+        return f"The model at {address} needs a key: name its variable with {key_hint}."
     if response.status_code in (401, 403):
         return f"The model at {address} refuses the key: correct it, or name its variable with {key_hint}."
     is_page = response.headers.get("content-type", "").startswith("text/html")

@@ -20,6 +20,24 @@ _OPENAI_COMPATIBLE_PROVIDERS = (
     *("deepseek", "cerebras", "dashscope", "deepinfra"),
 )
 """The providers that CrewAI asks with OpenAI's client, and whose addresses it knows."""
+_DOMAINS_BY_PROVIDER = {
+    "anthropic": ("api.anthropic.com",),
+    "azure": ("openai.azure.com", "cognitiveservices.azure.com", "services.ai.azure.com"),
+    "cerebras": ("api.cerebras.ai",),
+    "dashscope": ("dashscope.aliyuncs.com", "dashscope-intl.aliyuncs.com"),
+    "deepinfra": ("api.deepinfra.com",),
+    "deepseek": ("api.deepseek.com",),
+    "gemini": ("generativelanguage.googleapis.com",),
+    "groq": ("api.groq.com",),
+    "mistral": ("api.mistral.ai",),
+    "ollama": ("ollama.com",),
+    "ollama_chat": ("ollama.com",),
+    "openai": ("api.openai.com",),
+    "openrouter": ("openrouter.ai",),
+}
+"""The domains of each provider's own servers. Their subdomains count too."""
+_PROVIDERS_WITHOUT_SERVER = ("hosted_vllm", "litellm_proxy")
+"""The providers that are only software, so that their key belongs to whichever server the user runs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +68,7 @@ def resolve_model_route(model: ModelSettings) -> ModelRoute:
     Raises Misconfigured if the questions would not go to the address that the operator gave.
     """
     prefix, _, name = model.name.partition("/")
-    provider = _PROVIDER_ALIASES.get(prefix.lower(), prefix.lower())
+    provider = _read_provider(model.name)
     if provider == "azure":
         return ModelRoute(name, "openai", _build_azure_base_url(model.base_url))
     if provider in _OPENAI_API_URL_BY_PROVIDER:
@@ -64,6 +82,24 @@ def resolve_model_route(model: ModelSettings) -> ModelRoute:
             f"ECOS_LLM: {prefix}/ would ignore ECOS_LLM_BASE_URL: write openai/NAME for a gateway, or unset the address"
         )
     return ModelRoute(model.name, None, model.base_url)
+
+
+def is_providers_own_address(model_name: str, address: str | None) -> bool:
+    """Return whether ``address`` belongs to the provider of the model, and so may get the provider's key unasked.
+
+    Without an address, requests go to the provider.
+    """
+    provider = _read_provider(model_name)
+    if not address or provider in _PROVIDERS_WITHOUT_SERVER:
+        return True
+    parts = urlsplit(address)
+    domains = _DOMAINS_BY_PROVIDER.get(provider, ())
+    return parts.scheme == "https" and any(f".{parts.hostname}".endswith(f".{domain}") for domain in domains)
+
+
+def _read_provider(model_name: str) -> str:
+    prefix = model_name.partition("/")[0].lower()
+    return _PROVIDER_ALIASES.get(prefix, prefix)
 
 
 def _add_default_http_port(address: str) -> str:

@@ -101,8 +101,12 @@ def test_doctor_reports_only_whether_model_key_is_set() -> None:
     assert told(ECOS_LLM=MODEL, OPENAI_API_KEY=SECRET)["key"] == "ok set"
     lacking = told(ECOS_LLM=MODEL)["key"]
     assert lacking == "warn not set: name its file in ECOS_LLM_KEY_FILE, or set OPENAI_API_KEY"
-    own = told(ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://localhost:8/v1")["key"]
-    assert own == "skip not set; a server of your own may not need one"
+    assert told(ECOS_LLM="ollama/small")["key"] == "skip not set; a server of your own may not need one"
+    own = told(ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://localhost:8/v1", OPENAI_API_KEY=SECRET)["key"]
+    assert own == (
+        "skip not set, since OPENAI_API_KEY goes only to its provider; "
+        "if this server needs a key, name its variable in ECOS_LLM_KEY_VARIABLE"
+    )
 
 
 def test_doctor_skips_crew_checks_with_single_warning_for_invalid_model_setting() -> None:

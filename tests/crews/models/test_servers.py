@@ -239,6 +239,7 @@ def test_doctor_sends_one_test_question_to_the_model_and_reports_the_outcome(
     given = {
         "ECOS_LLM": "openai/fake",
         "ECOS_LLM_BASE_URL": provider.url,
+        "ECOS_LLM_KEY_VARIABLE": "OPENAI_API_KEY",
         "OPENAI_API_KEY": "sk-12345",
         "ECOS_LLM_RECORD": str(tmp_path / "tape"),
     }
