@@ -4,15 +4,18 @@ A value counts if its name says so, if it is the password in an address, or if i
 its syntax: one that no parser takes is still read line by line.
 """
 
-import codecs
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from io import StringIO
 
 import yaml
+from dotenv import dotenv_values
 
 from bot.basics.toml import TomlError, load_toml
 from bot.text.credential_files import list_assigned_values
+from bot.text.fingerprints import MAX_SECRET_CHARS, MIN_SECRET_CHARS
+from bot.text.jsonc import parse_jsonc_object
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.secrets import extract_secrets_from_variables
 
@@ -20,9 +23,11 @@ _SETTING = compile_lazily(
     r"""^[ \t#;-]*+ (?:(?:export|set)[ \t]++"?|\$env:)? ([\w./:@-]+?) [^\S\n]*+ (?:=|:(?=\s)) [^\S\n]*+ ([^\n]*)""",
     re.VERBOSE | re.MULTILINE | re.IGNORECASE,
 )
-"""Matches a line of ``.env``, INI, YAML or a shell's script, also if it is commented out."""
-_QUOTED_VALUE = compile_lazily(r"""(["'`])((?:\\.|[^\\])*?)\1""", re.DOTALL)
-_TRAILING_COMMENT = compile_lazily(r"\s[#;].*")
+"""Matches a line of INI, YAML or a shell's script, and a variable that is commented out or set again later."""
+_QUOTED_VALUE = compile_lazily(r"""["'`“”„«‘’](.*)["'`“”»‘’]""")
+_COMMENT_STARTS = (compile_lazily(r"(?:^|\s)[#;]"), compile_lazily("#"))
+"""Where a comment begins in INI, and for Node's ``dotenv``."""
+_REFERENCE = compile_lazily(r"\$\{(\w+)(?::?[-=]([^}]*))?\}")
 _NETRC_PASSWORD = compile_lazily(r"\bpassword[ \t]+(\S+)[ \t]*$", re.MULTILINE)
 _FURTHER_SECRET_NAME = compile_lazily(r"(?:^|_)(?:SALT|PEPPER|PW|PWD|PAT|MDP|PSK)$", re.IGNORECASE)
 _WORD_BORDER = compile_lazily(r"(?<=[a-z0-9])(?=[A-Z])|[.-]")
@@ -31,58 +36,87 @@ _TOKEN = compile_lazily(r"[A-Za-z0-9+_-]{12,}+=*")
 _KEY_LINE = compile_lazily(r"^[A-Za-z0-9+/]{12,}=*$", re.MULTILINE)
 _UUID = compile_lazily(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 _WORD = compile_lazily(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|[0-9]+")
+_SIGN = compile_lazily(r"[^\w\s/.:,=+@-]")
+"""Matches a sign that generators put into keys, and that addresses, dates and lists lack."""
 _MIN_RANDOM_CHARS = 12
 _MAX_CHARS_PER_RANDOM_WORD = 3.5
 """Random text changes between digits, capitals and small letters more often than a name in camel case does."""
 _HEXADECIMAL = compile_lazily(r"(?=.*[a-f])(?=.*[0-9])[0-9a-f]{16,}", re.IGNORECASE)
+_PART_OF_PLAIN_WORD = compile_lazily(r"(?:[a-zß-ÿ]{0,15}|[A-ZÀ-Þ]{1,15}|[a-z]{0,15}(?:[A-Z][a-zß-ÿ]{2,14})+)\d{0,4}")
 
 
-def extract_secrets_from_file(content: bytes) -> set[str]:
-    """Return the values in ``content`` that could be secrets. A ``SecretScanner`` drops the short and common ones."""
-    text = _decode_text(content)
-    if "\0" in text:  # A database or a key store has no values that a text would quote.
-        return set()
+def extract_secrets_from_file(text: str) -> dict[str, str]:
+    """Return the values in ``text`` that could be secrets, each with the name of its variable, or an empty one.
+
+    A ``SecretScanner`` drops the short and common ones.
+    """
     text = _PUBLIC_BLOCK.sub("", text)
-    secrets = {*extract_secrets_from_variables({"": text}), *_NETRC_PASSWORD.findall(text)}
-    secrets.update(filter(_is_random, (*_TOKEN.findall(text), *_KEY_LINE.findall(text))))
-    settings = [*_read_lines(text), *_read_document(text), *list_assigned_values(text)]
-    if not settings and len(text.split()) == 1:  # The file is the secret.
-        secrets.add(text.strip())
-    for name, value in settings:
-        spelled_name = _WORD_BORDER.sub("_", name)
-        secrets.update(extract_secrets_from_variables({spelled_name: value}))
-        is_one_token = re.fullmatch(r"[\w+/=.-]+", value) and any(map(_is_random, _TOKEN.findall(value)))
-        if is_one_token or _FURTHER_SECRET_NAME.search(spelled_name):
-            secrets.add(value)
+    variables = read_variables(text)
+    settings = [*_read_lines(text), *list_assigned_values(text), *_read_document(text)]
+    unnamed = [*extract_secrets_from_variables({"": text}), *_NETRC_PASSWORD.findall(text), *_list_random_words(text)]
+    if len(text.split()) == 1 and (not settings or _is_random_as_a_whole(text.strip())):  # The file is the secret.
+        unnamed.append(text.strip())
+    secrets = dict.fromkeys(unnamed, "")
+    for name, value in dict.fromkeys((*variables.items(), *settings)):
+        for expansion in _list_expansions(value, variables):
+            secrets |= dict.fromkeys(_extract_secrets_from_setting(name, expansion), name)
+    # A key store in base64 has hundreds of short words, none of which gives anything away.
+    for long_secret in [secret for secret in secrets if len(secret) > MAX_SECRET_CHARS]:
+        for word in {*_TOKEN.findall(long_secret)}.difference(extract_secrets_from_variables({"": long_secret})):
+            if len(word) < MIN_SECRET_CHARS:
+                secrets.pop(word, None)
     return secrets
 
 
-def _decode_text(content: bytes) -> str:
-    """Decode UTF-8, or the UTF-16 of Windows PowerShell, and end each line with a line feed."""
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        text = content.decode("utf-16", "replace")
-    else:
-        text = content.decode("utf-8-sig", "replace")
-    return text.replace("\r\n", "\n").replace("\r", "\n")
+def read_variables(text: str) -> dict[str, str]:
+    """Return the variables that ``text`` sets as a ``.env``. References to other variables stay as they are."""
+    variables = dotenv_values(stream=StringIO(text), interpolate=False)
+    # The library takes anything before an equals sign for a name, such as half a line of JSON.
+    return {name: value for name, value in variables.items() if value and re.fullmatch(r"[\w.-]+", name)}
+
+
+def is_plain_word(value: str) -> bool:
+    """Return whether a person may have chosen ``value`` as a name, such as ``bookshop`` or ``BookShop_dev2``."""
+    has_word = re.search(r"[^\W\d_]{4}", value) is not None
+    return has_word and all(map(_PART_OF_PLAIN_WORD.fullmatch, re.split("[-_. ]", value))) and not _is_random(value)
+
+
+def _extract_secrets_from_setting(name: str, value: str) -> Iterator[str]:
+    spelled_name = _WORD_BORDER.sub("_", name)
+    yield from extract_secrets_from_variables({spelled_name: value})
+    yield from _list_random_words(value)
+    if _FURTHER_SECRET_NAME.search(spelled_name) or _is_random_as_a_whole(value):
+        yield value
+    for inner_name, inner_value in re.findall(r"(?:^|;) *([\w ]+)=([^;]+)", value):  # as in a connection string
+        yield from extract_secrets_from_variables({inner_name: inner_value})
 
 
 def _read_lines(text: str) -> Iterator[tuple[str, str]]:
-    """Yield each name with its value. Programs differ on escapes and comments, so each reading is yielded."""
-    for setting in _SETTING.finditer(text):
-        name, rest = setting.groups()
-        if quoted := _QUOTED_VALUE.match(text, setting.start(2)):
-            yield name, quoted[2]
-            yield name, re.sub(r"""\\([\\"'$`])""", r"\1", quoted[2])
-        else:
-            yield name, _TRAILING_COMMENT.sub("", rest).strip()
+    """Yield each name with its value. Programs differ on quotes, escapes and comments, so each reading is yielded."""
+    for name, rest in _SETTING.findall(text):
+        yield name, read_variables(f"VALUE= {rest}").get("VALUE", "")
+        for line in (rest, *(comment_start.split(rest)[0] for comment_start in _COMMENT_STARTS)):
+            if quoted := _QUOTED_VALUE.match(line):
+                yield name, quoted[1]
+            elif line != rest or not re.search(r"#\s|\s#", rest):
+                yield name, line.strip()
+
+
+def _list_expansions(value: str, variables: Mapping[str, str]) -> set[str]:
+    """List what a shell or Docker Compose may make of ``value``, given the file's other ``variables``."""
+    with_variables = _REFERENCE.sub(lambda match: variables.get(match[1]) or match[2] or match[0], value)
+    with_defaults = _REFERENCE.sub(lambda match: match[2] or match[0], value)
+    return {value, with_variables, with_defaults, value.replace("$$", "$"), re.sub(r"\\([$`])", r"\1", value)}
 
 
 def _read_document(text: str) -> list[tuple[str, str]]:
-    """List the texts of a document in TOML, YAML or JSON, each with the keys that lead to it."""
+    """List the texts of a document in JSON, TOML or YAML, each with the keys that lead to it."""
+    with suppress(ValueError, RecursionError):
+        return [*_walk_values("", parse_jsonc_object(text), set())]
     with suppress(TomlError, RecursionError):
         return [*_walk_values("", load_toml(text), set())]
     with suppress(yaml.YAMLError, RecursionError):
-        # JSON is YAML, apart from its tabs. This loader makes only texts, lists and mappings.
+        # This loader makes only texts, lists and mappings. It also takes a list in JSON, apart from its tabs.
         documents = [*yaml.load_all(text.replace("\t", " "), yaml.BaseLoader)]
         return [(name, value) for name, value in _walk_values("", documents, set()) if name]
     return []
@@ -91,10 +125,27 @@ def _read_document(text: str) -> list[tuple[str, str]]:
 def _walk_values(name: str, value: object, visited: set[int]) -> Iterator[tuple[str, str]]:
     if isinstance(value, str):
         yield name, value
-    elif isinstance(value, dict | list) and id(value) not in visited:  # Aliases of YAML could multiply the work.
+    elif isinstance(value, dict) and id(value) not in visited:  # Aliases of YAML could multiply the work.
         visited.add(id(value))
-        for key, child in value.items() if isinstance(value, dict) else (("", child) for child in value):
-            yield from _walk_values(f"{name}_{key}".strip("_"), child, visited)
+        for key, child in value.items():
+            yield from _walk_values(f"{name}.{key}".strip("."), child, visited)
+    elif isinstance(value, list) and id(value) not in visited:
+        visited.add(id(value))
+        for previous, child in zip(("", *value), value, strict=False):
+            is_option = isinstance(previous, str) and re.fullmatch(r"--[\w-]+", previous)  # as in [--api-key, KEY]
+            yield from _walk_values(f"{name} {previous}" if is_option else name, child, visited)
+
+
+def _list_random_words(text: str) -> list[str]:
+    return [*filter(_is_random, (*_TOKEN.findall(text), *_KEY_LINE.findall(text)))]
+
+
+def _is_random_as_a_whole(value: str) -> bool:
+    """Return whether ``value`` is one generated key, with or without signs, and no address or sentence that has one."""
+    if re.search(r"\s|://", value):
+        return False
+    has_signs = _SIGN.search(value) is not None
+    return bool(_list_random_words(value)) or (has_signs and _is_random(re.sub("[^A-Za-z0-9]", "", value)))
 
 
 def _is_random(token: str) -> bool:

@@ -5,7 +5,9 @@ A match stops a push, so placeholders, examples and ordinary settings must not c
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, KeysView, Mapping
+from functools import cached_property
+from typing import Self
 from urllib.parse import quote, unquote
 
 from bot.text.fingerprints import Fingerprint, compute_secret_fingerprints
@@ -14,6 +16,8 @@ from bot.text.lazy_pattern import compile_lazily
 
 MASK = "***"
 MIN_SECRET_LENGTH = 8
+_MAX_VALUES_WITHOUT_INDEX = 300
+"""With more values, each position of a text is looked up, instead of the text being searched for each value."""
 
 _SECRET_NAME = compile_lazily(
     r"(?:KEY|TOKEN|SECRET|CREDENTIAL|(?<!BY)(?<!COM)PASS(?:WORD|WD|PHRASE|CODE)?"
@@ -23,7 +27,8 @@ _SECRET_NAME = compile_lazily(
 _SETTING_NAME_SUFFIX = compile_lazily(
     r"(?<![A-Z])(?:(?:MAX|MIN)_(?:[A-Z]+_)?TOKENS|PUBLIC_KEY|FILE|PATH|DIR|SOCK|URL|URI|ENDPOINT|HOST"
     r"|DOMAIN|NAME|USER|USERNAME|EMAIL|TYPE|MODE|METHOD|SCHEME|PROVIDER|BACKEND|ALGORITHM|PREFIX"
-    r"|SCOPES?|ISSUER|AUDIENCE|REGION|ENV|LIMIT|BUDGET|TTL|TIMEOUT|MS|SECONDS)$",
+    r"|SCOPES?|ISSUER|AUDIENCE|REGION|ENV|LIMIT|BUDGET|TTL|TIMEOUT|MS|SECONDS"
+    r"|HELPER|ENV_VAR|(?-i:env_?[kK]ey))$",  # With these, the settings of agents name a program or a variable.
     re.IGNORECASE,
 )
 """Matches the end of a name that describes a secret without holding one, such as ``KEY_FILE`` or ``AUTH_MODE``."""
@@ -38,9 +43,12 @@ _MIN_TOKEN_AS_USER_LENGTH = 20
 _KEY_HEADER_LINE = compile_lazily(r'-----|"?[\w-]+"?:\s')
 _PATH_OR_REFERENCE = compile_lazily(
     r"(?:~|\.\.?|[A-Za-z]:|\\|/[A-Za-z][a-z]{2,}|\{\w+\})[/\\].*|[\w./\\-]+\.(?:pem|key|json|txt)"
-    r"|\w+://[\w.:-]+(?:/[\w.-]{0,15})*|\$?\{(?:env:|file:)?[\w./~-]+\}|\$[A-Z_]+"
+    r"|\w+://[\w.:-]+(?:/[\w.-]{0,15})*|\$?\{(?:env:|file:)?[\w./~-]+\}|\$[A-Z_]+|0\.\d+"
 )
-"""Matches a path, a plain URL, or a reference to a variable."""
+"""Matches a path, a plain URL, a reference to a variable, or a fraction such as the price of a token."""
+_RARE_SIGN = compile_lazily(r"[^\w\s./\\:~${}-]")
+_MIN_RARE_SIGNS_OF_KEY = 4
+"""With so many different signs a value is a key, even if it begins like a path or has no letters."""
 _COMMON_WORD = compile_lazily(
     "true|false|none|null|empty|unset|undefined|enabled|disabled|optional|required|default|anonymous"
     "|no|not|needed|used|unused|ignored|set|a|any|anything|whatever|something|real|my|your|here|for"
@@ -93,21 +101,61 @@ _EXAMPLE_KEY_HINT = compile_lazily(
 class SecretScanner:
     """Finds and masks secrets in texts: the given values, and keys in well-known formats.
 
-    Given values that are short or common are ignored.
+    Given values that are short or common are ignored. If they come as a mapping, it has the name of each.
     """
 
     def __init__(self, values: Iterable[str] = ()) -> None:
-        self._values = {
-            spelling
+        names: Mapping[str, str] = values if isinstance(values, Mapping) else {}
+        self._names_by_value = {
+            spelling: names.get(value, "")
             for value in values
             for part in _split_secret_into_parts(value)
             if not _is_harmless_value(part)
             for spelling in (part, quote(part, safe="", errors="replace"), json.dumps(part)[1:-1])
         }
 
+    @classmethod
+    def merge(cls, scanners: Iterable[Self]) -> Self:
+        """Return a scanner with the values of all ``scanners``. The last name of a value counts."""
+        merged = cls()
+        for scanner in scanners:
+            merged._names_by_value |= scanner._names_by_value  # noqa: SLF001 they are of this class
+        return merged
+
+    def without(self, values: Iterable[str]) -> Self:
+        """Return a scanner for which ``values`` are no secrets."""
+        remaining = self.merge([self])
+        for value in values:
+            remaining._names_by_value.pop(value, None)  # noqa: SLF001 it is of this class
+        return remaining
+
+    @property
+    def values(self) -> KeysView[str]:
+        """The given values and their secret parts, in each spelling that is searched for."""
+        return self._names_by_value.keys()
+
+    def list_names(self, secrets: Iterable[str]) -> list[str]:
+        """List the names of those ``secrets`` that have one. A name that quotes a secret is masked."""
+        return sorted({self.mask(name) for name in map(self._names_by_value.get, secrets) if name})
+
     def find_known_secret_values(self, text: str) -> set[str]:
         """Return those of the values passed to the constructor that occur in ``text``."""
-        return {value for value in self._values if value in text}
+        if len(self.values) <= _MAX_VALUES_WITHOUT_INDEX:
+            return {value for value in self.values if value in text}
+        index = self._values_by_ending
+        return {
+            value
+            for end in range(MIN_SECRET_LENGTH, len(text) + 1)
+            for value in index.get(text[end - MIN_SECRET_LENGTH : end], ())
+            if text.endswith(value, 0, end)
+        }
+
+    @cached_property
+    def _values_by_ending(self) -> dict[str, list[str]]:
+        index: dict[str, list[str]] = {}
+        for value in self.values:
+            index.setdefault(value[-MIN_SECRET_LENGTH:], []).append(value)
+        return index
 
     def find(self, text: str) -> set[str]:
         """Return the secrets that occur in ``text``: the given values, and keys in well-known formats."""
@@ -128,7 +176,7 @@ class SecretScanner:
 
     def compute_fingerprints(self) -> tuple[Fingerprint, ...]:
         """Return the fingerprints of the given values, which the bot may be told in place of the values themselves."""
-        return compute_secret_fingerprints(self._values)
+        return compute_secret_fingerprints(self.values)
 
 
 class PrivateKeyMasker:
@@ -197,7 +245,13 @@ def _is_harmless_value(value: str) -> bool:
     """Return whether legitimate work may well contain ``value``, since it is short, a path, an example or
     only common words.
     """
-    if len(value) < MIN_SECRET_LENGTH or _PATH_OR_REFERENCE.fullmatch(value) or re.search("EXAMPLE(KEY)?$", value):
+    if len(value) < MIN_SECRET_LENGTH:
+        return True
+    if len({*_RARE_SIGN.findall(value)}) >= _MIN_RARE_SIGNS_OF_KEY:
+        return False
+    if _PATH_OR_REFERENCE.fullmatch(value) or re.search("EXAMPLE(KEY)?$", value):
+        return True
+    if re.fullmatch("-----[A-Z0-9 ]+-----", value):  # the first line of a key
         return True
     words = re.split(r"[\W_]+", _FILLER_DIGITS.sub("", value.lower()))
     return all(map(_COMMON_WORD.fullmatch, words))

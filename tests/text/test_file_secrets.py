@@ -4,7 +4,8 @@ import json
 
 import pytest
 
-from bot.text.file_secrets import extract_secrets_from_file
+from bot.config.plain_text import decode_text
+from bot.text.file_secrets import extract_secrets_from_file, is_plain_word
 from bot.text.secrets import SecretScanner
 
 WORDS = "plum-orchard-lantern"
@@ -34,12 +35,15 @@ MAX_TOKENS=10000000
 AUTH_PROVIDER=keycloak
 BUCKET=garden-uploads-eu-west-3
 CORSAllowedOrigins=https://app.garden.example
+env_key=ACME_GARDEN_KEY
+COST_PER_TOKEN=0.0000025
+LOG_FORMAT=%(asctime)s:%(levelname)s
 RELEASED=2024-11-05T10:30:00Z
 """
 
 
 def scan(content):
-    return SecretScanner(extract_secrets_from_file(content.encode() if isinstance(content, str) else content))
+    return SecretScanner(extract_secrets_from_file(content if isinstance(content, str) else decode_text(content)))
 
 
 @pytest.mark.parametrize(
@@ -50,6 +54,16 @@ def scan(content):
         f'  API_KEY = "{WORDS}" # of the shop',
         f"API_KEY={WORDS} # of the shop",
         f"# OLD_TOKEN={WORDS}",
+        f"API_KEY={WORDS}\nAPI_KEY=pear-meadow-candle",
+        f"API_KEY=“{WORDS}”",
+        f"API_KEY=‘{WORDS}’ # of the shop",
+        f"API_KEY=`{WORDS}`",
+        f'NOTE="never closed\nAPI_KEY={WORDS}\nNAME="shop"',
+        f"API_KEY=${{SHOP_KEY:-{WORDS}}}",
+        f"SHOP=pear\nAPI_KEY=${{SHOP-{WORDS}}}",
+        "FRUIT=plum\nAPI_KEY=${FRUIT}-orchard-lantern",
+        f"DATABASE_URL=postgres://shop:${{DB:-{WORDS}}}@db/shop",
+        f'{{"args": ["serve", "--api-key", "{WORDS}"]}}',
         f'set "API_KEY={WORDS}"',
         f'$env:API_KEY = "{WORDS}"',
         f"password:\N{NO-BREAK SPACE}{WORDS}",
@@ -92,6 +106,16 @@ def test_value_that_its_name_or_place_calls_a_secret_is_masked(text, encoding, l
         ("PASSWORD=plum orchard; lantern", "plum orchard; lantern"),
         ("PASSWORD=plum#orchard&lantern", "plum#orchard&lantern"),
         (r'PASSWORD="plum\"orchard # lantern"', 'plum"orchard # lantern'),
+        (r'PASSWORD="plum\torchard\\lantern"', r"plum\torchard\\lantern"),
+        ("PASSWORD=plum$$orchard", "plum$orchard"),
+        ("PASSWORD=plum$$orchard", "plum$$orchard"),
+        ("PASSWORD=#plum-orchard", "#plum-orchard"),
+        ('PASSWORD="plum orchard\nlantern"', "plum orchard\nlantern"),
+        ("PASSWORD=!@%^&*()+=<>", "!@%^&*()+=<>"),
+        ("PASSWORD=./plum!orchard^lantern(&", "./plum!orchard^lantern(&"),
+        ("DJANGO=x7k2m9q4w1z8p!v3n6b(r0t%y8", "x7k2m9q4w1z8p!v3n6b(r0t%y8"),
+        ("DJANGO=x7k2m9(4w1z8p!v3n6b(r0t%y8", "x7k2m9(4w1z8p!v3n6b(r0t%y8"),
+        ("DB=Server=db;Password=plumtrees,orchard&lantern;", "plumtrees,orchard&lantern"),
         ("PASSWORD=brûlée-d’été", "brûlée-d’été"),
         ("DB=postgres://shop:plum%40orchard@db/shop", "plum@orchard"),
     ],
@@ -113,6 +137,35 @@ def test_ordinary_settings_have_no_secret_in_any_format():
         assert scan(text).find(text) == set()
 
 
-@pytest.mark.parametrize("content", [b"", KEY.replace("PRIVATE KEY", "CERTIFICATE"), b"SQLite\0" + RANDOM.encode()])
-def test_empty_file_certificate_and_database_have_no_secret(content):
+@pytest.mark.parametrize("content", ["", KEY.replace("PRIVATE KEY", "CERTIFICATE")])
+def test_empty_file_and_certificate_have_no_secret(content):
     assert scan(content).find(KEY_LINES[0] + RANDOM) == set()
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        (f"DEBUG=true\nDB_PASSWORD={WORDS}", "DB_PASSWORD"),
+        (f"DATABASE_URL=postgres://shop:{WORDS}@db/shop", "DATABASE_URL"),
+        (json.dumps({"gateway": {"apiKey": WORDS}}, indent=2), "gateway.apiKey"),
+        (json.dumps({"tokens": {WORDS: WORDS}}), "tokens.***"),
+    ],
+)
+def test_secret_has_the_name_of_its_variable_which_never_quotes_it(text, name):
+    assert scan(text).list_names([WORDS]) == [name]
+
+
+def test_names_are_plain_words_and_tokens_are_not():
+    names = ["bookshop", "BookShop", "book_shop-dev", "bookshop2024", "acme-s3-media", "pâtisserie", "BOOKSHOP"]
+    tokens = [
+        RANDOM,
+        "q7Zp3Lw9",
+        "qZpLwXkRtVmA",
+        "xkqjzvbwpmrtlsdf",
+        "ab12-cd34-ef56",
+        "book!shop",
+        "83920174",
+        "sk-4fz9q",
+    ]
+
+    assert [*filter(is_plain_word, names + tokens)] == names

@@ -24,6 +24,7 @@ GitHub refuses a file of twice this size, so no profile can allow that.
 """
 MAX_PROBLEMS_PER_MESSAGE = 10
 """The largest number of problems that one message names."""
+_MAX_NAMES_PER_PATH = 3
 _BATCH_BYTES = 16 * MEBIBYTE
 _CONFLICT_MARKER_PATTERN = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
@@ -44,7 +45,21 @@ class PathProblem(Enum):
     SERVED_ADDRESS = "has the address of the runner's copy of a repository: write its address on GitHub"
 
 
-PathProblems = Mapping[str, PathProblem]
+@dataclass(frozen=True, slots=True)
+class NamedSecrets:
+    """The problem of a path that holds secrets whose variables are known."""
+
+    names: tuple[str, ...]
+
+    @property
+    def value(self) -> str:
+        """The message that the agent gets."""
+        names = sanitize_message(", ".join(self.names[:_MAX_NAMES_PER_PATH]))
+        more = " and more" if len(self.names) > _MAX_NAMES_PER_PATH else ""
+        return f"holds a secret ({names}{more}): take it out, and read it from the environment"
+
+
+PathProblems = Mapping[str, PathProblem | NamedSecrets]
 """The problem of each path that may not be published."""
 
 
@@ -177,7 +192,7 @@ def _split_into_batches(
 
 def _check_name_and_size(
     versions: ChangesFromParents, sizes: Mapping[str, int], rules: PublishRules
-) -> PathProblem | None:
+) -> PathProblem | NamedSecrets | None:
     """Return the problem that a file's size or a new file's name shows, or ``None`` if there is none."""
     path = versions[0].path
     was_large = any(sizes.get(change.old_id, 0) > MAX_FILE_BYTES for change in versions)
@@ -188,10 +203,15 @@ def _check_name_and_size(
         return None
     if rules.is_local(path):
         return PathProblem.LOCAL_FILE
-    if rules.secrets.find(path):
-        return PathProblem.SECRET
+    if secrets := rules.secrets.find(path):
+        return _name_secrets(secrets, rules)
     is_private = is_credential_file_name(path) and not _is_example_or_allowed(path, rules)
     return PathProblem.PRIVATE_FILE if is_private else None
+
+
+def _name_secrets(secrets: Iterable[str], rules: PublishRules) -> PathProblem | NamedSecrets:
+    names = rules.secrets.list_names(secrets)
+    return NamedSecrets(tuple(names)) if names else PathProblem.SECRET
 
 
 def _is_example_or_allowed(path: str, rules: PublishRules) -> bool:
@@ -202,7 +222,7 @@ def _check_contents(
     batch: Sequence[ChangesFromParents], contents: Mapping[str, bytes], rules: PublishRules
 ) -> PathProblems:
     """Find the files in ``batch`` that add a secret, a key file, conflict markers or a path of this machine."""
-    problems = {}
+    problems: dict[str, PathProblem | NamedSecrets] = {}
     for versions in batch:
         path = versions[0].path
         text = _decode_content(contents[versions[0].new_id])
@@ -210,8 +230,8 @@ def _check_contents(
         find_secrets = rules.secrets.find_known_secret_values if rules.is_allowed(path) else rules.secrets.find
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
-        if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
-            problems[path] = PathProblem.SECRET
+        if secrets and (new_secrets := secrets.difference(*map(find_secrets, earlier_texts))):
+            problems[path] = _name_secrets(new_secrets, rules)
         elif rules.is_copy_of_local_file(contents[versions[0].new_id]):
             problems[path] = PathProblem.LOCAL_FILE
         elif (

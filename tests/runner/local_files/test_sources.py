@@ -1,19 +1,18 @@
 """The key ``local_files`` of a profile, and what the runner reads for it."""
 
-import os
-
 import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.known_secrets import gather_secrets
-from bot.runner.agents.local_sources import MAX_SECRETS_PER_FILE, build_secret_variables, read_local_files
+from bot.runner.agents.local_sources import build_secret_variables, read_local_files
 from bot.runner.agents.profiles import AGENT_VARIABLE, load_profiles
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, LocalFiles, find_obstacle
 from bot.runner_api.agent_tools import Ask
 
 OLD, NEW = "plum-orchard-lantern", "pear-meadow-candle"
+ENV = f"API_KEY={OLD}\r\n"
 
 
 def load(folder, files="{.env: ~/shop.env}", more=""):
@@ -83,10 +82,9 @@ def test_file_of_accepted_commands_cannot_list_local_files(tmp_path):
         (lambda source: None, "does not exist"),
         (lambda source: source.mkdir(), "folder"),
         (lambda source: source.write_bytes(b"\0" * (MAX_SOURCE_BYTES + 1)), "larger than 1 MiB"),
-        (
-            lambda source: source.write_text(" ".join(os.urandom(12).hex() for _ in range(MAX_SECRETS_PER_FILE * 2))),
-            "many",
-        ),
+        (lambda source: source.write_bytes("A=1\nPASSWORD=brûlée\n".encode("cp1252")), "line 2 is not in UTF-8"),
+        (lambda source: source.write_bytes(ENV.encode("utf-16") + b"PORT=3000\r\n"), "save the file as UTF-8"),
+        (lambda source: source.write_bytes(b"\x01\0\xff" + ENV.encode()), "cannot be read for its secrets"),
     ],
 )
 def test_source_that_cannot_be_used_has_a_problem_and_no_content(tmp_path, make, problem):
@@ -96,6 +94,41 @@ def test_source_that_cannot_be_used_has_a_problem_and_no_content(tmp_path, make,
 
     assert problem in file.content.problem
     assert not file.content.data
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        ENV.encode() + "PORT=3000\r\n".encode("utf-16-le"),
+        b"PORT=3000\r\n" + ENV.encode("utf-16-le"),
+        ENV.encode("utf-16-le"),
+        ENV.encode("utf-16-be"),
+    ],
+)
+def test_key_is_known_in_utf16_without_a_byte_order_mark_and_beside_an_appended_line(tmp_path, content):
+    (tmp_path / "shop.env").write_bytes(content)
+    profile = load(tmp_path)["claude"]
+
+    assert read(profile, tmp_path).given[0].content.data == content
+    assert gather_secrets(profile, {"HOME": str(tmp_path)}, ()).mask(OLD) == "***"
+
+
+@pytest.mark.parametrize(
+    ("content", "is_refused"),
+    [
+        (b"SQLite format 3\0\x10\0\x01\x01\0@ \xff" + ENV.encode(), False),
+        (b"\xa7\xe1" * 16, False),
+        ("PASSWORD=brûlée\n".encode("cp1252"), True),
+        ("NAME=“shop”\r\n".encode("utf-16") + ENV.encode(), True),
+    ],
+)
+def test_source_whose_name_says_nothing_is_given_if_binary_and_refused_if_broken_text(tmp_path, content, is_refused):
+    (tmp_path / "shop").write_bytes(content)
+
+    (file,) = read(load(tmp_path, "{data: ~/shop}")["claude"], tmp_path).given
+
+    assert file.content.data == (b"" if is_refused else content)
+    assert gather_secrets(load(tmp_path, "{data: ~/shop}")["claude"], {"HOME": str(tmp_path)}, ()).find(OLD) == set()
 
 
 def test_changed_file_has_another_digest_and_both_its_keys_stay_secret(tmp_path):
