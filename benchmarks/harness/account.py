@@ -65,6 +65,7 @@ class Account:
             "GH_TOKEN": TOKEN,
             "ECOS_GITHUB_API_URL": self.github.api_url,
             "ECOS_KEEP_AWAKE": "no",
+            "ECOS_BUBBLEWRAP": "no",
         }
 
 

@@ -153,7 +153,7 @@ def read_settings(
 
     poll = errors.try_parse(parse_yes_or_no, "ECOS_POLL", variables["ECOS_POLL"])
     errors.try_parse(parse_yes_or_no, KEEP_AWAKE_VARIABLE, variables[KEEP_AWAKE_VARIABLE])
-    errors.try_parse(parse_yes_or_no, BUBBLEWRAP_VARIABLE, variables[BUBBLEWRAP_VARIABLE])
+    errors.try_parse(parse_yes_or_no, BUBBLEWRAP_VARIABLE, variables[BUBBLEWRAP_VARIABLE] or "no")
     errors.try_parse(_parse_profile_name, REVIEWER_VARIABLE, variables[REVIEWER_VARIABLE])
     as_user = poll and not (app_id_text or variables[PRIVATE_KEY_VARIABLE] or variables[PRIVATE_KEY_PATH_VARIABLE])
 

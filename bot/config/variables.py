@@ -59,7 +59,9 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(AGENT_VARIABLE, "", "profile of the agent that `ecos up` starts, or none"),
     EnvironmentVariable(PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"),
     EnvironmentVariable(REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"),
-    EnvironmentVariable(BUBBLEWRAP_VARIABLE, "no", "yes puts each profile without a wrapper into bubblewrap"),
+    EnvironmentVariable(
+        BUBBLEWRAP_VARIABLE, "", "yes or no: whether agents run in bubblewrap; without it, where it works"
+    ),
     EnvironmentVariable(NOTIFY_VARIABLE, "", "addresses of Apprise that `ecos up` tells when it is your turn"),
     EnvironmentVariable(KEEP_AWAKE_VARIABLE, "yes", "no lets the machine sleep during a run or a merge"),
     EnvironmentVariable("ECOS_LLM", "extractive", "model for crews: extractive, or provider/model"),

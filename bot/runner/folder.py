@@ -275,14 +275,15 @@ class Folder:
             return msgspec.json.decode(content, type=ProfileSource)
         return None
 
-    def record_wrapper_warning(self, profile: str) -> bool:
+    def record_wrapper_warning(self, profile: str, cause: str) -> bool:
         """Record that the user was warned about a profile without a wrapper, and return whether this is the
-        first time.
+        first time for that ``cause``.
         """
         path = self.root / "runners" / f"{profile}.warned"
-        is_first_time = not path.exists()
-        path.touch()
-        return is_first_time
+        if path.exists() and path.read_text("utf-8", "replace") == cause:
+            return False
+        path.write_text(cause, "utf-8")
+        return True
 
     def list_issues_with_logs(self) -> list[str]:
         """Return the issues that have a log, each as ``owner/name#12``."""

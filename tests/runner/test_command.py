@@ -29,6 +29,7 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
     (tmp_path / "ecos").mkdir()
     (tmp_path / "ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
     places = dict.fromkeys(("ECOS_DATA_DIR", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(tmp_path))
+    places["ECOS_BUBBLEWRAP"] = "no"
 
     def run(*arguments: str, **variables: str) -> tuple[int, str]:
         return main(("run", *arguments), places | variables), "".join(capfd.readouterr())

@@ -130,6 +130,7 @@ def user(tmp_path: Path) -> Iterator[User]:
     folder.mkdir()
     inherited = {name: text for name, text in os.environ.items() if not name.startswith(_EXCLUDED_VARIABLE_PREFIXES)}
     inherited["WAKEPY_FAKE_SUCCESS"] = "yes"
+    inherited["ECOS_BUBBLEWRAP"] = "no"  # Or the results would depend on this machine.
     home_variables = ("APPDATA", "LOCALAPPDATA") if sys.platform == "win32" else ("HOME",)
     user = User(folder, inherited | dict.fromkeys(home_variables, str(tmp_path / "home")))
     with user.stack:

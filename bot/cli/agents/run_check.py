@@ -19,11 +19,13 @@ from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.record.plain import to_plain
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profiles import AgentLaunchProfile, build_profile_loader
 from bot.runner.git.program import Git, check_git_version
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.profiles.check import ProfileDiagnosis, check_agent, check_push_access
+from bot.runner.profiles.enrolment import format_wrapper_warning
+from bot.runner.profiles.isolation import isolate_if_possible
 
 
 @click.command("check", short_help="Try a profile on a trivial task.")
@@ -47,9 +49,12 @@ def check_command(environment: Mapping[str, str], profile: str, repository: str 
     The model is called, which may cost money. Nothing is written on GitHub, and no bot needs to run.
     """
     target = None if repository is None else _parse_repository_option(repository)
-    loaded_profile = load_profile(profile, profiles, environment)
+    tell = partial(print_safe_text, err=True)
+    loaded_profile = isolate_if_possible(build_profile_loader(profile, profiles, environment), environment, tell)
+    if loaded_profile.bubblewrap_obstacle and not loaded_profile.has_wrapper:
+        tell(format_wrapper_warning(loaded_profile))
     check_git_version()
-    print_safe_text(f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.", err=True)
+    tell(f"Giving {loaded_profile.name} a trivial task. This may take a few minutes.")
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
         diagnoses = asyncio.run(_check_profile(environment, loaded_profile, target, Path(scratch).resolve()))
     works = all(diagnosis.verdict != "failed" for diagnosis in diagnoses)

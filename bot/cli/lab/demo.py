@@ -35,7 +35,7 @@ from bot.cli.lab.stories import (
 from bot.cli.output.formatting import wants_json
 from bot.cli.terminal import json_option
 from bot.config.crews import read_crew_settings
-from bot.config.variables import DEMO_CONFIG_VARIABLE, read_variables_with_defaults
+from bot.config.variables import BUBBLEWRAP_VARIABLE, DEMO_CONFIG_VARIABLE, read_variables_with_defaults
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.lab.audit.projection import Projection
 from bot.lab.demo.cast import Cast
@@ -355,6 +355,7 @@ def _announce_demo(options: DemoOptions, folder: Path, demo: DemoRun) -> Abstrac
     """
     variables = {"ECOS_GITHUB_API_URL": demo.box.api_url, "GH_TOKEN": TOKEN} if demo.git else {}
     variables[DEMO_CONFIG_VARIABLE] = str(folder.absolute() / "config")
+    variables[BUBBLEWRAP_VARIABLE] = "no"  # as for the demo's own runners
     announcement = Demo(str(folder.absolute()), demo.box.url, str(options.story.absolute()), variables)
     return announce_demo(click.get_current_context().obj.environment, announcement)
 

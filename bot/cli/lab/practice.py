@@ -23,7 +23,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import find_installed_agents
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
-from bot.config.installation import IN_AGENT_RUN_VARIABLE, add_installation_to_environment, read_bubblewrap_choice
+from bot.config.installation import IN_AGENT_RUN_VARIABLE, add_installation_to_environment
 from bot.config.settings_file import merge_settings_file
 from bot.config.variables import (
     BUBBLEWRAP_VARIABLE,
@@ -46,6 +46,7 @@ from bot.lab.sandbox.stories.seed import Identity, new_key, public_half, seed
 from bot.lab.sandbox.stories.story import Story
 from bot.lab.sandbox.world import World
 from bot.record.looks import COPY_PROFILE
+from bot.runner.agents.fence.choices import read_choices
 from bot.runner.agents.launch import KILO_ADVICE
 from bot.runner.agents.profiles import load_profiles
 from bot.system.clock import wall_clock
@@ -105,19 +106,21 @@ def run_practice(terminal: Terminal, clones: Sequence[Path], agent: str | None, 
         else:
             print_safe_text(f"{_NO_AGENT_NOTE}\n{KILO_ADVICE}.")
             agent = NO_AGENT
-        variables[BUBBLEWRAP_VARIABLE] = (
-            "no" if agent == PROFILE else _read_real_bubblewrap_choice(terminal.environment)
-        )
+        if agent != PROFILE:
+            variables[BUBBLEWRAP_VARIABLE] = _read_real_bubblewrap_choice(agent, terminal.environment)
         demo = Demo(str(folder / "data"), github.url, str(resolve_story_path(SHOWCASE_STORY)), variables)
         _run_ecos(terminal, demo, agent, "" if clones or agent == NO_AGENT else example["sentence"])
 
 
-def _read_real_bubblewrap_choice(environment: Mapping[str, str]) -> str:
+def _read_real_bubblewrap_choice(agent: str | None, environment: Mapping[str, str]) -> str:
     """Return what the user's real installation has chosen, since their agent is as real here.
 
-    Without a choice, the text is empty, so that ``ecos up`` offers bubblewrap.
+    Without a choice, the text is empty, so that the start decides for this practice alone.
     """
-    return read_bubblewrap_choice(merge_settings_file(add_installation_to_environment(environment)))
+    choices = read_choices(merge_settings_file(add_installation_to_environment(environment)))
+    if choices.answer is not None:
+        return "yes" if choices.answer else "no"
+    return "yes" if agent and agent.strip().casefold() in choices.isolated else ""
 
 
 def _is_script(name: str, terminal: Terminal) -> bool:

@@ -3,14 +3,16 @@
 import asyncio
 from collections.abc import Mapping
 from contextlib import aclosing, suppress
+from functools import partial
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.agents.local_jobs import connect_as_operator
 from bot.cli.agents.run import open_side_runner, run_profile
 from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
-from bot.runner.agents.profiles import load_profile, load_script
+from bot.runner.agents.profiles import build_profile_loader, load_script
 from bot.runner.profiles.enrolment import enroll_profile
+from bot.runner.profiles.isolation import isolate_if_possible
 
 
 async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
@@ -18,7 +20,8 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
 
     Raises Misconfigured, UserMistake or Outage.
     """
-    profile = load_profile(agent, None, environment)
+    load = build_profile_loader(agent, None, environment)
+    profile = await asyncio.to_thread(isolate_if_possible, load, environment, print_safe_text)
     async with aclosing(connect_as_operator(environment)) as bot:
         for used_profile in filter(None, (profile, profile.reviewer_profile)):
             await enroll_profile(bot, used_profile, print_safe_text)
@@ -31,7 +34,8 @@ async def run_script(environment: Mapping[str, str], name: str) -> None:
 
     Raises Misconfigured, UserMistake or Outage.
     """
-    profile = await asyncio.to_thread(load_script, name, environment)
+    load = partial(load_script, name, environment)
+    profile = await asyncio.to_thread(isolate_if_possible, load, environment, print_safe_text)
     async with open_side_runner(environment, profile) as runner:
         task = asyncio.create_task(runner.run())
         try:

@@ -10,7 +10,7 @@ from typing import NotRequired, TypedDict
 import yaml
 
 from bot.basics.vocabulary import RepoName
-from bot.config.variables import DEMO_CONFIG_VARIABLE
+from bot.config.variables import BUBBLEWRAP_VARIABLE, DEMO_CONFIG_VARIABLE
 from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.submodules import SETUP_COMMAND, build_submodule_files
 from bot.lab.sandbox.changes.change import By
@@ -111,4 +111,5 @@ def install_profile(profile: Mapping[str, object], folder: Path) -> dict[str, st
     config_folder.mkdir(parents=True, exist_ok=True)
     (config_folder / "profiles.yml").write_text(json.dumps({PROFILE: profile}, ensure_ascii=False), "utf-8")
     path = os.pathsep.join((str(Path(sys.executable).parent), *os.get_exec_path()))
-    return {DEMO_CONFIG_VARIABLE: str(config_folder), "PATH": path}
+    # The scripted agent and its tests are ecos's own code, and must do the same on each machine.
+    return {DEMO_CONFIG_VARIABLE: str(config_folder), "PATH": path, BUBBLEWRAP_VARIABLE: "no"}

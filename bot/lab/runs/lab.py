@@ -210,6 +210,7 @@ class Lab:
         """With it, commands of ecos reach this bot as its operator, and this GitHub as the user."""
         plain = plain_environment().items()
         return {name: text for name, text in plain if not name.startswith("ECOS_")} | {
+            "ECOS_BUBBLEWRAP": "no",  # The scripted agent keeps its records outside the workspace.
             "ECOS_DATA_DIR": str(self.folder),
             "ECOS_GITHUB_API_URL": self.stage.box.api_url,
             "ECOS_KEEP_AWAKE": "no",

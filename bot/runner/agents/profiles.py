@@ -5,7 +5,7 @@ A repository's checkout is never searched for a profile.
 
 import glob
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import astuple, dataclass, field, replace
 from fnmatch import fnmatchcase
@@ -13,14 +13,14 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_document
-from bot.config.installation import read_bubblewrap_choice
-from bot.config.values import parse_yes_or_no, quote_for_error
-from bot.config.variables import AGENT_VARIABLE, BUBBLEWRAP_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
+from bot.config.values import quote_for_error
+from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
 from bot.github.writes.marker import hash_text
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.record.reverts import REVERT_PROFILE
+from bot.runner.agents.fence.choices import BubblewrapChoices, read_choices
 from bot.runner.agents.profile_keys import (
     PARSERS_BY_KEY,
     RepositorySteps,
@@ -74,6 +74,8 @@ class AgentLaunchProfile:
     """Whether the profile says ``bubblewrap: false``, and so is exempt from the set-up's choice."""
     has_default_bubblewrap: bool = False
     """Whether ``bubblewrap`` comes only from the set-up's choice, and so yields to a wrapper that is handed down."""
+    bubblewrap_obstacle: str = ""
+    """Why its last start could not turn bubblewrap on, if nobody has said no."""
     agent_paths: SharedPaths = field(default_factory=SharedPaths)
     """The agent's own settings and sign-in, which no other program gets inside bubblewrap."""
     wrapper: Command = ()
@@ -231,6 +233,10 @@ class AgentLaunchProfile:
         return applicable_steps
 
 
+type ProfileLoader = Callable[[], AgentLaunchProfile]
+"""Returns one profile, with the choice of bubblewrap that is saved at that moment. Raises Misconfigured."""
+
+
 def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
     """Return the path of the user's profiles file, which need not exist, or ``None`` without a home folder."""
     try:
@@ -243,6 +249,11 @@ def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
 
 def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, AgentLaunchProfile]:
     """Load the shipped profiles and those of ``file``, which defaults to the user's file. Raises Misconfigured."""
+    return _resolve_profiles(_read_profiles(file, environment), environment)
+
+
+def _read_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, AgentLaunchProfile]:
+    """Return the profiles as their files have them."""
     profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
     if file is None and (default_file := locate_user_profiles(environment)) and not is_missing(default_file):
         file = default_file
@@ -250,9 +261,16 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
         profiles = _read_profiles_file(file, profiles)
     if (demo_folder := environment.get(DEMO_CONFIG_VARIABLE)) and Path(demo_folder, "profiles.yml").exists():
         profiles |= _read_profiles_file(Path(demo_folder, "profiles.yml"), {})
+    return profiles
+
+
+def _resolve_profiles(
+    profiles: dict[str, AgentLaunchProfile], environment: Mapping[str, str]
+) -> dict[str, AgentLaunchProfile]:
+    """Add the saved choices to ``profiles``, and what each gets from the others."""
     profiles = _add_chosen_reviewer(profiles, environment)
-    if _is_bubblewrap_chosen(environment):
-        profiles = {name: _put_into_bubblewrap(profile) for name, profile in profiles.items()}
+    choices = read_choices(environment)
+    profiles = {name: _apply_bubblewrap_choice(profile, choices) for name, profile in profiles.items()}
     accepted = load_accepted_tests(environment)
     unproven = locate_unproven_commands(environment)
     profiles = {
@@ -272,17 +290,15 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
 def build_plain_profile(name: str, environment: Mapping[str, str]) -> AgentLaunchProfile:
     """Return a profile without an agent, which has the accepted commands and the set-up's choice of bubblewrap."""
     profile = AgentLaunchProfile(name, accepted=load_accepted_tests(environment))
-    return _put_into_bubblewrap(profile) if _is_bubblewrap_chosen(environment) else profile
+    return _apply_bubblewrap_choice(profile, read_choices(environment))
 
 
-def _is_bubblewrap_chosen(environment: Mapping[str, str]) -> bool:
-    """Return whether the set-up has chosen bubblewrap for all profiles. Raises Misconfigured."""
-    return parse_yes_or_no(BUBBLEWRAP_VARIABLE, read_bubblewrap_choice(environment) or "no")
-
-
-def _put_into_bubblewrap(profile: AgentLaunchProfile) -> AgentLaunchProfile:
-    is_decided = profile.has_wrapper or profile.declines_bubblewrap
-    return profile if is_decided else replace(profile, bubblewrap=SharedPaths(), has_default_bubblewrap=True)
+def _apply_bubblewrap_choice(profile: AgentLaunchProfile, choices: BubblewrapChoices) -> AgentLaunchProfile:
+    if profile.has_wrapper or profile.declines_bubblewrap:
+        return profile
+    if choices.covers(profile.name):
+        return replace(profile, bubblewrap=SharedPaths(), has_default_bubblewrap=True)
+    return replace(profile, bubblewrap_obstacle=choices.obstacles.get(profile.name, ""))
 
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
@@ -391,14 +407,19 @@ def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
 
 def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> AgentLaunchProfile:
     """Load the profile called ``name``. Raises Misconfigured if there is none, or if a file has a mistake."""
-    profiles = load_profiles(file, environment)
+    return build_profile_loader(name, file, environment)()
+
+
+def build_profile_loader(name: str, file: Path | None, environment: Mapping[str, str]) -> ProfileLoader:
+    """Read ``file`` now and only once, since it may be a pipe. Raises Misconfigured as ``load_profile`` does."""
+    profiles = _read_profiles(file, environment)
     if name not in profiles:
         location = file or locate_user_profiles(environment) or "a file that you name with --profiles"
         raise Misconfigured(
             f"there is no profile {quote_for_error(name)}: "
             f"take one of {', '.join(sorted(profiles))}, or add it to {location}"
         )
-    return profiles[name]
+    return lambda: _resolve_profiles(profiles, environment)[name]
 
 
 class UnknownScript(Misconfigured):

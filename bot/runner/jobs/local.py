@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
@@ -14,6 +15,7 @@ from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
+from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile, load_local_script
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
@@ -46,6 +48,8 @@ class LocalProfiles:
     _offered: dict[str, AgentLaunchProfile] = field(default_factory=dict)
     _enrolled: set[str] = field(default_factory=set)
     _told: set[str] = field(default_factory=set)
+    _tried: set[str] = field(default_factory=set)
+    """The profiles for which this command has decided on bubblewrap."""
 
     async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Read the profiles anew, so that no job runs with a wrapper or commands that the user has replaced."""
@@ -64,9 +68,8 @@ class LocalProfiles:
         for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(profiles)]:
             own_jobs = [job for job in waiting if job.profile == name]
             must_be_script = name not in recorded and all(job.kind == LOOK_KIND for job in own_jobs)
-            load = load_local_script if must_be_script else load_local_profile
             try:
-                profile = await asyncio.to_thread(load, name, self.folder, self.environment)
+                profile = await asyncio.to_thread(self._load_profile, name, must_be_script=must_be_script)
                 if name in chosen:
                     await self._enroll(profile)
             except (Misconfigured, Outage, UserMistake, OSError) as error:
@@ -86,6 +89,13 @@ class LocalProfiles:
         self._offered |= loaded
         await end_abandoned_jobs(self.folder, self._offered.values(), self.environment)
         return profiles
+
+    def _load_profile(self, name: str, *, must_be_script: bool = False) -> AgentLaunchProfile:
+        """Load a profile, inside bubblewrap if that works. Raises Misconfigured."""
+        load = partial(load_local_script if must_be_script else load_local_profile, name, self.folder, self.environment)
+        profile = load() if name in self._tried else isolate_if_possible(load, self.environment, self.tell)
+        self._tried.add(name)
+        return profile
 
     async def _enroll(self, profile: AgentLaunchProfile) -> None:
         """Make sure that the bot knows ``profile``, and the user its risk. Raises Outage and OSError."""
@@ -112,7 +122,7 @@ class LocalProfiles:
     async def check_chosen(self, name: str) -> None:
         """Prepare the profile ``name`` for a job of its agent. Raises Misconfigured if that agent could not start."""
         try:
-            profile = load_local_profile(name, self.folder, self.environment)
+            profile = await asyncio.to_thread(self._load_profile, name)
             if profile.script:
                 raise UserMistake(f"{name} is a script, and this needs an agent. To run it, split with --script {name}")
             async with self.open_runner_parts(profile.without_steps()) as parts:

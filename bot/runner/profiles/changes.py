@@ -85,7 +85,7 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
 
     Their values are left out, since they may be secret.
     """
-    derived_keys = ("file", "declines_bubblewrap", "has_default_bubblewrap")
+    derived_keys = ("file", "declines_bubblewrap", "has_default_bubblewrap", "bubblewrap_obstacle")
     keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in derived_keys)
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}

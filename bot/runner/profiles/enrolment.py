@@ -11,16 +11,6 @@ from bot.runner_api.operations import ENROLL, LIST, SET
 from bot.system.terminal import substitute_program_name
 
 DEFAULT_DAILY_MINUTES = 240
-NO_SANDBOX_WARNING = (
-    "Warning: a workspace is no sandbox. The {kind} {name} and the tests run as you: they can read all your files and "
-    "credentials. To prevent that, run the {kind} in a container or in bubblewrap:\n"
-    "see docs/reference/profiles.md#wrap-the-agent"
-)
-UNWRAPPED_TESTS_WARNING = (
-    "Warning: a workspace is no sandbox. The tests of a copy run as you: they can read all your files and "
-    "credentials. To prevent that, let {name} run them in a container or in bubblewrap:\n"
-    "see docs/reference/profiles.md#wrap-the-agent"
-)
 _warned_folders: set[Path] = set()
 """The runners' folders for which this process has warned."""
 
@@ -45,14 +35,23 @@ async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: 
 
 
 def warn_of_missing_wrapper(profile: AgentLaunchProfile, folder: Folder, tell: Callable[[str], None]) -> None:
-    """Tell the user once what an agent without a wrapper can read. Raises OSError.
+    """Tell the user once what an agent without a wrapper can read, and why it has none. Raises OSError.
 
     A built-in script starts no program but the tests, which every other warning covers too.
     """
-    if profile.has_wrapper or not folder.record_wrapper_warning(profile.name):
+    if profile.has_wrapper or not folder.record_wrapper_warning(profile.name, profile.bubblewrap_obstacle):
         return
-    if not profile.is_built_in:
-        tell(NO_SANDBOX_WARNING.format(kind="script" if profile.script else "agent", name=profile.name))
-    elif folder.root not in _warned_folders:
-        tell(UNWRAPPED_TESTS_WARNING.format(name=profile.name))
+    if not (profile.is_built_in and folder.root in _warned_folders):
+        tell(format_wrapper_warning(profile))
     _warned_folders.add(folder.root)
+
+
+def format_wrapper_warning(profile: AgentLaunchProfile) -> str:
+    kind = "script" if profile.script else "agent"
+    subject = f"The tests of {profile.name}" if profile.is_built_in else f"The {kind} {profile.name} and the tests"
+    lines = (
+        f"Warning: a workspace is no sandbox. {subject} run as you: they can read all your files and credentials.",
+        profile.bubblewrap_obstacle,
+        "To isolate them, see docs/reference/profiles.md#wrap-the-agent",
+    )
+    return "\n".join(filter(None, lines))

@@ -191,7 +191,7 @@ async def laptop(tmp_path, monkeypatch):
             "BROWSER": "browser",
             "GH_TOKEN": TOKEN,
             "ECOS_GITHUB_API_URL": box.api_url,
-            "ECOS_BUBBLEWRAP": "no",  # Or the questions would depend on this machine.
+            "ECOS_BUBBLEWRAP": "no",  # Or the questions and the results would depend on this machine.
             HASTE: "yes",
         }
         yield machine

@@ -1,4 +1,4 @@
-"""``ecos up`` offers bubblewrap, and keeps to the answer."""
+"""``ecos up`` and ``ecos run`` use bubblewrap where it works, and keep to that."""
 
 import asyncio
 import shutil
@@ -13,31 +13,34 @@ pytestmark = pytest.mark.anyio
 QUESTION = "Run them only inside bubblewrap?"
 
 
-@pytest.mark.long
-async def test_ecos_up_offers_bubblewrap_only_to_a_person_and_then_runs_nothing_without_it(laptop):
+def install_agent_that_needs_isolation(laptop):
+    """Leave the choice open, and install bubblewrap and an agent that changes a file only if a key is hidden."""
     skip_without_bubblewrap()
     del laptop.environment["ECOS_BUBBLEWRAP"]
     key = laptop.folder / "home/key"
     key.touch()
     laptop.install(AGENT, f"test -e '{key}' || echo hidden > seen.txt")
-    program = laptop.folder / "bin/bwrap"
-
-    laptop.install("bwrap", "echo 'bwrap: No permissions to create new namespace' >&2; exit 1")
-    async with laptop.up("--agent", AGENT, answers=["", ""]) as up:
-        await up.says("No permissions to create new namespace")
-        await up.says("Dashboard: ")
-    assert QUESTION not in up.output
-
-    program.unlink()
-    program.symlink_to(shutil.which("bwrap"))
-    async with laptop.up("--yes", "--agent", AGENT) as up:
-        await up.says("Dashboard: ")
-    assert QUESTION not in up.output
-
+    (laptop.folder / "bin/bwrap").symlink_to(shutil.which("bwrap"))
     laptop.open_labelled("core", "Fix the frost warning")
-    async with laptop.up("--agent", AGENT, answers=[""]) as up:
-        await up.says(QUESTION)
-        await up.says("opened noor/core#")  # The agent changes a file only if it cannot see the key.
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_asked", [True, False])
+async def test_ecos_up_uses_bubblewrap_once_it_starts_and_then_runs_nothing_without_it(laptop, is_asked):
+    install_agent_that_needs_isolation(laptop)
+    program = laptop.folder / "bin/bwrap"
+    program.rename(program.with_name("working-bwrap"))
+    laptop.install("bwrap", "echo 'bwrap: No permissions to create new namespace' >&2; exit 1")
+    code, output = await laptop.run("run", "check", AGENT)
+    assert "No permissions to create new namespace" in output
+    assert "can read all your files" in output
+
+    program.with_name("working-bwrap").replace(program)
+    options, answers = ((), [""] * 5) if is_asked else (("--yes",), None)
+    async with laptop.up(*options, "--agent", AGENT, answers=answers) as up:
+        await up.says("opened noor/core#")
+    assert (QUESTION in up.output) == is_asked
+    assert up.output.count("ECOS_BUBBLEWRAP=no") == 1
 
     program.unlink()
     code, output = await laptop.run("run", "check", AGENT)
@@ -64,8 +67,11 @@ async def test_practice_offers_bubblewrap_to_a_person_who_has_not_chosen(
     async with laptop.up("lib", "--agent", AGENT, "--port", "0", answers=answers, start=("sandbox", "--up")) as up:
         await up.says("Dashboard: ")
         of_other_terminals = find_running_demo(laptop.environment).variables
+        if not choice:
+            await up.says("only inside bubblewrap")
 
     assert (QUESTION in up.output) == is_asked
+    assert not (laptop.folder / "home/.local/state/ecos/bubblewrap").exists()
     assert of_other_terminals["ECOS_BUBBLEWRAP"] == choice
     assert not any(
         b"ECOS_BUBBLEWRAP" in file.read_bytes() for file in laptop.folder.glob("home/**/*") if file.is_file()

@@ -132,7 +132,7 @@ async def test_profile_that_has_never_run_here_does_not_compete_with_a_connected
 ):
     monkeypatch.setattr(LocalProfiles, "_enroll", lambda *_: asyncio.sleep(0))
     profiles = LocalProfiles(
-        environment={"HOME": str(tmp_path)},
+        environment={"HOME": str(tmp_path), "ECOS_BUBBLEWRAP": "no"},
         folder=Folder(tmp_path),
         bot=ScriptedBot(),
         open_runner_parts=nullcontext,

@@ -180,7 +180,8 @@ async def test_machine_without_an_agent_searches_and_runs_a_script_that_has_no_r
     (tmp_path / "ecos").mkdir()
     profiles = {"fix": {"script": True, "command": ["touch", "new"]}}
     (tmp_path / "ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
-    async with serve_looks(machine, build_loop_of_ecos_up(machine, {"XDG_CONFIG_HOME": str(tmp_path)})):
+    environment = {"XDG_CONFIG_HOME": str(tmp_path), "ECOS_BUBBLEWRAP": "no"}
+    async with serve_looks(machine, build_loop_of_ecos_up(machine, environment)):
         (searched,) = (await ask(lab, LookQuestion(searches=("file:README.md",)), "api")).sightings
         (tried,) = (await ask(lab, LookQuestion(script="fix"), "api")).sightings
         with pytest.raises(LookFailed, match="take one of fix") as failure:

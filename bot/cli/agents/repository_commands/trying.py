@@ -11,6 +11,7 @@ from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.output.formatting import print_safe_text
 from bot.runner.parts import RunnerParts
+from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, run_base_test
 from bot.runner_api.preflight import BaseTest
@@ -64,7 +65,9 @@ async def run_on_base_branches(
     tests: list[BaseTest] = []
     try:
         folder = locate_runner_folder(environment, None).create()
-        async with open_runner_parts(environment, load_local_profile(profile, folder, environment), folder) as parts:
+        load = partial(load_local_profile, profile, folder, environment)
+        loaded_profile = await asyncio.to_thread(isolate_if_possible, load, environment, show)
+        async with open_runner_parts(environment, loaded_profile, folder) as parts:
             for repository in filter(partial(has_base_commands, parts.profile), repositories):
                 await test_repository(parts, repository)
     except (EcosError, OSError) as error:

@@ -19,7 +19,7 @@ _VARIABLES_WITH_PRIVATE_PATHS = ("ECOS_DATA_DIR", "ECOS_PRIVATE_KEY_PATH", "ECOS
 _ORIGINALS_FOLDER = "/run/ecos-settings"
 """Where the files that are copied lie inside the fence."""
 _LOADER_VARIABLE_PREFIXES = ("LD_", "GCONV_PATH")
-_TRIAL_SECONDS = 30
+TRIAL_SECONDS = 30
 
 
 def build_base_request(environment: Mapping[str, str]) -> FenceRequest:
@@ -95,7 +95,7 @@ def find_start_problem(environment: Mapping[str, str]) -> str | None:
             env=select_base_variables(environment),
             stdin=subprocess.DEVNULL,
             capture_output=True,
-            timeout=_TRIAL_SECONDS,
+            timeout=TRIAL_SECONDS,
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired):
