@@ -22,6 +22,7 @@ LEFT = {
     "84d507c3-notes": "ledger",
     "ad2be073-batches": "ledger",
     "f2230186-orders": "ledger",
+    "d32a672e-reverted": "ledger",
 }
 """Each archive, with the data folder in it that is opened."""
 LEDGERS = OWN_DATA / "ledgers"

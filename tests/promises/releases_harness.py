@@ -9,7 +9,7 @@ import pytest
 
 from tests.end_to_end.process import ROOT
 
-LAST_RELEASE = "f2230186"
+LAST_RELEASE = "d32a672e"
 """The commit of the newest release."""
 RELEASE_PYTHON = str(ROOT / ".venv-release/bin/python")
 """The interpreter with the Python and the libraries that the releases were made for."""

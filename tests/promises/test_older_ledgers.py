@@ -34,7 +34,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 ALONE = [name for name, folder in LEFT.items() if folder == "ledger"]
 """The others lack the keys of their groups, so no bot can go on in their folders."""
-POLLED = [name for name in LEFT if name.startswith(("0a5284c1", "259d1766", "84d507c3", "ad2be073", "f2230186"))]
+POLLED = [name for name in LEFT if not name.startswith(("8268549", "72cb5ce3"))]
 """Left by a bot with a user's token. They have claims, questions, splits, runs, reviews and a request to merge."""
 
 

@@ -389,7 +389,7 @@ async def test_json_from_split_to_merge_keeps_nested_fields_and_types_of_earlier
     assert sorted(released - await collect_fields(tmp_path)) == []
 
 
-@pytest.mark.parametrize("commit", ["84d507c3", "ad2be073", "f2230186"])
+@pytest.mark.parametrize("commit", ["84d507c3", "ad2be073", "f2230186", "d32a672e"])
 def test_nested_json_fields_in_the_surface_of_a_release_still_exist(commit: str) -> None:
     """Another test compares today's ``surface/`` with a running bot, but ``REWRITE=1`` would accept a lost field."""
     path = "tests/promises/surface/json.txt"
