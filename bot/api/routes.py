@@ -12,6 +12,7 @@ from bot.api.health import HealthEndpoints
 from bot.api.operation import Operation
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
+from bot.api.rpc.version_guard import VersionGuard
 from bot.basics.frozen import dataclass
 from bot.messaging.service import MessagingService
 from bot.webhooks.endpoint import WebhookEndpoint
@@ -37,13 +38,14 @@ def build_messaging_routes(
     operator: OperatorEndpoint,
     operations: Iterable[Operation[Any, Any]],
     run_operation: OperationRunner,
+    versions: VersionGuard,
 ) -> tuple[list[BaseRoute], Callable[[], None]]:
     """Return the routes for API clients, and a callback that ends their waiting requests so that the server
     can stop.
     """
     authenticate = partial(messaging.tokens.authenticate, from_terminal=operator.is_from_terminal)
     stream = EventStreamEndpoint(messaging.feed, messaging.access, authenticate, messaging.group)
-    endpoint = RpcEndpoint(operations, run_operation, authenticate, messaging.group)
+    endpoint = RpcEndpoint(operations, run_operation, authenticate, messaging.group, versions)
 
     def end_waiting_requests() -> None:
         stream.close()

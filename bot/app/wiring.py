@@ -26,6 +26,7 @@ from bot.api.mcp_route import McpEndpoint
 from bot.api.operation import HandlerParts
 from bot.api.operator import OperatorEndpoint, dispatch_operator_request
 from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator_routes
+from bot.api.rpc.version_guard import VersionGuard
 from bot.app.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass, field
@@ -335,7 +336,9 @@ class Bot:
             calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
         leader = LeaderHandlers(messaging.group, access, self._ports)
+        self._versions = VersionGuard(messaging.group, self._ports.now)
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group, leader)
+        self.runs.known_runners.list_refused_clients = self._versions.list_refused
         self.preflight = PreflightService(self.runs, leader)
         self._ports.job_board.proposal_checker = ThreadChecks(self.preflight, access, self._ports)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
@@ -476,7 +479,7 @@ class Bot:
         is_executor = self.duty is not LeaderDuty.DECIDE  # agents and sessions are the executor's
         operations = OPERATIONS.values() if is_executor else MESSAGING_OPERATIONS
         extra_routes, close_messaging = build_messaging_routes(
-            self.messaging, operator, operations, self.operations.run
+            self.messaging, operator, operations, self.operations.run, self._versions
         )
         if is_executor:
             mcp = McpEndpoint(TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp)

@@ -675,6 +675,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The part of ``dollars`` that reviews have used."""
     has_token: bool = False
     """Whether ``name`` is the agent of a token, whose runner's profile may have any name."""
+    refusal: str = ""
+    """What to upgrade, if its last runner was refused for its version."""
 
 
 class RunListing(Struct, frozen=True):

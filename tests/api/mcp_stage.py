@@ -17,6 +17,7 @@ from bot.api.mcp_tools import build_output_schema
 from bot.api.operation import Tool
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
+from bot.api.rpc.version_guard import VersionGuard
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.app.operations import TOOLS
 from bot.basics.vocabulary import DAY, ReplicaId
@@ -60,7 +61,8 @@ async def serve_mcp_endpoint(run: OperationRunner) -> AsyncIterator[tuple[str, s
     mcp = McpEndpoint(
         TOOLS, run, tokens, OperatorEndpoint("t", lambda _: pytest.fail("no operator")), McpSettings(deadline=DAY)
     )
-    rpc = RpcEndpoint(TOOLS.values(), run, lambda _: ApiTokenGrant("a", agent=True), tokens.group)
+    versions = VersionGuard(tokens.group, lambda: 0)
+    rpc = RpcEndpoint(TOOLS.values(), run, lambda _: ApiTokenGrant("a", agent=True), tokens.group, versions)
     routes = [Route("/mcp", mcp), Route("/rpc", rpc.handle_request, methods=["POST"])]
     with open_listening_socket("127.0.0.1", 0) as listening:
         url, server = get_socket_url(listening), HttpServer(Starlette(routes=routes))

@@ -20,6 +20,7 @@ from bot.api.operation import CallerRight, Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
+from bot.api.rpc.version_guard import VersionGuard
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.frozen import replace
@@ -63,8 +64,13 @@ class Echo:
 @pytest.fixture(scope="module")
 def served() -> Iterator[Echo]:
     echo = Echo()
+    group = ReplicaGroup()
     endpoint = RpcEndpoint(
-        [ECHO, replace(ECHO, name="work", right=CallerRight.WORKER)], echo.run, echo.caller, ReplicaGroup()
+        [ECHO, replace(ECHO, name="work", right=CallerRight.WORKER)],
+        echo.run,
+        echo.caller,
+        group,
+        VersionGuard(group, lambda: 0),
     )
     with serve_app(Starlette(routes=[Route("/rpc", endpoint.handle_request, methods=["POST"])])) as echo.url:
         yield echo

@@ -7,6 +7,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
+from bot import __version__
 from bot.api.connection import ConnectionLimits
 from bot.app.lifecycle import Running
 from bot.config.messaging import EVENTS_TOPIC
@@ -58,7 +59,8 @@ async def test_reader_and_worker_tokens_are_limited_to_their_own_endpoints(tmp_p
             client.headers = {"authorization": f"Bearer {token}", "x-forwarded-for": "proxy"}
             assert (await client.get(f"{replica.url}/events?follow=false")).status_code == status
             for method in ("tokens.list", "worker.queues"):
-                request, patient = ({"jsonrpc": "2.0", "id": 1, "method": method}, {"ecos-deadline": "600000"})
+                request = {"jsonrpc": "2.0", "id": 1, "method": method, "ecos": __version__}
+                patient = {"ecos-deadline": "600000"}
                 answer = await client.post(f"{replica.url}/rpc", json=request, headers=patient)
                 assert ("result" in answer.json()) == ((token, method) == (worker, "worker.queues"))
 

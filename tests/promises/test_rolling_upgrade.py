@@ -23,7 +23,6 @@ from tests.promises.releases_harness import RELEASED, unpack_release
 pytestmark = pytest.mark.anyio
 
 MEMBERS = "abc"
-FIRST_VERSION_WITH_JOBS = 11
 
 
 class Group:
@@ -79,7 +78,14 @@ class Group:
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("commit", "fold", "rules"),
-    [("72cb5ce3", 7, 7), ("259d1766", 9, 9), ("84d507c3", 10, 10), ("ad2be073", 11, 11), ("f2230186", 13, 12)],
+    [
+        ("72cb5ce3", 7, 7),
+        ("259d1766", 9, 9),
+        ("84d507c3", 10, 10),
+        ("ad2be073", 11, 11),
+        ("f2230186", 13, 12),
+        ("d32a672e", 14, 13),
+    ],
 )
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
     tmp_path: Path, commit: str, fold: int, rules: int
@@ -106,10 +112,9 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
             waiting = len(MEMBERS) - upgraded
             assert sorted(versions) == sorted([released] * waiting + [current] * upgraded)
             await group.command(name, *commands[name])
-            # A member of the release leads until all are upgraded, so nothing books a job in a way that it cannot read.
+            # A member of the release leads until all are upgraded, and would hand out jobs by its own rules.
             refusal = await group.find_refusal_of_jobs(name)
-            leader_lacks_jobs = waiting > 0 and rules < FIRST_VERSION_WITH_JOBS
-            assert "try again" in refusal if leader_lacks_jobs else not refusal
+            assert "upgrade all members" in refusal if waiting else not refusal
 
     for _, reply in commands.values():
         assert sum(reply in text for text in life.comments()) == 1

@@ -5,11 +5,14 @@ import json
 import random
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from time import monotonic
 from typing import Any, NamedTuple, is_typeddict
 
+from bot import __version__
 from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation
+from bot.api.rpc.versions import VERSION_MEMBER, explain_other_version, name_client, needs_same_version, parse_version
 from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
@@ -74,7 +77,8 @@ class RpcCaller(ABC):
         Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
         operation may have been carried out all the same.
         """
-        request = jsonrpc.encode_body({"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params})
+        document = {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params, VERSION_MEMBER: __version__}
+        request = jsonrpc.encode_body(document)
         seconds = self.timeout_seconds + get_wait_seconds(params)
         try:
             async with asyncio.timeout(seconds):
@@ -111,10 +115,20 @@ def _parse_result[Result](operation: Operation[Any, Result], response: HttpRespo
     """
     result_type: Any = dict if is_typeddict(operation.result) else operation.result
     try:
-        result: Result = from_plain(result_type, json.loads(response.body)["result"])
+        document = json.loads(response.body)
+        if needs_same_version(operation.name) and response.status == HTTPStatus.OK:
+            _refuse_bot_of_other_version(operation, document)
+        result: Result = from_plain(result_type, document["result"])
     except (ValueError, LookupError, TypeError):
         raise build_response_error(response) from None
     return result
+
+
+def _refuse_bot_of_other_version(operation: Operation[Any, Any], document: Any) -> None:
+    """Raise UserMistake if ``document`` is the response of such a bot. Up to 0.6.0, it would serve any runner."""
+    if isinstance(document, dict) and "jsonrpc" in document and document.get(VERSION_MEMBER) != __version__:
+        bot_version = parse_version(document.get(VERSION_MEMBER))
+        raise UserMistake(explain_other_version(name_client(operation.name), __version__, bot_version))
 
 
 def build_response_error(response: HttpResponse) -> EcosError:

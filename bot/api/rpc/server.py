@@ -10,6 +10,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.types import Scope
 
+from bot import __version__
 from bot.api.bugs import convert_bugs
 from bot.api.http import (
     HEADERS_BY_STATUS,
@@ -20,6 +21,8 @@ from bot.api.http import (
     run_while_connected,
 )
 from bot.api.operation import CallerRight, Operation
+from bot.api.rpc.version_guard import VersionGuard
+from bot.api.rpc.versions import VERSION_MEMBER
 from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.values import quote_for_error
@@ -58,7 +61,9 @@ class RpcEndpoint:
         run_operation: OperationRunner,
         authenticate: Callable[[Request], ApiTokenGrant],
         group: ReplicaGroup,
+        versions: VersionGuard,
     ) -> None:
+        self._versions = versions
         self._group = group
         self._operations = {operation.name: operation for operation in operations}
         self._run_operation = run_operation
@@ -105,6 +110,8 @@ class RpcEndpoint:
         if status == 200 and _is_jsonrpc_request(document) and "id" not in (document or ()):
             return Response(status_code=204)
         request_id = document.get("id") if isinstance(document, dict) and _is_jsonrpc_request(document) else None
+        if isinstance(document, dict) and VERSION_MEMBER in document:  # Other clients may allow no further member.
+            outcome[VERSION_MEMBER] = __version__
         accepts_gzip = "gzip" in request.headers.get("accept-encoding", "")
         body, headers = jsonrpc.encode_body({"jsonrpc": "2.0", "id": request_id, **outcome}, allow_gzip=accepts_gzip)
         return Response(body, status, headers | HEADERS_BY_STATUS.get(status, {}))
@@ -112,7 +119,7 @@ class RpcEndpoint:
     async def _validate_and_run(
         self, grant: ApiTokenGrant, document: Any, scope: Scope, deadline: asyncio.Timeout
     ) -> dict[str, Any]:
-        """Check the method, the right and the parameters of a request, and run its operation.
+        """Check the method, the right, the version and the parameters of a request, and run its operation.
 
         Returns the ``result`` or ``error`` member of the JSON-RPC response. Raises OperationFailed.
         """
@@ -128,10 +135,12 @@ class RpcEndpoint:
         if not has_right(grant, operation.right):
             return _build_error_member(jsonrpc.FORBIDDEN, f"this needs {operation.right.value}")
         try:
-            params = from_plain(operation.params, document.get("params", {}))
-        except ValueError as error:
-            return _build_error_member(jsonrpc.INVALID_PARAMS, f"wrong params: {str(error)[:200]}")
-        try:
+            # This comes first, since the parameters of another version may not fit.
+            self._versions.check_call(operation.name, document.get(VERSION_MEMBER), grant, document.get("params"))
+            try:
+                params = from_plain(operation.params, document.get("params", {}))
+            except ValueError as error:
+                return _build_error_member(jsonrpc.INVALID_PARAMS, f"wrong params: {str(error)[:200]}")
             with extend_deadline_for_wait(params, scope, deadline), convert_bugs(operation.name):
                 return {"result": to_plain(await self._run_operation(operation, grant, params))}
         except OperationFailed:

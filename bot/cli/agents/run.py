@@ -29,6 +29,7 @@ from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
+from bot.messaging.jsonrpc import Nothing
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
@@ -40,7 +41,7 @@ from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
-from bot.runner_api.operations import ENROLL, LIST
+from bot.runner_api.operations import BASE_BRANCHES, ENROLL
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 from bot.toolchains.project_command import ProjectCommand
@@ -252,8 +253,8 @@ async def _open_runner(
     async with open_runner_parts(environment, profile, folder) as parts:
         parts.check_programs()
         if _has_agent_token(environment):
-            # Call the bot once, so that a wrong address is an error now and not an outage later.
-            await parts.bot.call(LIST, runs.List())
+            # Call the bot once, so that a wrong address or version is an error now, before any work is claimed.
+            await parts.bot.call(BASE_BRANCHES, Nothing())
         else:
             await parts.bot.call(ENROLL, runs.Enroll(profile.name))
         with ExitStack() as stack:

@@ -125,6 +125,8 @@ def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_pr
 def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool, is_practice: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
+    if row.refusal and not row.is_asking:
+        return f"refused: {row.refusal}."
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
     if not row.is_asking and is_practice:

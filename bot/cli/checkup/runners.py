@@ -21,6 +21,7 @@ from bot.features.oversight.preflight.server_report import RunnerSetup, ServerRe
 from bot.messaging.jsonrpc import Nothing
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles
 from bot.runner.git.program import check_git_version
+from bot.runner_api.operations import BASE_BRANCHES
 from bot.state.feature_tables.job_waits import JobObstacle
 
 ROUTE_TIMEOUT_SECONDS = 10
@@ -47,10 +48,9 @@ def check_runner_machine(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
         yield report_ok("machine", "it has git, a token for GitHub and valid profiles")
     yield report_skipped("agent", "`ecos run check PROFILE` tries it, and whether your token may push")
     try:
+        call_operation(environment, BASE_BRANCHES, Nothing())  # Only a runner of the bot's version may call this.
         report = call_operation(environment, CHECK_SERVER, Nothing())
-    except UserMistake as error:  # The bot is older than this command.
-        yield report_skipped("server", str(error))
-    except (Misconfigured, Outage) as error:
+    except (Misconfigured, Outage, UserMistake) as error:
         yield report_wrong("server", str(error))
     else:
         yield report_ok("server", "it answers at ECOS_URL, and accepts ECOS_TOKEN")
@@ -96,6 +96,8 @@ async def _check_rpc_route(url: str) -> Diagnosis:
 
 def judge_server_report(report: ServerReport) -> Iterator[Diagnosis]:
     yield from map(report_preflight_obstacle, report.missing_permissions)
+    for client in report.refused_clients:
+        yield report_warning(client.kind, f"{client.name}: {client.explain_refusal()}")
     if (setup := report.runners) is None:
         return
     if not setup.requires_label:
@@ -104,7 +106,8 @@ def judge_server_report(report: ServerReport) -> Iterator[Diagnosis]:
             "a runner takes any ready issue of a maintainer: "
             "set `label: agent-ready` under `agent_rules` in ecosystem.yml",
         )
-    yield _judge_connection(setup)
+    if setup.connected_agents or not any(client.kind == "runner" for client in report.refused_clients):
+        yield _judge_connection(setup)
     yield _judge_planner(setup)
 
 

@@ -74,6 +74,11 @@ class GroupMember:
     def policy_hash(self) -> str:
         return self._state.policy_hash
 
+    @property
+    def leader_release(self) -> str | None:
+        report = None if self.leader is None else self.reports.current.get(self.leader)
+        return report.release if report else None
+
     def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
         """Return the repositories whose jobs the member ``name`` takes first."""
         seat = self.roster.seats.get(name)

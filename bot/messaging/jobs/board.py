@@ -38,7 +38,7 @@ class Take:
     wait: float
     """How many seconds to wait for a job."""
     version: str
-    """The worker's version of ecos, which must equal the leader's."""
+    """The version of the member that asks, which must equal the leader's."""
 
 
 class JobBoard:
@@ -81,9 +81,9 @@ class JobBoard:
                 await self.report_progress(ReportWithQueue(queue, Report(assignment.lease, JobStage.STOPPED)))
 
     async def _claim_job(self, request: Take) -> JobClaimResponse:
-        """On the leader, check the worker's version and claim the next job for it."""
+        """On the leader, check the member's version and claim the next job for it."""
         if request.version != __version__:
-            raise UserMistake(f"the bot is ecos {__version__}: install that on the worker, too")
+            raise UserMistake(f"the group's leader is ecos {__version__}: upgrade all members to the same version")
         taker = request.taker
         view = self.group.view
         if view is not None and taker.member is not None:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from msgspec.structs import replace
 
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.jobs import kinds
@@ -35,7 +35,6 @@ MAX_WAIT_FOR_COMING_JOB_SECONDS = 180
 PAUSE_AFTER_UNRECORDED_END_SECONDS = 300
 """How long no job is taken after the bot has failed at the end of one. It would hand that job out again at once."""
 SHUTDOWN_TIMEOUT_SECONDS = 10
-_OLD_BOT_MESSAGE = "The bot is older than this runner, and gives it no tests, pins or reviews of plans: upgrade it."
 _WORDS_BY_OBSTACLE = {
     "not-granted": "its token was made without `--jobs`. Revoke it, and take one from `ecos agent add NAME --jobs`",
     "repositories": "its agent may not work in all repositories that the job needs. Add them to the agent",
@@ -131,8 +130,7 @@ class JobLoop:
         try:
             return await self._bot.call(TAKE_JOB, request)
         except (Misconfigured, OperationFailed, UserMistake) as refusal:
-            is_bot_old = isinstance(refusal, UnknownOperation)
-            self._tell_once(_OLD_BOT_MESSAGE if is_bot_old else f"The bot gives this runner no jobs: {refusal}")
+            self._tell_once(f"The bot gives this runner no jobs: {refusal}")
             return TakeResult()
 
     def _start_job(self, answer: TakeResult) -> bool:

@@ -1,4 +1,4 @@
-"""Today's ``ecos up`` finishes what an earlier release began, and today's runner works for that release's bot."""
+"""Today's ``ecos up`` finishes what an earlier release began, and today's runner refuses that release's bot."""
 
 import json
 import shlex
@@ -10,6 +10,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot import __version__
 from bot.config.crews import find_crew_python
 from bot.crews.answers import Part
 from bot.features.pulls.merging.policy_key import turn_on_merging
@@ -29,12 +30,19 @@ from tests.runner.planning_harness import build_answer, build_issue
 
 pytestmark = pytest.mark.anyio
 
-COMMIT_BY_RELEASE = {"0.2.0": "259d1766", "0.3.0": "84d507c3", "0.4.0": "ad2be073", "0.5.0": "f2230186"}
+COMMIT_BY_RELEASE = {
+    "0.2.0": "259d1766",
+    "0.3.0": "84d507c3",
+    "0.4.0": "ad2be073",
+    "0.5.0": "f2230186",
+    "0.6.0": "d32a672e",
+}
 REVIEW_LINE_BY_RELEASE = {
     "0.2.0": "app#2 `Harvest diary` waits for your review",
     "0.3.0": "waits for your review, in",
     "0.4.0": "waits for your review, in",
     "0.5.0": "waits for your review, in",
+    "0.6.0": "waits for your review, in",
 }
 PLAN = "noor/core#1"
 STORE, ADD_UP, DRAW = ISSUES = "noor/core#2", "noor/core#3", "noor/app#1"
@@ -286,20 +294,24 @@ async def test_job_that_ran_when_the_release_was_killed_is_charged_once_and_done
 
 
 @pytest.mark.long
-async def test_todays_runner_does_attempts_for_the_bot_of_a_release_and_says_once_that_it_gets_no_jobs(laptop):
-    variables = unpack_release("84d507c3", laptop.folder / "release")
+@pytest.mark.parametrize("release", ["0.3.0", "0.6.0"])
+async def test_todays_runner_and_worker_take_no_work_from_the_bot_of_a_release(laptop, release):
+    variables = unpack_release(COMMIT_BY_RELEASE[release], laptop.folder / "release")
     released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
     file_plan(laptop)
 
     async with released.up("--yes", "--adopt", "--no-browser") as old:
         await old.says("Ctrl-C")
         await run_released_command(released, "track", PLAN)
-        code, output = await laptop.run("run", PLAN, "--together", "--once", "--agent", AGENT)
+        agent = await run_released_command(released, "agent", "add", "far", "--repositories", "core,app", "--json")
+        worker = await run_released_command(released, "token", "add", "gpu", "--work", "imports", "--json")
+        run = ("run", PLAN, "--agent", AGENT)
+        for added, arguments in (("", run), (agent, run), (worker, ("worker",))):
+            token = {"ECOS_TOKEN": json.loads(added)["token"]} if added else {}
+            code, output = await replace(laptop, environment=laptop.environment | token).run(*arguments)
+            assert (code, f"Upgrade the bot to {__version__}" in output) == (1, True), output
 
-    assert code == 0, output
-    assert output.count("The bot is older than this runner") == 1
-    assert [len(laptop.scripts.starts(issue)) for issue in ISSUES] == [1, 1, 1]
-    assert [len(laptop.list_pulls(repository)) for repository in ("core", "app")] == [1, 1]
+    assert [laptop.scripts.starts(issue) for issue in ISSUES] == [[], [], []]
 
 
 @pytest.mark.long

@@ -165,6 +165,8 @@ class Turn:
     """The agent that works on the item, or would do so."""
     is_retried: bool = False
     """Whether a runner tries again within the night, even if the person does nothing."""
+    refused_version: str | None = None
+    """The version of a runner that would be there, had it not been refused for that. It is empty if none was sent."""
 
     @property
     def mover(self) -> Mover:

@@ -216,7 +216,7 @@ def _list_merge_needs(audience: Audience, live: LiveFacts, within: Collection[Is
 
 def _build_stall_entry(subject: tuple[object, ...], turns: Sequence[Turn], work: OpenWork) -> Entry:
     first = turns[0]
-    if first.cause is TurnCause.NO_RUNNER and first.pull:
+    if first.cause is TurnCause.NO_RUNNER and first.pull and first.refused_version is None:
         since = min(cause.at for cause in list_repair_causes(first.pull, work.state))
         key = _build_entry_key(NeedKind.REPAIR, first.pull)
         return Entry(key, NeedKind.REPAIR, first.pull, since, turns=(first,))

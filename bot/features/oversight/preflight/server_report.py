@@ -1,5 +1,6 @@
 """Defines what a server tells ``ecos doctor`` about its runners, its planner and its right to merge."""
 
+from bot.api.rpc.versions import Client
 from bot.basics.frozen import dataclass
 from bot.runner_api.preflight import PreflightObstacle
 
@@ -28,3 +29,5 @@ class ServerReport:
     """None unless a runner is connected, or is meant to be always there."""
     missing_permissions: tuple[PreflightObstacle, ...]
     """What the App lacks although merging is on."""
+    refused_clients: tuple[Client, ...] = ()
+    """The runners and workers that were refused for their version. An agent's token learns only of its own."""

@@ -113,8 +113,8 @@ class RunService:
         self._progress = ProgressCache()
         self._rehearsals = ComingRehearsals(self.jobs.board)
         self.jobs.board.collect_live_facts = self.collect_live_facts
-        runners = self._starter.known_runners
-        runners.share = group.register_broadcast("runs.sighting", RunnerSighting, self._store_sighting)
+        self.known_runners = self._starter.known_runners
+        self.known_runners.share = group.register_broadcast("runs.sighting", RunnerSighting, self._store_sighting)
         self._started_at = calls.ports.now()
         self.dashboard_url = ""
         """The address of this bot's dashboard, once it has one."""
@@ -128,6 +128,7 @@ class RunService:
         view = JobView(self._calls.replica.state, self._calls.ports.history.get_text, now)
         return LiveFacts(
             runners=self._starter.known_runners.list_connected(self._calls.replica.state, now),
+            refused_runners=self.known_runners.list_refused(),
             rights=self._screening.copy_last_known_rights(),
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator
 
 from bot.api.caller import Caller
+from bot.api.rpc.versions import Client
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
@@ -77,6 +78,12 @@ class KnownRunners:
         """The connection of each runner, by its profile and its name."""
         self.share: Callable[[RunnerSighting], None]
         """Has each member store a sighting. The leader says on GitHub whose turn it is, whomever runners call."""
+        self.list_refused_clients: Callable[[], tuple[Client, ...]] = tuple
+        """Lists the runners and workers that were refused for their version."""
+
+    def list_refused(self) -> tuple[Client, ...]:
+        """List the runners that were refused for their version, without commands such as ``ecos merge``."""
+        return tuple(client for client in self.list_refused_clients() if client.kind == "runner" and client.name)
 
     def note_request(self, caller: Caller, request: types.Next, fallbacks: tuple[Runner, ...] = ()) -> None:
         """Record a request for work. A runner that asks for no slots is shutting down."""

@@ -53,8 +53,9 @@ def build_listing(
     """
     state = caller.state
     agent_runs = AGENT_RUNS.of(caller.state)
+    refused_names = (client.name for client in runners.list_refused())
     profile_names = (
-        sorted({*PROFILE_ACCOUNTS.of(state), *runners.declared_limits})
+        sorted({*PROFILE_ACCOUNTS.of(state), *runners.declared_limits, *refused_names})
         if caller.grant == OPERATOR_GRANT
         else [caller.holder.agent]
     )
@@ -83,6 +84,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
     running = budget.account.running
     today = budget.used_today
     reached_limit = budget.exhausted_daily_limit
+    refusal = next((client.explain_refusal() for client in runners.list_refused() if client.name == name), "")
     return types.ProfileRow(
         name=name,
         limits=convert_settings_to_limits(budget.limits),
@@ -101,6 +103,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
         review_dollars=today.review_cost / MICROS_PER_DOLLAR,
         has_token=is_run_with_token(name, caller.state),
         obstacle=explain_pause_or_fault(budget, caller.build_work_model()),
+        refusal=refusal,
     )
 
 

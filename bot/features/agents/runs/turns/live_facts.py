@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping
 
+from bot.api.rpc.versions import Client
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.orchestrator.decide.writer_rights import PermissionCache
@@ -69,6 +70,8 @@ class LiveFacts:
 
     runners: tuple[Runner, ...] = ()
     """The runners that are connected."""
+    refused_runners: tuple[Client, ...] = ()
+    """The runners that were refused for their version."""
     rights: Mapping[RepoId, PermissionCache] = field(default_factory=dict)
     """What GitHub last said about the rights of authors."""
     is_starting: bool = False

@@ -2,6 +2,7 @@
 
 from functools import cache, cached_property, partial
 
+from bot.api.rpc.versions import Client
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, HOUR, Duration, IssueId
 from bot.features.agents.claims.barriers import find_policy_barrier
@@ -11,6 +12,7 @@ from bot.features.agents.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.chain import choose_in_chain
 from bot.features.agents.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.agents.runs.turns.start import StartChecker
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
@@ -75,6 +77,8 @@ class StartTurnFinder:
         turn = Turn(issue, self._find_start_cause(issue, pull, runner), pull, runner.profile)
         if not turn.can_go_on or turn.cause in (TurnCause.RESERVED, TurnCause.MERGING):
             return turn
+        if refused := self._find_refused_runner(issue, runner):
+            return Turn(issue, TurnCause.NO_RUNNER, pull, runner.profile, refused_version=refused.version)
         if runner.is_script:
             is_new = self._work.now - RUN_REQUESTS.of(self._state)[issue].at < TIME_TO_START_SCRIPT
             cause = TurnCause.CATCHING_UP if is_new or self._live.is_starting else TurnCause.NO_SCRIPT
@@ -83,6 +87,17 @@ class StartTurnFinder:
             return Turn(issue, TurnCause.QUEUED, pull)
         cause = TurnCause.CATCHING_UP if self._live.is_starting else TurnCause.NO_RUNNER
         return Turn(issue, cause, pull, runner.profile)
+
+    def _find_refused_runner(self, issue: IssueId, wanted: Runner) -> Client | None:
+        """Return a runner that might take ``issue``, but that the bot has refused for its version."""
+        requested_profile = wanted.script or self._find_requested_profile(issue)
+        for client in self._live.refused_runners:
+            # A profile of the operator becomes an agent only when its runner is accepted.
+            agent = find_agent_by_name(client.name, self._state)
+            is_allowed = agent is None or issue.repo in find_agent_repositories(agent, self._state)
+            if is_allowed and requested_profile in ("", client.name):
+                return client
+        return None
 
     def _find_connected_turn(self, issue: IssueId, pull: IssueId | None, runner: Runner) -> Turn:
         """Return the turn at ``issue`` for a connected ``runner``, which tries again by itself after some causes."""

@@ -3,6 +3,8 @@
 from dataclasses import replace
 from typing import TypedDict
 
+from bot import __version__
+from bot.api.rpc.versions import is_newer
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
@@ -44,6 +46,8 @@ _CAUSES_AFTER_FAULT = (TurnCause.BASE, TurnCause.BACKOFF, TurnCause.LASTING_FAUL
 
 def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     """Render the cause of ``turn``, with its remedy if it needs a person. The text names the item."""
+    if turn.refused_version is not None:
+        return _render_refused_runner(turn.item, turn.refused_version, audience, language)
     work = audience.work
     reasons = work.explain_status(turn.item).reasons
     if turn.cause is TurnCause.HELD and turn.item == turn.pull and (plan_hold := work.find_plan_hold(turn.item)):
@@ -77,6 +81,16 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         **read_fault_names(fault, audience),
     )
     return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
+
+
+def _render_refused_runner(item: IssueId, version: str, audience: Audience, language: Language) -> Markdown:
+    text = TEXTS[language].refused_runner(
+        item=audience.render_item_link(item) + audience.render_title(item),
+        version=version,
+        bot_version=__version__,
+        is_newer=is_newer(version, __version__),
+    )
+    return leave_to_operator(text, audience, language)
 
 
 def _is_all_work_dropped(plan: IssueId, audience: Audience) -> bool:

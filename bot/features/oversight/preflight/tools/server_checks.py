@@ -30,7 +30,12 @@ class ServerChecks:
         self.check_server = leader.wrap("preflight.server", Nothing, ServerReport, self._build_report)
 
     async def _build_report(self, caller: Caller, _: Nothing) -> ServerReport:
-        return ServerReport(self._describe_runners(caller), await _find_missing_permissions(caller))
+        refused = tuple(
+            client
+            for client in self._runs.known_runners.list_refused_clients()
+            if client.name and (caller.grant == OPERATOR_GRANT or client.name == caller.grant.name)
+        )
+        return ServerReport(self._describe_runners(caller), await _find_missing_permissions(caller), refused)
 
     def _describe_runners(self, caller: Caller) -> RunnerSetup | None:
         if self._preflight.editor:  # `ecos up` starts its own runner and planner when it needs them.
