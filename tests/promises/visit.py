@@ -14,6 +14,8 @@ import httpx2
 from mcp import ClientSession
 from mcp.client.streamable_http import streamable_http_client
 
+from bot import __version__
+from bot.api.rpc.versions import needs_same_version
 from bot.app.lifecycle import Running
 from bot.basics.vocabulary import Duration
 from bot.cli.client import local_bot
@@ -177,6 +179,8 @@ class BotProbe:
     async def rpc(self, holder: str, method: str, params: object) -> Any:
         """Call a JSON-RPC method with the token of ``holder``, and return the whole response."""
         request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        if needs_same_version(method):
+            request["ecos"] = __version__
         return (await self.client.post("/rpc", json=request, headers=self.build_auth_headers(holder))).json()
 
     @asynccontextmanager
