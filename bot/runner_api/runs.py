@@ -448,6 +448,8 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     """Whether the agent did not finish that work."""
     activity: Activity | None = None
     """What the attempt's program is doing now, if one runs."""
+    fingerprint_offset: Annotated[int, Meta(ge=0)] = 0
+    """Where ``fingerprints`` belong among those of the attempt. A page that is not full is the last."""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):
@@ -466,6 +468,8 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     """
     has_late_remark: bool = False
     """Whether a person has made a remark that the work does not answer, so that it needs an agent again."""
+    fingerprint_count: int = 0
+    """How many fingerprints of the attempt the bot has. It loses them when it restarts."""
 
 
 class PushedWork(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True):

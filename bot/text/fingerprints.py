@@ -6,21 +6,26 @@ from hashlib import blake2s
 MIN_SECRET_CHARS = 16
 """The minimum length of a value that gets a fingerprint. A shorter value could be guessed from its hash."""
 MAX_SECRET_CHARS = 2_000
+"""The maximum length of what one fingerprint stands for. A longer value gets one for each of its sections."""
 MAX_FINGERPRINTS = 300
+"""The number of fingerprints that one heartbeat carries."""
 
 Fingerprint = tuple[str, int, str]
 """The hash of a value's last ``MIN_SECRET_CHARS`` characters, the value's length, and the hash of the whole value."""
 
 
 def compute_secret_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
-    """Return the fingerprints of the values that are neither too short nor too long, the shortest first."""
-    values_by_length = sorted(
-        (len(value), value) for value in values if MIN_SECRET_CHARS <= len(value) <= MAX_SECRET_CHARS
-    )
+    """Return the fingerprints of the values that are too long to be guessed, in a fixed order."""
+    sections = {section for value in values if len(value) >= MIN_SECRET_CHARS for section in _list_sections(value)}
     return tuple(
-        (_hash_text(value[-MIN_SECRET_CHARS:]), length, _hash_text(value))
-        for length, value in values_by_length[:MAX_FINGERPRINTS]
+        sorted((_hash_text(section[-MIN_SECRET_CHARS:]), len(section), _hash_text(section)) for section in sections)
     )
+
+
+def _list_sections(value: str) -> list[str]:
+    """Cut ``value`` into sections that overlap, and so are masked as one."""
+    starts = range(0, len(value) - MAX_SECRET_CHARS, MAX_SECRET_CHARS - MIN_SECRET_CHARS)
+    return [*(value[start : start + MAX_SECRET_CHARS] for start in starts), value[-MAX_SECRET_CHARS:]]
 
 
 def find_secrets_by_fingerprint(text: str, fingerprints: Iterable[Fingerprint]) -> Iterator[str]:

@@ -2,6 +2,7 @@
 
 import asyncio
 from contextlib import nullcontext
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -18,6 +19,7 @@ from bot.runner.folder import Folder, SavedAttempt
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api.runs import BeatResult, EndResult, PushedWork, RunnerJob
+from bot.text.fingerprints import MAX_FINGERPRINTS
 
 pytestmark = pytest.mark.anyio
 ITEM = "acme/api#1"
@@ -189,6 +191,20 @@ async def test_tokens_are_masked_in_events_and_reach_the_bot_only_as_fingerprint
 
     assert harness.events[0].detail == "*** ***"
     assert len(harness.requests[0].fingerprints) == 2
+
+
+async def test_fingerprints_beyond_one_heartbeat_are_sent_once_and_again_after_the_bot_has_lost_them(harness):
+    keys = {f"KEY_{number}": f"madeup-447190235-{number}" for number in range(2 * MAX_FINGERPRINTS - 1)}
+    harness.parts = replace(harness.parts, profile=AgentLaunchProfile("coder", environment=keys))
+    claim = harness.claim()
+    counts_at_bot = (300, 600, 600, 600, 300, 600, 600)
+    harness.answers += (BeatResult(fingerprint_count=count) for count in counts_at_bot)
+
+    for _ in range(3):
+        await claim.ensure_still_valid()
+
+    assert [request.fingerprint_offset for request in harness.requests] == [0, 300, 600, 0, 0, 300, 600]
+    assert len({fingerprint for request in harness.requests[:3] for fingerprint in request.fingerprints}) == 600
 
 
 @pytest.mark.parametrize("takes_pushes", [True, False])

@@ -14,6 +14,7 @@ from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.attempt.fingerprint_pages import FingerprintPages
 from bot.runner.attempt.transcript import TranscriptSender
 from bot.runner.connection import MAX_FAILED_CALLS
 from bot.runner.folder import SavedAttempt, Stage
@@ -93,6 +94,7 @@ class AttemptClaim:
         self._slot = slot
         self._resize = resize
         self._secrets = parts.gather_secrets(job)
+        self._fingerprints = FingerprintPages(self._secrets)
         self._files = parts.folder.get_issue_files(job.item)
         self._seconds_before, self._dollars_before = _compute_earlier_usage(job, self._files.read_saved_attempt())
         self._has_agent_started = False
@@ -278,13 +280,16 @@ class AttemptClaim:
         """
         bot = self._parts.bot
         progress = self.progress
+        self._secrets = self._parts.gather_secrets(self.job)  # A sign-in may have renewed itself.
+        if self._secrets.values != self._fingerprints.secrets.values:
+            self._fingerprints = FingerprintPages(self._secrets)
         heartbeat = runs.Beat(
             self._parts.profile.name,
             self.job.token,
             self.seconds_used,
             self.dollars_spent or None,
             self.transcript.tail,
-            self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
+            self._fingerprints.first_page,
             text_digest,
             push.passed if push and self.job.takes_results else None,
         )
@@ -294,7 +299,11 @@ class AttemptClaim:
             heartbeat = structs.replace(heartbeat, pushing=push.delivered, broke_off=push.leaves_requests_open)
         seconds_alive = progress.alive
         spent = progress.dollars or 0
-        answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
+        call = bot.call_with_retry if retry else bot.call
+        answer = await call(BEAT, heartbeat)
+        plain_heartbeat = structs.replace(heartbeat, text_digest="", passed=None, pushing=None, broke_off=False)
+        for offset, page in () if answer.stop else self._fingerprints.iter_due_pages(answer.fingerprint_count):
+            await call(BEAT, structs.replace(plain_heartbeat, fingerprints=page, fingerprint_offset=offset))
         self._resize(answer.slots)
         self._seconds_left = answer.seconds_left
         self._dollars_left = answer.dollars_left

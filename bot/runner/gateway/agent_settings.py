@@ -16,6 +16,7 @@ import yaml
 from bot.basics.toml import load_toml
 from bot.runner.agents.output import get_nested_value
 from bot.system.small_files import read_small_file
+from bot.text.file_secrets import read_variables
 from bot.text.jsonc import parse_jsonc_object
 
 _VARIABLES_BY_PROVIDER = {
@@ -173,12 +174,8 @@ def _read_gemini(settings: AgentSettings) -> str:
 
 def _find_variable(settings: AgentSettings, name: str, folder: str) -> str:
     """Return a variable of the agent's environment, or else of the file ``.env`` in a ``folder`` of the home folder."""
-    file = settings.parse_file(settings.home / folder / ".env", _parse_variables)
+    file = settings.parse_file(settings.home / folder / ".env", read_variables)
     return settings.variables.get(name) or _find_text([file], name)
-
-
-def _parse_variables(text: str) -> dict[str, str]:
-    return dict(re.findall(r"""^[ \t]*(?:export +)?(\w+) *= *["']?([^\s"']*)""", text, re.MULTILINE))
 
 
 def _read_claude(settings: AgentSettings) -> str:

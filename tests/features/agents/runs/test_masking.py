@@ -38,5 +38,17 @@ def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted
     assert "q7Zr" not in shown
 
 
+def test_bot_keeps_the_pages_of_fingerprints_together_until_one_is_not_full() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    fingerprints = SecretScanner(f"{VALUE}{number}" for number in range(310)).compute_fingerprints()
+
+    def send(start: int, end: int) -> int:
+        beat = runs.Beat(PROFILE, job.token, fingerprints=fingerprints[start:end], fingerprint_offset=start)
+        return harness.ask(beat).fingerprint_count
+
+    assert [send(0, 300), send(300, 310), send(0, 300), send(0, 5)] == [300, 310, 310, 5]
+
+
 def test_heartbeat_omits_empty_fingerprints_for_compatibility_with_older_bots() -> None:
     assert "fingerprints" not in to_plain(runs.Beat(PROFILE, 1, 0, None, "", ()))

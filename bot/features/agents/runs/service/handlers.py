@@ -282,6 +282,7 @@ class RunService:
                     output=params.output,
                     fingerprints=params.fingerprints,
                     activity=params.activity,
+                    fingerprint_offset=params.fingerprint_offset,
                 )
             )
             if _should_log_heartbeat(booking, new_booking) and not find_interruption(caller, booking):
@@ -323,6 +324,7 @@ class RunService:
             message = staleness.message.rstrip(".")
         return types.BeatResult(
             slots=slots,
+            fingerprint_count=len(self.reports.get_fingerprints(booking.item)),
             stop=stop,
             message=message,
             seconds_left=seconds_left,

@@ -14,7 +14,7 @@ from bot.record.inbound import CommentWritten
 from bot.record.payload import Payload, Received, TextsErased
 from bot.record.text import CREW_COMMENT_ID
 from bot.runner_api.activity import Activity
-from bot.text.fingerprints import Fingerprint
+from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_STORED_REPORTS = 1_000
 """The number of issues whose latest report is kept."""
@@ -36,6 +36,8 @@ class Report:
     is_erased: bool = False
     """Whether ``output`` is only kept to recognize it, if the runner sends it again."""
     activity: Activity | None = None
+    fingerprint_offset: int = 0
+    """Where ``fingerprints`` belong among those of the attempt. A stored report has them all."""
 
 
 class ReportStore:
@@ -92,6 +94,10 @@ class ReportStore:
 
     def put(self, report: Report) -> None:
         previous = self._latest_by_issue.pop(report.item)
+        known = previous.fingerprints if previous and previous.token == report.token else ()
+        start, page = report.fingerprint_offset, report.fingerprints
+        later_pages = known[start + len(page) :] if len(page) == MAX_FINGERPRINTS else ()
+        report = replace(report, fingerprints=known[:start] + page + later_pages, fingerprint_offset=0)
         if previous and previous.is_erased and previous.output == report.output:
             report = replace(report, is_erased=True)
         if self._saved_outputs and report.output != (previous.output if previous else ""):
