@@ -111,7 +111,7 @@ class BaseComparison:
     missing_programs: tuple[str, ...] = ()
     """The programs for whose lack commands fail."""
     withheld_files: tuple[str, ...] = ()
-    """The local files that the commit and its base were tested without."""
+    """The local files that the commit and its base were tested without, and ``$NAME`` for each secret variable."""
 
 
 class FileFault(StrEnum):

@@ -74,6 +74,7 @@ class RunnerParts:
         job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
         job.resolve_agent_command()
+        job.refuse_lost_sources(agent=True)
         job.build_environment(agent=True)  # This refuses variables with which a denial of the user would be lost.
         for command in first_commands:
             with suppress(launch.ProgramNotInWorkspace):

@@ -29,6 +29,9 @@ class Problem(StrEnum):
     DAILY_LIMIT = "daily-limit"
     BROKEN_PROFILE = "broken-profile"
     BROKEN_REVIEWER = "broken-reviewer"
+    UNLISTED_VARIABLE = "unlisted-variable"
+    UNSET_VARIABLE = "unset-variable"
+    REFUSED_VARIABLE = "refused-variable"
     NO_SCRIPT = "no-script"
     NO_TESTS = "no-tests"
     NO_PUSH = "no-push"
@@ -82,7 +85,7 @@ class PreflightObstacle:
     @property
     def is_advice(self) -> bool:
         """Whether it is a mere note, since the work gets to its merge all the same."""
-        return self.problem is Problem.NOT_ADOPTED or self.has_nothing_to_run
+        return self.problem in (Problem.NOT_ADOPTED, Problem.REFUSED_VARIABLE) or self.has_nothing_to_run
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,9 +30,11 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.messaging.jsonrpc import Nothing
+from bot.preflight.texts import describe_obstacle
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
+from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.fallbacks import add_fallbacks
 from bot.runner.parts import RunnerParts
@@ -252,6 +254,8 @@ async def _open_runner(
         folder = folder.create()
     async with open_runner_parts(environment, profile, folder) as parts:
         parts.check_programs()
+        for obstacle in list_missing_variables(profile, parts.environment):
+            print_safe_text(f"Warning: {describe_obstacle(obstacle)}", err=True)
         if _has_agent_token(environment):
             # Call the bot once, so that a wrong address or version is an error now, before any work is claimed.
             await parts.bot.call(BASE_BRANCHES, Nothing())

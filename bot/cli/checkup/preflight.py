@@ -5,6 +5,7 @@ from contextlib import closing
 
 from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
+from bot.cli.checkup.profiles import list_missing_agent_variables
 from bot.cli.output.formatting import print_safe_text
 from bot.preflight.texts import (
     describe_base_test,
@@ -25,8 +26,9 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
     with closing(PreflightClient(environment)) as client:
         preflight = client.check_work(PreflightRequest(test_bases=test_bases))
         yield from (report_ok("agents", line) for text in describe_settings(preflight) for line in text.splitlines())
+        reported = list_missing_agent_variables(environment)
         for obstacle in preflight.findings:
-            if obstacle.problem not in _PROBLEMS_OF_OTHER_CHECKS:
+            if obstacle.problem not in _PROBLEMS_OF_OTHER_CHECKS and obstacle not in reported:
                 yield report_preflight_obstacle(obstacle)
         yield from _report_base_tests(test for test in preflight.base_tests if not test.is_running)
         try:

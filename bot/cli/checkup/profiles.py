@@ -1,7 +1,9 @@
 """Checks the user's agent profiles against the repositories that ecos serves, and for pauses."""
 
+import os
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
+from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
@@ -9,9 +11,19 @@ from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, repo
 from bot.config.variables import AGENT_VARIABLE
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
+from bot.preflight.texts import describe_obstacle
 from bot.runner.agents.fence.bubblewrap import find_start_problem
 from bot.runner.agents.installed_programs import explain_hidden_programs
-from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.profiles import (
+    AgentLaunchProfile,
+    load_accepted_tests,
+    load_profiles,
+    locate_accepted_tests,
+    locate_user_profiles,
+)
+from bot.runner.agents.variables.gathering import list_missing_variables
+from bot.runner_api.preflight import PreflightObstacle
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
@@ -40,6 +52,32 @@ def check_bubblewrap(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     for profile in profiles:
         if not profile.is_shipped or profile.name == environment.get(AGENT_VARIABLE):
             yield from (report_warning("bubblewrap", text) for text in explain_hidden_programs(profile, environment))
+
+
+def list_missing_agent_variables(environment: Mapping[str, str]) -> list[PreflightObstacle]:
+    """List the variables that the settings of the user's agents name, and that those will not get."""
+    return [row for profile in _load_used_profiles(environment) for row in list_missing_variables(profile, environment)]
+
+
+def check_variables(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
+    """Warn of each variable that an agent will lack, and of each package source that keeps a profile from running."""
+    for obstacle in dict.fromkeys(list_missing_agent_variables(environment)):
+        yield report_warning("profiles", describe_obstacle(obstacle))
+    nowhere = Path(os.devnull)
+    for profile in _load_used_profiles(environment):
+        try:
+            LaunchJob(profile, "", nowhere, nowhere, nowhere, nowhere, environment).refuse_lost_sources(agent=True)
+        except Misconfigured as error:
+            yield report_warning("profiles", str(error))
+
+
+def _load_used_profiles(environment: Mapping[str, str]) -> list[AgentLaunchProfile]:
+    """Load the user's own profiles, and the agent of the set-up."""
+    try:
+        profiles = load_profiles(None, environment).values()
+    except Misconfigured:
+        return []  # `check_profiles` reports it.
+    return [row for row in profiles if not row.is_shipped or row.name == environment.get(AGENT_VARIABLE)]
 
 
 def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Diagnosis]:

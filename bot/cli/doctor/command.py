@@ -28,7 +28,7 @@ from bot.cli.checkup.leftovers import check_leftovers
 from bot.cli.checkup.messages import check_messages
 from bot.cli.checkup.network import check_network
 from bot.cli.checkup.policy import check_policy, check_privacy
-from bot.cli.checkup.profiles import check_bubblewrap, check_pauses, check_profiles
+from bot.cli.checkup.profiles import check_bubblewrap, check_pauses, check_profiles, check_variables
 from bot.cli.checkup.reach import check_reach
 from bot.cli.checkup.registration import AskViaBot, RegisteredApp, fetch_registered_app
 from bot.cli.checkup.roll_ups import check_roll_ups
@@ -223,6 +223,7 @@ def _run_checks(
     policy_diagnoses = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
     yield from (_drop_passed_diagnoses(policy_diagnoses) if settings_fault or state is None else policy_diagnoses)
     yield from check_bubblewrap(environment)
+    yield from check_variables(environment)
     if state:
         yield from check_profiles(environment, state)
         yield from check_pauses(state, wall_clock())

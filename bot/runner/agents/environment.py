@@ -74,20 +74,15 @@ def select_locale_variables(environment: Mapping[str, str]) -> dict[str, str]:
     return {name: environment[name] for name in _LOCALE_VARIABLES if name in environment}
 
 
-def select_named_variables(names: Iterable[str], environment: Mapping[str, str]) -> dict[str, str]:
-    """Return the variables of ``environment`` that are in ``names``.
-
-    Raises Misconfigured if one of them holds a credential for GitHub or ecos, even under another name.
-    """
+def refuse_credentials(variables: Mapping[str, str], environment: Mapping[str, str]) -> None:
+    """Raise Misconfigured if one of ``variables`` holds a credential for GitHub or ecos, even under another name."""
     credentials = SecretScanner(read_credentials(environment))
-    selected = {name: environment[name] for name in names if name in environment}
-    for name, value in selected.items():
+    for name, value in variables.items():
         if is_credential(name, value) or credentials.find_known_secret_values(value):
             raise Misconfigured(
                 f"{name} holds a credential for GitHub or ecos, which no agent gets: unset it, or remove it "
                 "from the profile's variables"
             )
-    return selected
 
 
 def read_credentials(environment: Mapping[str, str]) -> list[str]:

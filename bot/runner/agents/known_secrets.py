@@ -8,6 +8,7 @@ from bot.runner.agents import environment
 from bot.runner.agents.local_sources import list_local_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.variables.gathering import list_granted_secrets
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 
@@ -25,9 +26,8 @@ def list_secret_values(
     They come from ``tokens``, from the runner's environment, and from the variables, local files and command
     lines of the profile and its reviewer.
     """
-    profile_variables = {name: runner_environment[name] for name in profile.variables if name in runner_environment}
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
-    secret_values += extract_secrets_from_variables(profile_variables)
+    secret_values += list_granted_secrets(profile, runner_environment)
     secret_values += extract_secrets_from_variables(profile.environment)
     secret_values += list_local_secrets(profile, runner_environment)
     for steps in (RepositorySteps(profile.setup, profile.test), *profile.repositories.values()):

@@ -18,7 +18,11 @@ from bot.runner.agents.left_out_denials import refuse_left_out_denials
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.unattended import build_unattended_variables
+from bot.runner.agents.variables.gathering import gather_user_variables
+from bot.runner.agents.variables.rule import Grant, Recipient, grant_variables
+from bot.runner.agents.variables.source_paths import list_source_paths
 from bot.system.places import (
     append_current_folder,
     find_command,
@@ -39,6 +43,7 @@ FAILED_OUTPUT_NAME = "failed-tests.txt"
 KILO_ADVICE = "Kilo's extension for the editor is not enough: `npm install --global @kilocode/cli` installs its program"
 _LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ",", "PIP_CONSTRAINT": " ", "UV_CONSTRAINT": " "}
 """The variables of links that hold lists, each with its separator."""
+_CONTAINER_PROGRAMS = ("docker", "podman", "nerdctl")
 
 
 class CannotStart(Misconfigured):
@@ -118,12 +123,16 @@ class LaunchJob:
     """Variables that hold options, such as ``PYTEST_ADDOPTS``, each with the options that follow its own value."""
     withheld_files: tuple[str, ...] = ()
     """The local files that the profile lists for the repository, and that the workspace must do without."""
+    withheld_variables: tuple[str, ...] = ()
+    """The secret variables that the programs must do without, since the run has another person's commits."""
     local_files_failure: SetUpFailure | None = None
     """Why the workspace lacks the local files that it should have. The set-up ends with that."""
 
     def is_unproven(self, command: ProjectCommand) -> bool:
         """Return whether ``command`` is not known to work here, so that no work waits if it fails on the base too."""
-        return bool(self.withheld_files) or self.profile.is_unproven(self.repository, command)
+        return bool(self.withheld_files or self.withheld_variables) or self.profile.is_unproven(
+            self.repository, command
+        )
 
     @property
     def working_folder(self) -> Path:
@@ -185,11 +194,30 @@ class LaunchJob:
 
         bubblewrap gets its many options only from :meth:`resolve_program`, so that no log shows them.
         """
-        wrapper = (bubblewrap.PROGRAM,) if self.profile.bubblewrap else self._mount_borrowed_paths(self.profile.wrapper)
+        wrapper = (bubblewrap.PROGRAM,) if self.profile.bubblewrap else self._mount_borrowed_paths(agent=agent)
         if self.subfolder and self.profile.wrapper:
             # A wrapper starts in the workspace's root, which a container may have under another path.
-            command = ("sh", "-c", 'cd "./$0" && exec "$@"', self.subfolder, *command)
+            command = (
+                "sh",
+                "-c",
+                'cd "./$0" && exec "$@"',
+                self.subfolder,
+                *self._restore_sources(agent=agent),
+                *command,
+            )
         return self.expand_command((*wrapper, *command), agent=agent)
+
+    def _restore_sources(self, *, agent: bool) -> Command:
+        """Return the words that set again what ``sh`` drops, such as ``npm_config_@acme:registry``.
+
+        A password is left out, since every user of the machine can read a command line.
+        """
+        assignments = [
+            f"{name}={value}"
+            for name, value in self.grant_variables(agent=agent).variables.items()
+            if is_source_variable(name) and not name.isidentifier() and not has_password(name, value)
+        ]
+        return ("env", *assignments) if assignments else ()
 
     def resolve_agent_command(self) -> Command:
         """Return the whole command that starts the agent, or none for a built-in script. Raises CannotStart."""
@@ -210,8 +238,9 @@ class LaunchJob:
         commands = self.profile.test_commands_for(self.repository)
         return [self.format_for_people(replace(test, words=self.expand_command(test.words))) for test in commands]
 
-    def _mount_borrowed_paths(self, wrapper: Command) -> Command:
-        """Return ``wrapper`` with the option that mounts ``{clone}`` repeated for each borrowed path."""
+    def _mount_borrowed_paths(self, *, agent: bool) -> Command:
+        """Return the wrapper with the option that mounts ``{clone}`` repeated for each other path to be read."""
+        wrapper = self.profile.wrapper
         mounts = [position for position, word in enumerate(wrapper) if "{clone}" in word]
         if not mounts:
             return wrapper
@@ -221,7 +250,8 @@ class LaunchJob:
         if start and wrapper[start - 1].startswith("-") and not wrapper[start].startswith("-"):
             start -= 1
         mount = wrapper[start : end + 1]
-        more = (word.replace("{clone}", str(path)) for path in self.borrowed for word in mount)
+        paths = (*self.borrowed, *self._list_source_paths(agent=agent))
+        more = (word.replace("{clone}", str(path)) for path in paths for word in mount)
         return (*wrapper[: end + 1], *more, *wrapper[end + 1 :])
 
     def expand_command(self, command: Command, *, agent: bool = False) -> Command:
@@ -308,23 +338,63 @@ class LaunchJob:
             return {name: value for name, value in variables.items() if not bubblewrap.is_loader_variable(name)}
         return variables
 
+    def grant_variables(self, *, agent: bool) -> Grant:
+        """Return which of the user's variables the agent gets, or else the job's command."""
+        user = gather_user_variables(self.profile, self.environment, self.repository)
+        written = {name: self._expand_placeholders(text) for name, text in user.written.items()}
+        recipient = Recipient(
+            is_agent=agent, own_variables=dict(self.command_variables), runs_foreign_code=bool(self.withheld_variables)
+        )
+        return grant_variables(replace(user, written=written), recipient)
+
+    def refuse_lost_sources(self, *, agent: bool) -> None:
+        """Raise CannotStart if an installer would miss a package source, and so take a namesake from elsewhere."""
+        profile = self.profile
+        grant = self.grant_variables(agent=agent)
+        if names := ", ".join(grant.unlisted_sources):
+            raise CannotStart(
+                f"nothing runs without the package source in {names}, which holds a password: "
+                f"add it to `variables` of the profile {profile.name}, or unset it"
+            )
+        wrapper = " ".join(profile.wrapper)
+        is_container = wrapper and Path(profile.wrapper[0]).stem.casefold() in _CONTAINER_PROGRAMS
+        if is_container and "{variable}" not in wrapper and "--env-" not in wrapper:
+            for name in filter(is_source_variable, grant.variables):
+                if name not in wrapper:
+                    raise CannotStart(
+                        f"nothing runs without the package source in {name}, which the container does not get: "
+                        f'add `-e, "{{variable}}"` to `wrapper` of the profile {profile.name}, or unset it'
+                    )
+        if profile.bubblewrap and (paths := self._list_source_paths(agent=agent)):
+            fence = plan_fence(self.build_fence_request(agent=agent), LocalDisk())
+            if hidden := ", ".join(str(path) for path in paths if fence.find_hidden_stop(str(path), LocalDisk())):
+                raise CannotStart(
+                    f"nothing runs without the package source {hidden}, which bubblewrap hides. To show it, give the "
+                    f"profile {profile.name} `bubblewrap: {{read: [{hidden}]}}`"
+                )
+
+    def _list_source_paths(self, *, agent: bool) -> list[Path]:
+        """List the files and folders that are named by the package sources which a program gets from the shell."""
+        granted = self.grant_variables(agent=agent).variables
+        names = (name for name in filter(is_source_variable, granted) if granted[name] == self.environment.get(name))
+        return [*dict.fromkeys(path for name in names for path in list_source_paths(name, self.environment))]
+
     def _build_portable_variables(self, *, agent: bool) -> dict[str, str]:
         """Build the environment variables that do not depend on this machine, and so make sense in a container too."""
+        granted = self.grant_variables(agent=agent).variables
+        from_shell = {name: value for name, value in granted.items() if value in self.environment.values()}
         try:
-            passed_through = environment.select_named_variables(self.profile.variables, self.environment)
+            environment.refuse_credentials(from_shell, self.environment)
         except Misconfigured as error:
             raise CannotStart(str(error)) from None
-        from_profile = {name: self._expand_placeholders(text) for name, text in self.profile.environment.items()}
         variables = (
             self._select_output_variables(agent=agent)
             | environment.FIXED_VARIABLES
             # By the folder's name, Docker Compose would share containers and volumes with the user's own clone.
             | {"COMPOSE_PROJECT_NAME": self.id}
             | environment.build_git_variables(self.git_settings)
-            | dict(self.command_variables)
-            | passed_through
-            | from_profile
-            | self._add_to_profile_variables(passed_through | from_profile)
+            | dict(granted)
+            | self._add_to_profile_variables(granted)
             | dict(self.variables if agent else {})
         )
         if agent:
@@ -349,7 +419,7 @@ class LaunchJob:
         return environment.AGENT_COLOUR_VARIABLES | encodings
 
     def _add_to_profile_variables(self, variables: Mapping[str, str]) -> dict[str, str]:
-        """Return the variables of ``link``. A list among them continues with the profile's own value."""
+        """Return the variables of ``link``. A list among them continues with the user's own value."""
         added = dict(self.link.variables)
         for name, separator in _LIST_VARIABLES.items():
             if name in added and name in variables:
@@ -387,15 +457,28 @@ class LaunchJob:
         certificates = (variables.get(name, "") for name in environment.CERTIFICATE_VARIABLES)
         # The folder of the profiles is private as a whole, but a script that lies there is meant to run.
         beside_profiles = self._list_named_files(word for word in words if word.startswith("{profiles}/"))
+        source_paths = self._list_source_paths(agent=agent)
+        # An installer's settings are private as a rule. A folder is shown only if it has nothing private.
+        source_files = [str(path) for path in source_paths if path.is_file()]
+        source_folders = [str(path) for path in source_paths if path.is_dir()]
         request = replace(
             bubblewrap.build_base_request(self.environment),
             search_path=tuple(os.get_exec_path(environment.select_base_variables(variables))),
-            read=(*self.expand_command(listed.read), *beside_profiles, *map(str, (self.clone, *self.borrowed))),
+            read=(
+                *self.expand_command(listed.read),
+                *beside_profiles,
+                *source_files,
+                *map(str, (self.clone, *self.borrowed)),
+            ),
             write=(
                 *self.expand_command(listed.write),
                 *map(str, (self.workspace, self.agent_files_folder, *self.siblings)),
             ),
-            named_files=(*self._list_named_files(words), *(path for path in certificates if path.startswith("/"))),
+            named_files=(
+                *self._list_named_files(words),
+                *(path for path in certificates if path.startswith("/")),
+                *source_folders,
+            ),
         )
         if not agent:
             return request
@@ -465,4 +548,5 @@ class LaunchJob:
         for variable, value in self._build_portable_variables(agent=agent).items():
             if bubblewrap.is_loader_variable(variable):
                 options += ("--setenv", variable, value)
-        return program, *options, *bubblewrap.iter_arguments(fence, request.home, str(self.working_folder)), *command
+        arguments = bubblewrap.iter_arguments(fence, request.home, str(self.working_folder))
+        return program, *options, *arguments, *self._restore_sources(agent=agent), *command

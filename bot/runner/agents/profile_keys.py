@@ -11,6 +11,7 @@ from bot.config.profiles import parse_profile
 from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
 from bot.runner.agents.output import READERS_BY_FORMAT
+from bot.runner.agents.source_variables import is_source_variable
 from bot.runner_api.runs import MAX_NAMED_SIBLINGS
 from bot.toolchains.project_command import Command, ProjectCommand, normalize_folder
 
@@ -259,7 +260,7 @@ def _parse_duration_seconds(entry: Entry) -> float:
 
 def _validate_variable_name(name: str, entry: Entry, value: str = "") -> str:
     """Return ``name`` if it is a valid name of an environment variable and is no credential for GitHub or ecos."""
-    if not re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII):
+    if not (re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII) or is_source_variable(name)):
         raise entry.build_key_mistake("write only the variable's name, such as OPENAI_API_KEY")
     if is_credential(name, value):
         raise entry.build_key_mistake(f"an agent gets no credential for GitHub or ecos: remove {name}")

@@ -5,6 +5,7 @@ A repository's checkout is never searched for a profile.
 
 import glob
 import json
+import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import astuple, dataclass, field, replace
@@ -28,6 +29,7 @@ from bot.runner.agents.profile_keys import (
     parse_repositories,
     validate_key,
 )
+from bot.runner.agents.source_variables import is_source_variable
 from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner_api.runs import MAX_FALLBACKS
 from bot.system.files import is_missing
@@ -68,6 +70,8 @@ class AgentLaunchProfile:
     timeout: float = 1800
     """The seconds that each set-up or test command may take."""
     variables: tuple[str, ...] = ()
+    agent_variables: tuple[str, ...] = ()
+    """The ``variables`` of the shipped profile, which are meant for the agent and not for the commands."""
     environment: Mapping[str, str] = field(default_factory=dict)
     bubblewrap: SharedPaths | None = None
     declines_bubblewrap: bool = False
@@ -254,7 +258,10 @@ def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str
 
 def _read_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, AgentLaunchProfile]:
     """Return the profiles as their files have them."""
-    profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
+    profiles = {
+        name: replace(shipped, variables=(), agent_variables=shipped.variables)
+        for name, shipped in _read_profiles_file(_SHIPPED_PROFILES_FILE, {}).items()
+    }
     if file is None and (default_file := locate_user_profiles(environment)) and not is_missing(default_file):
         file = default_file
     if file is not None:
@@ -303,6 +310,7 @@ def _apply_bubblewrap_choice(profile: AgentLaunchProfile, choices: BubblewrapCho
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
+    script = _share_sources(script, agent)
     if script.is_built_in:  # The user has not written this profile, and so has not chosen to do without a wrapper.
         script = _keep_wrapped(script, agent)
     elif script.has_default_bubblewrap and agent.bubblewrap and not agent.script:
@@ -336,7 +344,22 @@ def _resolve_reviewer(
     if not author.reviewer:
         return None
     reviewer = replace(profiles[author.reviewer].without_steps(), reviewer="", reviewer_profile=None)
-    return _keep_wrapped(reviewer, author)
+    return _keep_wrapped(_share_sources(reviewer, author), author)
+
+
+def _share_sources(profile: AgentLaunchProfile, author: AgentLaunchProfile) -> AgentLaunchProfile:
+    """Give ``profile`` the package sources of ``author`` that it does not name, since it installs the same packages."""
+    own = {name.upper() for name in (*profile.variables, *profile.environment)}
+
+    def is_shared(name: str) -> bool:
+        return is_source_variable(name) and name.upper() not in own
+
+    written = {name: text for name, text in author.environment.items() if is_shared(name)}
+    return replace(
+        profile,
+        variables=(*profile.variables, *filter(is_shared, author.variables)),
+        environment={**profile.environment, **written},
+    )
 
 
 def _keep_wrapped(profile: AgentLaunchProfile, author: AgentLaunchProfile) -> AgentLaunchProfile:
@@ -360,7 +383,7 @@ def _resolve_fallbacks(
     """Yield the settings of the fallbacks of ``first``. Where one names no checks, its work gets those of the last."""
     if not first.fallback:
         return
-    second = _keep_wrapped(profiles[first.fallback], first)
+    second = _keep_wrapped(_share_sources(profiles[first.fallback], first), first)
     if not second.test:
         timeout = max(first.timeout, second.timeout)
         second = replace(second, tests_first=first.tests_first or second.tests_first, timeout=timeout)
@@ -546,12 +569,19 @@ def _parse_profile(
         raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")
     if profile.wrapper and profile.bubblewrap:
         raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
-    if profile.agent_paths == SharedPaths():
-        return replace(profile, agent_paths=_find_paths_of_program(profile.command, earlier_profiles))
-    return profile
+    return _add_defaults_of_program(profile, earlier_profiles)
 
 
-def _find_paths_of_program(command: Command, profiles: Mapping[str, AgentLaunchProfile]) -> SharedPaths:
-    """Return the ``agent_paths`` of the first of ``profiles`` that starts the same program as ``command``."""
-    names = tuple(Path(program).name for program in command[:1])
-    return next((other.agent_paths for other in profiles.values() if other.command[:1] == names), SharedPaths())
+def _add_defaults_of_program(
+    profile: AgentLaunchProfile, profiles: Mapping[str, AgentLaunchProfile]
+) -> AgentLaunchProfile:
+    """Add what the first of ``profiles`` that starts the same program knows of the agent's files and keys."""
+    names = tuple(re.sub(r"(?i)\.(?:exe|cmd|ps1)$", "", Path(program).name) for program in profile.command[:1])
+    other = next((other for other in profiles.values() if other.command[:1] == names), profile)
+    # A profile that extends none passes no key that it does not name.
+    named = tuple(name for name in other.agent_variables if name in (*profile.variables, *profile.environment))
+    return replace(
+        profile,
+        agent_paths=other.agent_paths if profile.agent_paths == SharedPaths() else profile.agent_paths,
+        agent_variables=profile.agent_variables or named,
+    )

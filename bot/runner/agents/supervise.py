@@ -26,7 +26,7 @@ from bot.runner.agents.launch import (
     ProgramNotInWorkspace,
     format_command,
 )
-from bot.runner.agents.log import ProgramLog, record_log_sources, strip_control_characters
+from bot.runner.agents.log import ProgramLog, add_to_log, record_log_sources, strip_control_characters
 from bot.runner.agents.loops.watch import LoopWatch
 from bot.runner.agents.output import (
     MAX_EVENT_BYTES,
@@ -123,6 +123,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     The programs of the test commands are looked up first, so that no money is spent on work that this machine
     could not test.
     """
+    job.refuse_lost_sources(agent=True)
     for command in job.profile.test_commands_for(job.repository):
         if job.is_unproven(command):
             continue
@@ -178,6 +179,12 @@ async def run_commands(
         _prepare_job_folders(job)
         progress = ProgramProgress(most_seconds=job.profile.timeout)
         command_job = job.prepare_for(command)
+        command_job.refuse_lost_sources(agent=False)
+        # A test command may install too, as `uv run` and `cargo test` do.
+        if sources := ", ".join(command_job.grant_variables(agent=False).withheld_sources):
+            reason = f"{name} is not run, since another person's commits do not get the password in {sources}"
+            add_to_log(job.log, f"--- {reason}")
+            return ProgramEnding("crashed", reason, reason, command, printed=reason)
         try:
             if not (job.workspace / command.folder).is_dir():
                 raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")

@@ -83,7 +83,12 @@ class WorkTester:
     def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
         job = surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
         files = self._blame.get_base(workspace).local_files
-        return replace(job, withheld_files=files.withheld, variables={**job.variables, **build_secret_variables(files)})
+        return replace(
+            job,
+            withheld_files=files.withheld,
+            withheld_variables=files.withheld_variables,
+            variables={**job.variables, **build_secret_variables(files)},
+        )
 
     async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
         """Place the local files, and run the set-up and the links if that is due. Return a result if that fails."""
@@ -255,7 +260,7 @@ class WorkTester:
             run = await self._commit_tester.run_in_workspace(extra_runs.target, job)
         if not run.has_passed:
             return None
-        judgement = Judgement(run, withheld_files=job.withheld_files)
+        judgement = Judgement(run, withheld_files=extra_runs.target.base.local_files.withheld_names)
         return await self._describe_pass(judgement, replace(extra_runs, workspace_job=job))
 
     async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:

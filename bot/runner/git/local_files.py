@@ -44,14 +44,21 @@ class LocalFiles:
     given: tuple[LocalFile, ...] = ()
     withheld: tuple[str, ...] = ()
     """The paths of those that the run must do without."""
+    withheld_variables: tuple[str, ...] = ()
+    """The names of the secret variables that it must do without, for the same reason."""
+
+    @property
+    def withheld_names(self) -> tuple[str, ...]:
+        """All that is withheld, as people see it: paths, and ``$NAME`` for a variable."""
+        return (*self.withheld, *(f"${name}" for name in self.withheld_variables))
 
     @property
     def digest(self) -> str:
         """A digest that changes with the files, and with their absence. It is empty if the profile lists none."""
-        if not (self.given or self.withheld):
+        if not (self.given or self.withheld_names):
             return ""
         given = [(file.path, file.content.data, file.content.problem) for file in self.given]
-        return hashlib.sha256(ascii((given, self.withheld)).encode()).hexdigest()
+        return hashlib.sha256(ascii((given, self.withheld_names)).encode()).hexdigest()
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from pathlib import Path
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_fresh
 from bot.runner.libraries.kept_builds import Archive, KeptBuild
 from bot.runner.libraries.set_up import run_set_up_command
@@ -58,6 +59,8 @@ class SiblingBuilder:
 
         Raises BuildFailed, Outage, OSError and CannotStart.
         """
+        if self.job.grant_variables(agent=False).withheld_sources:  # The set-up, which would need them, does not run.
+            return {}
         linked = self.surroundings.stand_ins if self.job.link.builds else ()
         wanted = (*linked, *self.surroundings.local_builds)
         planned: list[_PlannedBuild] = []
@@ -77,7 +80,9 @@ class SiblingBuilder:
         request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
         builds = toolchain.plan_link(request).builds
         preparation = _list_preparation(toolchain, setup)
-        machine = (profile.name, profile.variables, profile.environment, profile.wrapper, profile.bubblewrap)
+        variables = list_command_conditions(profile, self.job.environment, self.base.repository)
+        # A build that had the secret variables may contain them.
+        machine = (profile.name, variables, self.job.withheld_variables, profile.wrapper, profile.bubblewrap)
         planned: dict[str, _PlannedBuild] = {}
 
         def plan(package: str, users: tuple[str, ...]) -> _PlannedBuild:

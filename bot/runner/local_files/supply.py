@@ -1,4 +1,4 @@
-"""Gives a run its local files, unless it is that of a copy, or has unmerged commits that may be another person's."""
+"""Gives a run its local files and secret variables, unless it is a copy's, or may have another person's commits."""
 
 import asyncio
 from collections.abc import Sequence
@@ -6,6 +6,8 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.local_sources import read_local_files
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.variables.gathering import list_secret_variables
 from bot.runner.git.author import DEFAULT_ADDRESS, UserCommitMaker
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.foreign_commits import is_clean_merge_of_base
@@ -37,18 +39,39 @@ async def supply_local_files(
     ``head`` needs no new call.
     """
     paths = tuple(parts.profile.local_files_for(base.repository))
-    if not paths:
+    variables = tuple(list_secret_variables(parts.profile, parts.environment, base.repository))
+    if not (paths or variables):
         return replace(base, local_files=LocalFiles())
+    if await _has_foreign_code(parts, base, head, siblings):
+        return replace(base, local_files=LocalFiles(withheld=paths, withheld_variables=variables))
+    files = await asyncio.to_thread(read_local_files, parts.profile, base.repository, parts.environment)
+    return replace(base, local_files=files)
+
+
+async def withhold_secret_variables(
+    parts: RunnerParts,
+    base: BaseCommit,
+    head: str = "",
+    siblings: Sequence[Sibling] = (),
+    reviewer: AgentLaunchProfile | None = None,
+) -> BaseCommit:
+    """Do what :func:`supply_local_files` does for a run that never gets files, and in which ``reviewer`` may start."""
+    profiles = filter(None, (parts.profile, reviewer))
+    names = {name for row in profiles for name in list_secret_variables(row, parts.environment, base.repository)}
+    is_withheld = names and await _has_foreign_code(parts, base, head, siblings)
+    return replace(base, local_files=LocalFiles(withheld_variables=tuple(sorted(names)) if is_withheld else ()))
+
+
+async def _has_foreign_code(parts: RunnerParts, base: BaseCommit, head: str, siblings: Sequence[Sibling]) -> bool:
+    if parts.profile.makes_copies:
+        return True
     # A pull request may be based on somebody's unmerged branch.
     heads = [(base.repository, base.remote, commit) for commit in dict.fromkeys((head, base.commit)) if commit]
     heads += ((sibling.repository, sibling.remote, sibling.commit) for sibling in siblings)
-    is_withheld = parts.profile.makes_copies
     for repository, remote, commit in heads:
-        is_withheld = is_withheld or await _has_commits_of_others(parts, repository, remote, commit)
-    if is_withheld:
-        return replace(base, local_files=LocalFiles(withheld=paths))
-    files = await asyncio.to_thread(read_local_files, parts.profile, base.repository, parts.environment)
-    return replace(base, local_files=files)
+        if await _has_commits_of_others(parts, repository, remote, commit):
+            return True
+    return False
 
 
 async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: RemoteRepository, head: str) -> bool:
@@ -100,7 +123,8 @@ async def _was_pushed(parts: RunnerParts, repo: RepoName, git: Git, commit: Unme
 
 def _announce_wait_for_push(repository: str, commit: UnmergedCommit) -> str:
     return (
-        f"Local files wait until GitHub lists who pushed the commit {commit.sha[:7]} of {repository}. "
+        f"Local files and secret variables wait until GitHub lists who pushed the commit {commit.sha[:7]} of "
+        f"{repository}. "
         f"The runner asks again for up to {sum(_LISTING_PAUSES_SECONDS)} seconds."
     )
 
@@ -108,8 +132,8 @@ def _announce_wait_for_push(repository: str, commit: UnmergedCommit) -> str:
 def _explain_unlisted_push(repository: str, commit: UnmergedCommit) -> str:
     return (
         f"GitHub does not list who pushed the commit {commit.sha[:7]} of {repository}, so this run gets no local "
-        "files. The next run asks again. If that does not help and the commit is yours, rebase its branch with "
-        "`git rebase --force-rebase`, and push it."
+        "files and no secret variables. The next run asks again. If that does not help and the commit is yours, "
+        "rebase its branch with `git rebase --force-rebase`, and push it."
     )
 
 

@@ -11,6 +11,7 @@ from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, drop_pinned_libraries
 from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.pins.goals import PinGoal, build_published_goal, gather_for_goals, list_chosen_targets
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
 from bot.runner.pins.source_check import check_library_sources
@@ -111,6 +112,7 @@ class CombinationBuilder:
         self._libraries[remote.id] = sibling  # This ends a cycle.
         if sibling.is_unmerged and sibling.stand_ins:
             base = BaseCommit(sibling.repository, remote, remote.base_branch, sibling.commit)
+            base = await withhold_secret_variables(self.tester.parts, base, siblings=self.surroundings.siblings)
             head = CheckoutTarget(_LIBRARY_CHECKOUT_NAME, base.branch, sibling.commit, base)
             combination = await self._move_pins(head, sibling.stand_ins)
             self._libraries[remote.id] = await _add_commit(sibling, combination.move.commit)

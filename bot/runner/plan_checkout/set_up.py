@@ -7,10 +7,12 @@ from dataclasses import dataclass, replace
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.check import PublishRules
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import plan_link
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
 from bot.runner.plan_checkout.folder import PlanFolder
@@ -41,6 +43,8 @@ class CloneSetUp:
         clone = self.clone
         job = self.job
         await clone.check_is_on_plan()  # The question may have waited for long.
+        if names := ", ".join(job.withheld_variables):
+            notes.append(f"Its set-up does not get {names}, since it may run another person's commits.")
         async with clone.generated.reveal():
             await clone.check_submodules_are_clean(self.surroundings.files.submodules)
             await self._remove_earlier_link(notes)
@@ -72,6 +76,8 @@ async def prepare_set_up(
     surroundings = await gather_surroundings(
         parts, target.repository, target.remote, target.commit, siblings, with_stand_ins=bool(target.heads)
     )
+    base = BaseCommit(target.repository, target.remote, target.branch, target.commit)
+    base = await withhold_secret_variables(parts, base, siblings=siblings)
     scratch = folder.own_folder / str(target.remote.id)
     job = LaunchJob(
         parts.profile,
@@ -83,6 +89,7 @@ async def prepare_set_up(
         environment=parts.environment,
         tokens=(parts.pulls.token(),),
         siblings=tuple(folder.path / sibling.name for sibling in siblings),
+        withheld_variables=base.local_files.withheld_variables,
     )
     return CloneSetUp(clone, surroundings.add_to_job(job), surroundings)
 

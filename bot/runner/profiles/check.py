@@ -10,10 +10,12 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
+from bot.preflight.texts import describe_obstacle
 from bot.runner.agents import launch
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.blame import probe
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
@@ -78,6 +80,8 @@ async def check_agent(
     diagnoses += (
         ProfileDiagnosis("program", "warning", text) for text in explain_hidden_programs(profile, environment)
     )
+    missing = list_missing_variables(profile, environment)
+    diagnoses += (ProfileDiagnosis("program", "warning", describe_obstacle(obstacle)) for obstacle in missing)
     last_lines = tuple(filter(str.strip, outcome.ended.output.splitlines()[1:]))[-_MAX_SHOWN_OUTPUT_LINES:]
     if outcome.ended.silent_tool:  # Only a model that has answered calls a tool.
         silence = ProfileDiagnosis("tools", "failed", f"{outcome.ended.detail}. {_SILENT_TOOL_REMEDY}", last_lines)

@@ -12,6 +12,7 @@ from bot.config.plain_text import decode_leniently
 from bot.record.readings import INPUT_FOLDER, FoundQuotes, InputFile, ReadingCheckout, ReadingJob
 from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
+from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
 from bot.system.files import allow_long_path, remove_file, remove_tree
 from bot.system.private_files import make_private_folder
@@ -34,6 +35,7 @@ class ScratchFolder:
         self._attachments = attachments
         self.copies: dict[int, Copy] = {}
         """The clone and the commit of each checkout, by its repository's id."""
+        self.remotes: dict[int, RemoteRepository] = {}
         self.base_tips: dict[int, str] = {}
         self.missing_checkouts: list[int] = []
 
@@ -87,6 +89,7 @@ class ScratchFolder:
             raise Outage(f"another repository is called {checkout.repository} now")
         if not is_valid_copy_name(checkout.folder):
             raise Outage(f"no folder on this machine can be called {checkout.folder}")
+        self.remotes[checkout.id] = remote
         clone = self._parts.workspaces.get_clone(remote)
         tip = self.base_tips[checkout.id] = await clone.fetch_tip(remote, "")
         if checkout.commit:

@@ -14,6 +14,7 @@ from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
 from bot.runner.local_files.supply import supply_local_files
@@ -48,7 +49,7 @@ def has_base_commands(profile: AgentLaunchProfile, repository: str) -> bool:
 
 
 async def digest_conditions(parts: RunnerParts, repository: str, commit: str) -> str:
-    """Return a digest of ``commit``, the profile with its local files, and the installed programs.
+    """Return a digest of ``commit``, the profile with its local files and variables, and the installed programs.
 
     The commands of other repositories are left out.
     """
@@ -56,7 +57,8 @@ async def digest_conditions(parts: RunnerParts, repository: str, commit: str) ->
     accepted = profile.accepted.get(repository.casefold())
     programs = await asyncio.to_thread(digest_installed_programs, parts.environment, profile)
     local_files = await asyncio.to_thread(read_local_files, profile, repository, parts.environment)
-    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), programs, local_files.digest
+    machine = programs, local_files.digest, list_command_conditions(profile, parts.environment, repository)
+    conditions = commit, accepted, replace(profile, accepted={}, reviewer_profile=None), machine
     return sha256(ascii(conditions).encode()).hexdigest()
 
 

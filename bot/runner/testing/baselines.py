@@ -94,7 +94,7 @@ async def prepare_base(
     if siblings is None:
         fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
         siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
-    if base.with_stand_ins and base.local_files.given:  # The siblings' branches may have other commits by now.
+    if base.with_stand_ins and not base.local_files.withheld_names:  # The siblings may have other commits by now.
         base = await supply_local_files(parts, base, siblings=siblings)
     surroundings = await gather_surroundings(
         parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins

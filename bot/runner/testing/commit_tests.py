@@ -114,8 +114,8 @@ class CommitTester:
             if surroundings.move_tree not in (None, checkout.folder.tree):
                 raise OSError(f"the checkout {surroundings.move_tree} cannot be used again, as the trial of pins needs")
             local_files = target.base.local_files
-            if local_files.withheld:
-                add_to_log(self.log, explain_withheld_files(local_files.withheld))
+            if local_files.withheld_names:
+                add_to_log(self.log, explain_withheld_files(local_files.withheld_names))
             job = launch.LaunchJob(
                 parts.profile,
                 target.base.repository,
@@ -127,6 +127,7 @@ class CommitTester:
                 tokens=(parts.pulls.token(),),
                 siblings=checkout.folder.list_copies(),
                 withheld_files=local_files.withheld,
+                withheld_variables=local_files.withheld_variables,
             )
             if unplaced := await write_local_files(checkout.tree, checkout.folder.tree, local_files.given):
                 failure = describe_unplaced_file(unplaced)

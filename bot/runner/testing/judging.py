@@ -33,7 +33,7 @@ class Judgement:
     """It is empty if all has passed, or if the set-up has failed."""
     base_run: SuiteRun | None = None
     withheld_files: tuple[str, ...] = ()
-    """The local files that both runs had to do without."""
+    """The local files and the variables that both runs had to do without."""
     needs_no_tests: bool = False
     """Whether only documents differ from the base, and only proposals that have never worked checked nothing."""
 
@@ -126,7 +126,7 @@ class CommitJudge:
 
     async def judge(self) -> Judgement:
         """Test the commit. Raises Outage, OSError and CannotStart."""
-        return replace(await self._judge(), withheld_files=self.target.base.local_files.withheld)
+        return replace(await self._judge(), withheld_files=self.target.base.local_files.withheld_names)
 
     async def _judge(self) -> Judgement:
         memory = self.tester.open_memory(self.target)

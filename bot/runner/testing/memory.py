@@ -17,6 +17,7 @@ import msgspec
 
 from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.log import TAIL_CHARACTERS
+from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
@@ -193,7 +194,7 @@ class ResultMemory:
         known = await asyncio.to_thread(file.read)
         if known is None or known.start.programs != (await self.note_start()).programs:
             return None
-        if self.target.base.local_files.withheld:  # All commands count as unproven then.
+        if self.target.base.local_files.withheld_names:  # All commands count as unproven then.
             return known
         proposals = (row for row in known.run.failed_commands if row.is_unproven and not row.checks_something)
         repository = self.target.base.repository
@@ -205,7 +206,7 @@ class ResultMemory:
 
     def _list_conditions(self) -> tuple[object, ...]:
         profile = self.parts.profile
-        variables = [(name, self.parts.environment.get(name)) for name in profile.variables]
+        variables = list_command_conditions(profile, self.parts.environment, self.target.base.repository)
         machine = variables, profile.environment, profile.wrapper, profile.bubblewrap
         return self.commands, profile.name, *machine, self.target.base.local_files.digest
 

@@ -44,10 +44,10 @@ def explain_settled_failure(run: CommandRun) -> str:
 
 
 def explain_withheld_files(paths: Sequence[str]) -> str:
-    """Return the line for the log that says why a run lacks its local files."""
+    """Return the line for the log that says why a run lacks its local files and secret variables."""
     return (
-        f"--- without {', '.join(paths)}: local files are withheld from copies, from another person's commits, "
-        "and from those whose push GitHub does not list"
+        f"--- without {', '.join(paths)}: local files and secret variables are withheld from copies, "
+        "from another person's commits, and from those whose push GitHub does not list"
     )
 
 

@@ -6,7 +6,7 @@ from bot.basics.errors import Misconfigured
 from bot.cli.notify.address import choose_addresses
 from bot.cli.terminal import Terminal
 from bot.config.notify import split_addresses
-from bot.runner.agents.environment import select_named_variables
+from bot.runner.agents.environment import refuse_credentials
 from bot.runner.git.program import Git
 from tests.systems.inbox_harness import SECRET
 
@@ -26,7 +26,7 @@ def test_address_is_hidden_in_logs_and_from_git():
 @pytest.mark.parametrize("name", ["ECOS_NOTIFY_URL", "ALIAS"])
 def test_profile_cannot_pass_the_address_to_an_agent(name):
     with pytest.raises(Misconfigured, match="no agent gets"):
-        select_named_variables([name], ENVIRONMENT | {"ALIAS": ADDRESS})
+        refuse_credentials({name: ADDRESS}, ENVIRONMENT)
 
 
 def test_notify_without_a_terminal_needs_the_variable_or_a_saved_address():

@@ -53,7 +53,7 @@ fast:
 
     assert (fast.command[0], fast.output, fast.skills) == ("claude", "claude", (("python", 4),))
     assert fast.arguments == ("--model", "4.50", "no", "{workspace}", " a ")
-    assert {"ANTHROPIC_API_KEY", "NPM_TOKEN"} <= set(fast.variables)
+    assert ("ANTHROPIC_API_KEY" in fast.agent_variables, fast.variables) == (True, ("NPM_TOKEN",))
     assert (fast.limits, found["claude"].limits["attempts"]) == ({"attempts": 1, "dollars": 2.5}, 2)
     assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == (
         place_in_root(("pytest", "-q")),

@@ -1,8 +1,6 @@
 """Which runs get the local files, with real git and a simulated GitHub. No secret of theirs leaves the machine."""
 
-import asyncio
 import itertools
-import json
 import shutil
 import sys
 from dataclasses import replace
@@ -17,16 +15,14 @@ from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.github.pushes import fetch_branch_activity
-from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner.local_files import supply
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
-from bot.runner_api.jobs import TakeJob
-from bot.runner_api.operations import TAKE_JOB
 from bot.runner_api.preflight import Preflight
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from tests.runner.copies.harness import ISSUE, open_shared_files
-from tests.runner.git.origin import run_git_command, write_files
+from tests.runner.git.origin import write_files
+from tests.runner.local_files.harness import push_as_reviewer, read_verdict
 from tests.runner.merge_tests_harness import ShellKit, open_morning
 from tests.runner.pins.harness import APP_PULL, LIBRARY_PULL
 from tests.toolchains.kits.submodules import SubmoduleKit
@@ -68,27 +64,6 @@ class EnvKit(ShellKit):
         runs = (self.folder / "runs").read_text().split()
         (self.folder / "runs").unlink()
         return runs
-
-
-async def read_verdict(morning, pull):
-    """Have ``pull`` tested, and return its verdict with the words of each cause."""
-    parts = morning.machine.parts
-    await parts.bot.call(TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile),)))
-    await morning.run_command("plan", pull)
-    await morning.do_jobs()
-    (row,) = json.loads(await morning.run_command("plan", pull, "--json"))["review"]["verdicts"]
-    return row["verdict"]["result"], {reason["cause"]: json.dumps(reason) for reason in row["verdict"]["reasons"]}
-
-
-async def push_as_reviewer(lab, repository, branch, address, files):
-    checkout = lab.folder / f"by-hand-{repository}"
-    url = lab.build_person_url(repository)
-    await asyncio.to_thread(run_git_command, lab.folder, "clone", "--branch", branch, url, checkout.name)
-    write_files(checkout, files)
-    run_git_command(checkout, "add", "--all")
-    run_git_command(checkout, "-c", f"user.email={address}", "commit", "-m", "By hand")
-    await lab.push_as_person(repository, checkout, "HEAD")
-    await lab.stage.rest()
 
 
 @pytest.mark.parametrize("is_wrapped", [False, True])

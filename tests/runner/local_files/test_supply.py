@@ -9,6 +9,7 @@ from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.local_files import LocalFiles
 from bot.runner.github.pushes import CommitAccounts
 from bot.runner.local_files import supply
 from bot.runner.local_files.ownership import Operator, Push
@@ -16,7 +17,7 @@ from bot.runner.local_files.ownership import Operator, Push
 
 @pytest.mark.anyio
 @pytest.mark.parametrize("cause", ["", "head", "base", "sibling", "copy"])
-async def test_files_are_withheld_for_anothers_commit_in_head_base_or_sibling_and_for_a_copy(
+async def test_files_and_secret_variables_are_withheld_for_anothers_commit_in_head_base_or_sibling_and_for_a_copy(
     tmp_path, monkeypatch, cause
 ):
     async def ask_git_and_github(parts, repository, remote, head):
@@ -24,14 +25,18 @@ async def test_files_are_withheld_for_anothers_commit_in_head_base_or_sibling_an
 
     monkeypatch.setattr(supply, "_has_commits_of_others", ask_git_and_github)
     steps = RepositorySteps(local_files={".env": str(tmp_path / "shop.env")})
-    profile = AgentLaunchProfile(COPY_PROFILE if cause == "copy" else "coder", repositories={"acme/api": steps})
-    parts = SimpleNamespace(profile=profile, environment={})
+    profile = AgentLaunchProfile(
+        COPY_PROFILE if cause == "copy" else "coder", repositories={"acme/api": steps}, variables=("A_KEY",)
+    )
+    parts = SimpleNamespace(profile=profile, environment={"A_KEY": "madeup4471902356q"})
     siblings = [SimpleNamespace(repository="acme/core", remote=None, commit=commit) for commit in ("sibling", "own")]
 
     base = await supply.supply_local_files(parts, BaseCommit("acme/api", None, "main", "base"), "head", siblings)
 
     given = [file.path for file in base.local_files.given]
-    assert (given, base.local_files.withheld) == (([], (".env",)) if cause else ([".env"], ()))
+    assert (given, base.local_files.withheld_names) == (([], (".env", "$A_KEY")) if cause else ([".env"], ()))
+    without_files = await supply.withhold_secret_variables(parts, base, "head", siblings)
+    assert without_files.local_files == LocalFiles(withheld_variables=("A_KEY",) if cause else ())
 
 
 @pytest.mark.anyio

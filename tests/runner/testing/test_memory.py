@@ -26,7 +26,9 @@ def test_remembered_run_is_new_only_if_it_began_between_the_given_moment_and_now
     assert RememberedRun(SuiteRun(), RunStart(time.time() - age_seconds, "")).is_newer_than(time.time() - 100) is is_new
 
 
-def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", *, local_files=LocalFiles(), **profile):
+def prepare_test(
+    folder, commit="work", base="base", sibling="tip", key="old", *, local_files=LocalFiles(), index="old", **profile
+):
     """Return a tester, a target and its surroundings. Commits whose ids differ only in case have the same files."""
 
     async def find_tree(_, revision):
@@ -37,7 +39,7 @@ def prepare_test(folder, commit="work", base="base", sibling="tip", key="old", *
     parts = SimpleNamespace(
         profile=AgentLaunchProfile("coder", variables=("KEY",), **profile),
         workspaces=workspaces,
-        environment={"PATH": str(folder / "bin"), "KEY": key},
+        environment={"PATH": str(folder / "bin"), "KEY": key, "PIP_INDEX_URL": index},
     )
     target = SimpleNamespace(commit=commit, base=BaseCommit("acme/api", None, "main", base, local_files=local_files))
     siblings = [SimpleNamespace(name="core", remote=SimpleNamespace(id=2), commit=sibling, pull_numbers=())]
@@ -56,11 +58,12 @@ async def remember(tester, target, surroundings, run, age_seconds=0):
     ("change", "holds"),
     [
         ({"commit": "WORK"}, True),
-        *(({name: "other"}, False) for name in ("commit", "base", "sibling", "key")),
+        *(({name: "other"}, False) for name in ("commit", "base", "sibling", "key", "index")),
         *(({name: (ProjectCommand(("make",)),)}, False) for name in ("setup", "test")),
         ({"link": (("make",),)}, False),
         ({"environment": {"CI": "1"}}, False),
         ({"local_files": LocalFiles(withheld=(".env",))}, False),
+        ({"local_files": LocalFiles(withheld_variables=("KEY",))}, False),
         ({"wrapper": ("box",)}, False),
         ({"bubblewrap": SharedPaths()}, False),
     ],

@@ -18,6 +18,7 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
+from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.commit_tests import CommitTester
@@ -65,6 +66,9 @@ class ReviewJob:
         surroundings = self.passed.surroundings
         change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
         base = BaseCommit(self.job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        base = await withhold_secret_variables(
+            self.parts, base, workspace.head_commit, surroundings.siblings, self.reviewer
+        )
         copy = await copy_without_message(self._git, self.commit)
         target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, copy, base)
         files = self.parts.folder.get_issue_files(self.job.item)

@@ -54,7 +54,7 @@ class SetUpSteps(RemovalSteps):
 
         If it had others, or an agent has changed them, the set-up has to run again.
         """
-        if not (files.digest or self._record.local_files):
+        if not (files.digest or self._record.local_files or self._record.local_files_digest):
             return None
         async with self._run_locked_step("place the local files of") as git:
             record = self._record

@@ -1,6 +1,7 @@
 """Lets the reviewer compare the pull requests of a joint run with its plan, and reports the findings."""
 
 import asyncio
+from dataclasses import replace
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
@@ -11,9 +12,11 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.attempt.reviewing.booking import NotReviewed
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.jobs.plan_review.checkouts import PlanCheckouts
 from bot.runner.jobs.plan_review.prompt import render_plan_prompt
 from bot.runner.jobs.session import JobSession
+from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner_api.plan_reviews import PlanReviewJob
@@ -61,6 +64,17 @@ class _PlanReviewExecutor:
         if await self._session.report(review):
             self._tell_result(review)
 
+    async def _list_withheld_variables(self) -> tuple[str, ...]:
+        """List the reviewer's secret variables if a checkout has another person's commits, which it might run."""
+        parts = replace(self._parts, profile=self._launch_job.profile)
+        for checkout in self._job.checkouts:
+            if checkout.commit:
+                remote = self._checkouts.scratch.remotes[checkout.id]
+                head = BaseCommit(checkout.repository, remote, remote.base_branch, checkout.commit)
+                if names := (await withhold_secret_variables(parts, head)).local_files.withheld_variables:
+                    return names
+        return ()
+
     async def _review(self) -> ModelReview:
         """Return the review with verified places, or why there is none."""
         reviewer = self._reviewer_name
@@ -71,7 +85,7 @@ class _PlanReviewExecutor:
             await self._checkouts.fill(self._launch_job.secrets.mask)
             review = await ask_until_valid(
                 self._agent,
-                self._launch_job,
+                replace(self._launch_job, withheld_variables=await self._list_withheld_variables()),
                 task=render_plan_prompt(self._job, self._parts.profile, answer_file),
                 answer_file=answer_file,
                 criteria=(),

@@ -28,6 +28,7 @@ from bot.runner.agents.profiles import (
     load_profiles,
 )
 from bot.runner.agents.usable_programs import is_program_usable
+from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import GitFailed
 from bot.runner.github.pulls import UnreadableRepository
@@ -221,6 +222,7 @@ def _check_programs(parts: RunnerParts, repositories: Sequence[str]) -> list[Pre
         return [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, str(error))]
     hidden = explain_hidden_programs(parts.profile, parts.environment, repositories)
     obstacles = [PreflightObstacle(Problem.BROKEN_PROFILE, parts.profile.name, text) for text in hidden]
+    obstacles += list_missing_variables(parts.profile, parts.environment)
     if reviewer := parts.profile.reviewer_profile:
         try:
             replace(parts, profile=reviewer).check_programs()

@@ -1,0 +1,1 @@
+"""Decides which of the user's environment variables each program gets. ``rule.py`` has the rule."""

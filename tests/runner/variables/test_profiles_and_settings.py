@@ -1,0 +1,189 @@
+"""How real profiles and the agents' own settings decide the variables of a job. No program starts."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.cli.checkup.profiles import check_variables
+from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.profile_keys import RepositorySteps
+from bot.runner.agents.profiles import load_profile, load_profiles
+from bot.runner.agents.supervise import run_commands
+from bot.runner.agents.variables.gathering import list_missing_variables, list_secret_variables
+from bot.runner_api.preflight import Problem
+from bot.toolchains.project_command import ProjectCommand
+
+KEY = "madeup4471902356q"
+INDEX = "https://packages.acme.test/simple"
+PRIVATE_INDEX = "https://me:plum-orchard-lantern@packages.acme.test/simple"
+KILO_FILE = ".config/kilo/kilo.json"
+KILO_SETTINGS = '{"provider": {"own": {"options": {"apiKey": "{env:GATE}"}}}} // "{env:OLD_KEY}"'
+CONTAINER = ["docker", "run", "-e", "{variable}", "-v", "{clone}:{clone}:ro", "image"]
+
+
+def build_job(home, name, settings, shell, files=None):
+    texts = {".config/ecos/profiles.yml": json.dumps({name: settings}), **(files or {})}
+    for path, text in texts.items():
+        (home / path).parent.mkdir(parents=True, exist_ok=True)
+        (home / path).write_text(text, "utf-8")
+    profile = load_profile(name, home / ".config/ecos/profiles.yml", {})
+    folders = (home / folder for folder in ("work", "clone", "own", "log"))
+    return LaunchJob(profile, "acme/api", *folders, {"HOME": str(home), **shell})
+
+
+def list_holders(job, name):
+    """Return whether the agent gets the variable, and whether a command does."""
+    return tuple(name in job.build_environment(agent=is_agent) for is_agent in (True, False))
+
+
+def list_missing(job):
+    return [(obstacle.problem, obstacle.detail) for obstacle in list_missing_variables(job.profile, job.environment)]
+
+
+@pytest.mark.parametrize(
+    ("name", "settings", "holders"),
+    [
+        ("claude", {"silence": "1m"}, (True, False)),
+        ("claude", {"variables": ["ANTHROPIC_API_KEY"]}, (True, False)),
+        ("mine", {"extends": "aider", "command": ["other"]}, (True, False)),
+        ("mine", {"command": ["/opt/claude.cmd"], "variables": ["ANTHROPIC_API_KEY"]}, (True, False)),
+        ("mine", {"command": ["claude"]}, (False, False)),
+        ("mine", {"command": ["other"], "variables": ["ANTHROPIC_API_KEY"]}, (True, True)),
+    ],
+)
+def test_key_of_the_shipped_profile_and_its_address_are_the_agents_alone(tmp_path, name, settings, holders):
+    job = build_job(tmp_path, name, settings, {"ANTHROPIC_API_KEY": KEY, "ANTHROPIC_API_BASE": "https://gate.test"})
+    assert list_holders(job, "ANTHROPIC_API_KEY") == list_holders(job, "ANTHROPIC_API_BASE") == holders
+
+
+@pytest.mark.parametrize(
+    ("name", "settings", "files"),
+    [
+        ("kilo", {}, {KILO_FILE: KILO_SETTINGS}),
+        ("kilo", {"environment": {"KILO_CONFIG": "~/own.json"}}, {"own.json": KILO_SETTINGS}),
+        ("kilo", {"environment": {"KILO_CONFIG_CONTENT": KILO_SETTINGS}}, {}),
+        ("opencode", {}, {".config/opencode/opencode.jsonc": '{"provider": {"own": {"env": ["GATE"]}}}'}),
+        ("codex", {}, {".codex/config.toml": '[model_providers.own]\nenv_key = "GATE"'}),
+        ("codex", {"arguments": ["-c", 'model_providers.own.env_key="GATE"']}, {}),
+        ("qwen", {}, {".qwen/settings.json": '{"modelProviders": {"openai": [{"envKey": "GATE"}]}}'}),
+        ("gemini", {}, {".gemini/settings.json": '{"headers": {"Authorization": "Bearer ${GATE}"}}'}),
+        ("claude", {}, {".claude/settings.json": '{"apiKeyHelper": "echo $GATE"}'}),
+        ("goose", {}, {".config/goose/custom_providers/own.json": '{"api_key_env": "GATE"}'}),
+        ("aider", {}, {".aider.model.settings.yml": "- extra_params: {api_key: os.environ/GATE}"}),
+    ],
+)
+def test_key_that_the_settings_name_is_missed_until_listed_and_then_the_agents_alone(tmp_path, name, settings, files):
+    unlisted = build_job(tmp_path, name, {"silence": "1m"} | settings, {"GATE": KEY}, files)
+    listed = build_job(tmp_path, name, settings | {"variables": ["GATE"]}, {"GATE": KEY}, files)
+
+    assert list_missing(unlisted) == [(Problem.UNLISTED_VARIABLE, "GATE")]
+    assert (list_holders(listed, "GATE"), list_missing(listed)) == ((True, False), [])
+    assert listed.secrets.mask(KEY) == "***"
+
+
+def test_unset_key_and_credential_for_github_are_missed_but_no_variable_of_a_hook(tmp_path):
+    settings = {
+        "apiKey": "{env:GATE}",
+        "mcp": {"url": "{env:HOME}/{env:ECOS_URL}/{env:OWN}", "token": "{env:GITHUB_TOKEN}"},
+        "hook": 'cd "$PWD/$CLAUDE_PROJECT_DIR" && for KEY in a; do echo $KEY ${LEVEL:-1}; done',
+        "env": {"OWN": "1"},
+    }
+    job = build_job(tmp_path, "kilo", {"variables": ["GATE"]}, {"PWD": "/"}, {KILO_FILE: json.dumps(settings)})
+
+    assert list_missing(job) == [(Problem.UNSET_VARIABLE, "GATE"), (Problem.REFUSED_VARIABLE, "GITHUB_TOKEN")]
+
+
+def test_doctor_names_a_missing_variable_and_an_unlisted_password_without_their_values(tmp_path):
+    shell = {"GATE": KEY, "PIP_INDEX_URL": PRIVATE_INDEX, "APPDATA": str(tmp_path / ".config")}
+    job = build_job(tmp_path, "kilo", {"silence": "1m"}, shell, {KILO_FILE: KILO_SETTINGS})
+
+    missing, source = (" ".join(str(row).split()) for row in check_variables(job.environment))
+
+    assert "kilo will not get GATE, which its settings name" in missing
+    assert "PIP_INDEX_URL, which holds a password: add it to `variables` of the profile kilo" in source
+    assert "plum" not in source
+
+
+def test_entry_of_the_profile_gets_the_key_and_an_accepted_command_does_not(tmp_path):
+    own = {"OPENAI_API_KEY": "$OPENAI_API_KEY"}
+    job = build_job(tmp_path, "kilo", {"test": {"run": ["pytest"], "environment": own}}, {"OPENAI_API_KEY": KEY})
+    (command,) = job.profile.test
+    proposed = replace(
+        job, profile=replace(job.profile, test=(), accepted={"acme/api": RepositorySteps(test=(command,))})
+    )
+
+    assert job.prepare_for(command).build_environment(agent=False)["OPENAI_API_KEY"] == KEY
+    assert list_secret_variables(job.profile, job.environment, "acme/api") == ["OPENAI_API_KEY"]
+    assert KEY not in proposed.prepare_for(command).build_environment(agent=False).values()
+
+
+def test_entry_gets_no_credential_for_github_that_the_settings_name(tmp_path):
+    test = {"run": ["pytest"], "environment": {"OTHER": "$GH_TOKEN"}}
+    job = build_job(tmp_path, "kilo", {"test": test}, {"GH_TOKEN": KEY}, {KILO_FILE: '{"token": "{env:GH_TOKEN}"}'})
+
+    with pytest.raises(CannotStart, match="OTHER holds a credential"):
+        job.prepare_for(job.profile.test[0]).build_environment(agent=False)
+
+
+@pytest.mark.anyio
+async def test_command_does_not_start_without_a_source_whose_password_is_unlisted_or_withheld(tmp_path):
+    shell = {"PIP_INDEX_URL": PRIVATE_INDEX}
+    commands = (ProjectCommand(("no-such-installer",)),)
+    unlisted = build_job(tmp_path, "kilo", {"silence": "1m"}, shell)
+    listed = build_job(tmp_path, "kilo", {"variables": ["PIP_INDEX_URL"]}, shell)
+    listed.workspace.mkdir()
+
+    with pytest.raises(CannotStart, match="PIP_INDEX_URL, which holds a password"):
+        await run_commands(unlisted, "the set-up command", commands)
+    ending = await run_commands(replace(listed, withheld_variables=("PIP_INDEX_URL",)), "the set-up command", commands)
+
+    assert (ending.kind, "do not get the password in PIP_INDEX_URL" in ending.detail) == ("crashed", True)
+    assert "plum" not in listed.secrets.mask(PRIVATE_INDEX)
+
+
+def test_reviewer_fallback_and_scripts_get_the_listed_sources_and_no_other_variable(tmp_path):
+    token = "npm_config_//npm.acme.test/:_authToken"
+    settings = {"variables": [token, "DB_PASSWORD"], "environment": {"GOPROXY": INDEX}}
+    job = build_job(tmp_path, "kilo", settings | {"reviewer": "claude", "fallback": "codex"}, {})
+    revert = load_profiles(job.profile.file, {"ECOS_AGENT": "kilo"})["ecos-revert"]
+
+    for profile in (job.profile.reviewer_profile, *job.profile.fallback_profiles, revert):
+        assert (profile.variables, profile.environment) == ((token,), {"GOPROXY": INDEX})
+
+
+def test_container_gets_the_names_of_sources_with_their_files_and_not_the_agents_key(tmp_path):
+    shell = {"PIP_CONFIG_FILE": str(tmp_path / "pip.conf"), "npm_config_@acme:registry": INDEX, "OPENAI_API_KEY": KEY}
+    job = build_job(tmp_path, "kilo", {"wrapper": CONTAINER}, shell, {"pip.conf": f"index-url = {INDEX}"})
+
+    words = job.prepare_for(ProjectCommand(("npm", "ci"), "web")).wrap_command(("npm", "ci"))
+
+    assert {"PIP_CONFIG_FILE", "npm_config_@acme:registry", f"{tmp_path / 'pip.conf'}:{tmp_path / 'pip.conf'}:ro"} <= {
+        *words
+    }
+    assert "OPENAI_API_KEY" not in words
+    assert words[-4:] == ("env", f"npm_config_@acme:registry={INDEX}", "npm", "ci")
+
+
+@pytest.mark.parametrize(
+    ("settings", "variable", "path", "refusal"),
+    [
+        ({"wrapper": ["docker", "run", "image"]}, "PIP_FIND_LINKS", "wheels", "which the container does not get"),
+        ({"wrapper": CONTAINER}, "PIP_CONFIG_FILE", "pip.conf", "which holds a password"),
+        ({"bubblewrap": "true"}, "PIP_CONFIG_FILE", "pip.conf", "which holds a password"),
+        ({"bubblewrap": "true"}, "PIP_FIND_LINKS", "shop/wheels", "which bubblewrap hides"),
+    ],
+)
+def test_isolation_that_would_lose_a_source_is_refused(tmp_path, settings, variable, path, refusal):
+    files = {"pip.conf": f"index-url = {PRIVATE_INDEX}", "shop/.git/config": "", "shop/wheels/a.whl": ""}
+    job = build_job(tmp_path, "kilo", settings, {variable: str(tmp_path / path)}, files)
+
+    with pytest.raises(CannotStart, match=refusal):
+        job.refuse_lost_sources(agent=False)
+
+
+def test_link_adds_its_private_modules_to_the_shells(tmp_path):
+    job = build_job(tmp_path, "kilo", {"silence": "1m"}, {"GOPRIVATE": "acme.test"})
+    job = replace(job, link=replace(job.link, variables={"GOPRIVATE": "github.test/acme"}))
+
+    assert job.build_environment(agent=False)["GOPRIVATE"] == "github.test/acme,acme.test"

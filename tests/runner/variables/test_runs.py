@@ -1,0 +1,115 @@
+"""Which variables real programs get in a runner's work, with real git and a simulated GitHub."""
+
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import RepoName
+from bot.lab.runs.lab import REVIEWER, USER
+from bot.lab.sandbox import acts
+from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervise import run_agent, run_commands
+from bot.runner.jobs.kinds.preflight import check_machine
+from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.toolchains.project_command import ProjectCommand
+from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap
+from tests.runner.local_files.harness import push_as_reviewer, read_verdict
+from tests.runner.merge_tests_harness import ShellKit, open_morning
+
+pytestmark = [pytest.mark.slow, pytest.mark.anyio]
+PASSWORD = "plum-orchard-lantern"
+INDEX = "https://packages.acme.test/simple"
+
+
+def list_variables(machine, **variables):
+    machine.parts = replace(machine.parts, environment={**machine.parts.environment, **variables})
+    machine.configure(variables=tuple(variables))
+
+
+def note_run(folder, role, variable):
+    return f'echo "{role}:${{{variable}:+with}}" >> "{folder}/runs"'
+
+
+def take_runs(folder):
+    runs = {*(folder / "runs").read_text().split()}
+    (folder / "runs").write_text("")
+    return runs
+
+
+async def open_pull_of_another(morning):
+    opened = morning.lab.act(acts.OpenPull(REVIEWER, RepoName("shop", "api"), "Theirs", "", files={"a.py": ""}))
+    await morning.lab.stage.rest()
+    return f"shop/api#{opened.number}"
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "runs_of_another", "result"),
+    [
+        ("DB_PASSWORD", PASSWORD, {"set-up:", "test:"}, "nothing-found"),
+        ("PIP_INDEX_URL", f"https://me:{PASSWORD}@packages.acme.test", set(), "not-checked"),
+    ],
+)
+async def test_own_pull_request_gets_a_secret_variable_and_anothers_does_not(
+    tmp_path, name, value, runs_of_another, result
+):
+    async with open_morning(tmp_path, ShellKit) as morning:
+        list_variables(morning.machine, **{name: value})
+        setup, test = ([("sh", "-c", note_run(tmp_path, role, name))] for role in ("set-up", "test"))
+        morning.machine.configure(setup=setup, test=test)
+
+        await read_verdict(morning, await morning.open_by_hand({"a.py": ""}))
+        assert take_runs(tmp_path) == {"set-up:with", "test:with"}
+
+        verdict, reasons = await read_verdict(morning, await open_pull_of_another(morning))
+        assert (verdict, take_runs(tmp_path)) == (result, runs_of_another)
+        assert (f"${name}" in str(reasons), PASSWORD in str(reasons)) == (True, False)
+
+
+async def test_anothers_commit_on_the_branch_takes_a_secret_from_agent_set_up_tests_and_reviewer(tmp_path):
+    async with open_morning(tmp_path, ShellKit) as morning:
+        machine, lab = morning.machine, morning.lab
+        list_variables(machine, DB_PASSWORD=PASSWORD)
+        notes = {role: note_run(tmp_path, role, "DB_PASSWORD") for role in ("agent", "set-up", "test", "reviewer")}
+        reviewer = AgentLaunchProfile("judge", ("sh", "-c", notes["reviewer"]), variables=("DB_PASSWORD",))
+        machine.configure(setup=[("sh", "-c", notes["set-up"])], reviewer="judge", reviewer_profile=reviewer)
+        agent = f"cat > /dev/null; {notes['agent']}; echo done >> work.txt"
+        issue = lab.open("api", "Add work")
+
+        assert await machine.run_once(agent, notes["test"], issue) == ["pull-request"]
+        assert take_runs(tmp_path) == {f"{role}:with" for role in notes}
+
+        (pull,) = lab.pulls()[issue]
+        await push_as_reviewer(lab, "api", pull.branch.ref.name, f"{USER}@users.noreply.github.com", {"b.py": ""})
+        lab.comment(issue, "/ecos repair Do more.")
+        await morning.skip_time_until(lambda: list_open_repair_requests(pull.at, lab.stage.run.bot.state))
+
+        assert await machine.run_once(agent, notes["test"], issue) == ["pull-request"]
+        assert take_runs(tmp_path) == {f"{role}:" for role in notes}
+
+
+async def test_preflight_names_a_variable_that_the_agent_will_not_get(machine, tmp_path):
+    (tmp_path / "agent.json").write_text('{"apiKey": "{env:GATE}"}')
+    machine.configure(command=("sh",), agent_paths=SharedPaths(read=(str(tmp_path / "agent.json"),)))
+
+    report = await check_machine(machine.parts, MachineCheckInput(repositories=(), test_bases=False))
+
+    assert PreflightObstacle(Problem.UNLISTED_VARIABLE, machine.parts.profile.name, "GATE") in report.findings
+
+
+async def test_bubblewrap_shows_the_files_of_sources_and_keeps_a_scoped_registry(tmp_path):
+    skip_without_bubblewrap()
+    home = tmp_path / "home"
+    for name in (".config/pip/pip.conf", "wheels/a.whl", ".agent.json"):
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
+        (home / name).write_text("{}")
+    job = build_agent_job(tmp_path, command=["env"], bubblewrap="true", agent_paths={"read": ["~/.agent.json"]})
+    sources = {"PIP_CONFIG_FILE": f"{home}/.config/pip/pip.conf", "PIP_FIND_LINKS": (home / "wheels").as_uri()}
+    job = add_environment_variables(job, **sources, **{"npm_config_@acme:registry": INDEX})
+
+    set_up = ProjectCommand(("sh", "-c", 'cat "$PIP_CONFIG_FILE" ~/wheels/a.whl'))
+    assert (await run_commands(job, "the set-up command", (set_up,))).kind == "exited"
+    assert f"npm_config_@acme:registry={INDEX}" in (await run_agent(job, "", ProgramProgress())).printed
