@@ -354,11 +354,16 @@ async def offered(line: str, bot: Live | None = None) -> bool:
     return kind in KINDS and KINDS[kind](rest.strip())
 
 
+CHANGED_DEFAULTS = {"variable ECOS_BUBBLEWRAP  default `no`": "variable ECOS_BUBBLEWRAP  default none"}
+"""What a release offered, and what stands in its place. Each has its step in ``docs/upgrading.md``."""
+
+
 @pytest.fixture
 def lines() -> list[str]:
     """What the releases offered, a line for each thing."""
     lists = (OWN_DATA / "offered").glob("*.txt")
-    return sorted({line for kept in lists for line in kept.read_text("utf-8").splitlines()})
+    released = {line for kept in lists for line in kept.read_text("utf-8").splitlines()}
+    return sorted(CHANGED_DEFAULTS.get(line, line) for line in released)
 
 
 @pytest.mark.slow

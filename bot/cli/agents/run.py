@@ -33,13 +33,14 @@ from bot.messaging.jsonrpc import Nothing
 from bot.preflight.texts import describe_obstacle
 from bot.record.plain import from_plain
 from bot.runner.agents.launch import format_command
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile, load_profiles
+from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_profile_loader, load_profiles
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.fallbacks import add_fallbacks
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
+from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
@@ -149,22 +150,24 @@ def _start(environment: Mapping[str, str], options: Options) -> int:
     if options.agent is None:
         names = ", ".join(sorted(load_profiles(options.profiles, environment)))
         raise click.UsageError(f"Name a profile with --agent: {names}")
-    profile = load_profile(options.agent, options.profiles, environment)
+    load = build_profile_loader(options.agent, options.profiles, environment)
     if options.child:
         end_with_parent()
-    return asyncio.run((_show_dry_run if options.dry_run else _run_agents)(environment, options, profile))
+    if options.dry_run:
+        return asyncio.run(_show_dry_run(environment, options, load()))
+    return asyncio.run(_run_agents(environment, options, load))
 
 
-async def run_profile(environment: Mapping[str, str], profile: AgentLaunchProfile) -> None:
+async def run_profile(environment: Mapping[str, str], load: ProfileLoader) -> None:
     """Run agents as ``ecos run --agent PROFILE`` does, but in the running event loop, until Ctrl-C."""
-    await _run_agents(environment, _build_default_options(), profile)
+    await _run_agents(environment, _build_default_options(), load)
 
 
 def open_side_runner(
-    environment: Mapping[str, str], profile: AgentLaunchProfile, plan: str | None = None
+    environment: Mapping[str, str], load: ProfileLoader, plan: str | None = None
 ) -> AbstractAsyncContextManager[AgentRunner]:
     """Open a runner that leaves the screen and Ctrl-C to another part of the process. ``plan`` limits its work."""
-    return _open_runner(environment, replace(_build_default_options(), plan=plan), profile)
+    return _open_runner(environment, replace(_build_default_options(), plan=plan), load)
 
 
 def _build_default_options() -> Options:
@@ -230,10 +233,10 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
     return bool(read_variables_with_defaults(environment)["ECOS_TOKEN"])
 
 
-async def _run_agents(environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile) -> int:
+async def _run_agents(environment: Mapping[str, str], options: Options, load: ProfileLoader) -> int:
     """Set up the runner, let it work until it ends or is stopped, and return the exit code."""
     async with (
-        _open_runner(environment, options, profile) as runner,
+        _open_runner(environment, options, load) as runner,
         show_slot_table(runner),
         stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
     ):
@@ -246,16 +249,19 @@ async def _run_agents(environment: Mapping[str, str], options: Options, profile:
 
 @asynccontextmanager
 async def _open_runner(
-    environment: Mapping[str, str], options: Options, profile: AgentLaunchProfile
+    environment: Mapping[str, str], options: Options, load: ProfileLoader
 ) -> AsyncIterator[AgentRunner]:
     """Yield a runner that the bot knows, and that follows the changes of its profile."""
     folder = locate_runner_folder(environment, options.folder)
     with suppress(OSError):  # The error is reported when the runner reserves its name there.
         folder = folder.create()
-    async with open_runner_parts(environment, profile, folder) as parts:
+    tell = partial(print_safe_text, err=True)
+    async with open_runner_parts(environment, await asyncio.to_thread(load), folder) as opened_parts:
+        profile = await asyncio.to_thread(isolate_if_possible, load, environment, tell)
+        parts = replace(opened_parts, profile=profile)
         parts.check_programs()
         for obstacle in list_missing_variables(profile, parts.environment):
-            print_safe_text(f"Warning: {describe_obstacle(obstacle)}", err=True)
+            tell(f"Warning: {describe_obstacle(obstacle)}")
         if _has_agent_token(environment):
             # Call the bot once, so that a wrong address or version is an error now, before any work is claimed.
             await parts.bot.call(BASE_BRANCHES, Nothing())
@@ -265,7 +271,7 @@ async def _open_runner(
             try:
                 name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
                 parts.folder.record_profile_source(profile.name, options.profiles, has_wrapper=profile.has_wrapper)
-                warn_of_missing_wrapper(profile, parts.folder, partial(print_safe_text, err=True))
+                warn_of_missing_wrapper(profile, parts.folder, tell)
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"

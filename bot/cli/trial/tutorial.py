@@ -30,7 +30,7 @@ from bot.features.pulls.merging.request.arguments import ClosePlan, ListMerge, M
 from bot.findings.kinds import Verdict
 from bot.lab.runs.lab import PROFILE
 from bot.orchestrator.say.audience import Audience
-from bot.runner.agents.profiles import load_profile
+from bot.runner.agents.profiles import build_profile_loader, load_profile
 from bot.runner.profiles.enrolment import enroll_profile
 from bot.runner_api.agent_tools import Answer
 from bot.runner_api.preflight import PreflightRequest
@@ -93,9 +93,9 @@ class Tutorial:
         return f"{count} issues are filed"
 
     async def run_agent(self) -> str:
-        profile = load_profile(PROFILE, None, self._environment)
+        load = build_profile_loader(PROFILE, None, self._environment)
         # An interrupted trial may have left issues, so the runner gets only this plan.
-        runner = await self._stack.enter_async_context(open_side_runner(self._environment, profile, self._plan))
+        runner = await self._stack.enter_async_context(open_side_runner(self._environment, load, self._plan))
         self._start_worker(runner.run())
         await self._wait_for(lambda: (position := self._find_position()) and position.counts.ready)
         return "the first issue is tested, and has a pull request"

@@ -12,7 +12,6 @@ from bot.cli.output.formatting import print_safe_text
 from bot.config.variables import KEEP_AWAKE_VARIABLE
 from bot.runner.agents.profiles import build_profile_loader, load_script
 from bot.runner.profiles.enrolment import enroll_profile
-from bot.runner.profiles.isolation import isolate_if_possible
 
 
 async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
@@ -21,12 +20,12 @@ async def run_with_limit(environment: Mapping[str, str], agent: str) -> None:
     Raises Misconfigured, UserMistake or Outage.
     """
     load = build_profile_loader(agent, None, environment)
-    profile = await asyncio.to_thread(isolate_if_possible, load, environment, print_safe_text)
+    profile = load()
     async with aclosing(connect_as_operator(environment)) as bot:
         for used_profile in filter(None, (profile, profile.reviewer_profile)):
             await enroll_profile(bot, used_profile, print_safe_text)
     # `ecos up` holds the wake lock itself, also without a runner.
-    await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, profile)
+    await run_profile({**environment, KEEP_AWAKE_VARIABLE: "no"}, load)
 
 
 async def run_script(environment: Mapping[str, str], name: str) -> None:
@@ -34,9 +33,7 @@ async def run_script(environment: Mapping[str, str], name: str) -> None:
 
     Raises Misconfigured, UserMistake or Outage.
     """
-    load = partial(load_script, name, environment)
-    profile = await asyncio.to_thread(isolate_if_possible, load, environment, print_safe_text)
-    async with open_side_runner(environment, profile) as runner:
+    async with open_side_runner(environment, partial(load_script, name, environment)) as runner:
         task = asyncio.create_task(runner.run())
         try:
             await asyncio.shield(task)

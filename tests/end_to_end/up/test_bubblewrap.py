@@ -1,11 +1,14 @@
 """``ecos up`` and ``ecos run`` use bubblewrap where it works, and keep to that."""
 
 import asyncio
+import re
 import shutil
 
 import pytest
 
 from bot.cli.client.running_demo import find_running_demo
+from bot.config.folder import get_bot_address_path
+from bot.config.installation import find_installation
 from tests.end_to_end.up.laptop import AGENT
 from tests.runner.agents.jobs import skip_without_bubblewrap
 
@@ -45,6 +48,28 @@ async def test_ecos_up_uses_bubblewrap_once_it_starts_and_then_runs_nothing_with
     program.unlink()
     code, output = await laptop.run("run", "check", AGENT)
     assert code != 0
+    assert "runs nothing without bubblewrap" in " ".join(output.split())
+
+
+@pytest.mark.long
+async def test_runner_with_its_own_address_and_no_installation_uses_bubblewrap_and_keeps_to_it(laptop):
+    install_agent_that_needs_isolation(laptop)
+    async with laptop.up("--yes", ECOS_BUBBLEWRAP="no") as up:
+        await up.says("Ctrl-C")
+        _, added = await laptop.run("agent", "add", "builder", "--repositories", "core", "--json")
+        service = {
+            "XDG_STATE_HOME": str(laptop.folder / "service"),
+            "ECOS_URL": get_bot_address_path(find_installation(laptop.environment)).read_text("utf-8").strip(),
+            "ECOS_TOKEN": re.search(r"ecos_\w+", added)[0],
+        }
+        async with laptop.up("--agent", AGENT, start=("run",), **service) as runner:
+            await runner.until(lambda: laptop.list_pulls("core"))
+        assert "only inside bubblewrap" in runner.output
+
+        (laptop.folder / "bin/bwrap").unlink()
+        code, output = await laptop.run("run", "--once", "--agent", AGENT, **service)
+
+    assert code == 2
     assert "runs nothing without bubblewrap" in " ".join(output.split())
 
 
