@@ -159,6 +159,7 @@ class OperatorHandlers:
     pages: str
     figures: Callable[[], Mapping[str, Any]]
     """Returns the figures that only the running process knows."""
+    get_dashboard_sign_in_url: Callable[[], str] = lambda: ""
 
     async def run_command(self, _: Caller, line: types.CommandLine) -> ActResult:
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
@@ -203,6 +204,12 @@ class OperatorHandlers:
 
     async def report_figures(self, _: Caller, __: Nothing) -> JsonObject:
         return {**self.figures()}
+
+    async def report_dashboard_address(self, _: Caller, __: Nothing) -> JsonObject:
+        """Return the dashboard's address with the operator's key. Raises UserMistake if there is no dashboard."""
+        if not (address := self.get_dashboard_sign_in_url()):
+            raise UserMistake("this ecos has no dashboard: set ECOS_DASHBOARD_PORT, and restart it")
+        return {"address": address}
 
     async def unpark(self, _: Caller, params: types.UnparkArguments) -> ActResult:
         """Record the operator's choice to retry or drop a parked cause. Raises UserMistake if it is not parked."""

@@ -11,7 +11,7 @@ from pathlib import Path
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
 from bot.app.wiring import Bot, OpenedResources, ReplicaAdapters, ReplicaTimeouts
-from bot.config.dashboard import derive_dashboard_key
+from bot.config.dashboard import derive_dashboard_key, format_sign_in_url
 from bot.config.folder import (
     get_agent_output_path,
     get_bot_address_path,
@@ -162,6 +162,7 @@ async def _start_dashboard(
     )
     address = await stack.enter_async_context(serving)
     bot.runs.dashboard_url = address
+    bot.dashboard_sign_in_url = format_sign_in_url(address, dashboard_settings.key)
     return address, dashboard_settings.key
 
 

@@ -85,6 +85,9 @@ OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
         "operator.await_item", types.AwaitItem, ActResult, lambda bot: _get_operator_acts(bot).await_item
     ),
     "report": Operation("operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_figures),
+    "dashboard": Operation(
+        "operator.dashboard", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report_dashboard_address
+    ),
     "unpark": Operation(
         "operator.unpark", types.UnparkArguments, ActResult, lambda bot: _get_operator_acts(bot).unpark
     ),

@@ -236,6 +236,8 @@ class Bot:
         adapters = replace(adapters, now=self.clock or machine_clock)
         self.settings = settings
         self.ledger = ledger
+        self.dashboard_sign_in_url = ""
+        """The dashboard's address with the operator's key, once a dashboard has started."""
         self._build_webhook_settings = timeouts.hook
         self.supervisor = TaskSupervisor()
         trusted_group, pbft, self.agreement = _build_agreement(settings, ledger, timeouts, adapters)
@@ -354,7 +356,13 @@ class Bot:
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
-            OperatorHandlers(self.replica, self._ports, self.settings.item_link_base_url, self._build_status_report),
+            OperatorHandlers(
+                self.replica,
+                self._ports,
+                self.settings.item_link_base_url,
+                self._build_status_report,
+                lambda: self.dashboard_sign_in_url,
+            ),
         ]
         handler_parts = HandlerParts(parts, bind_runner_operations(self.runs, self.claims))
         self.operations = OperationRunner(

@@ -68,14 +68,19 @@ def derive_dashboard_key(settings: DashboardSettings, operator_token: str) -> st
     return key if settings.accepts_key else ""
 
 
+def format_sign_in_url(url: str, key: str) -> str:
+    """Return the address that opens the dashboard at ``url``, as the operator if there is a ``key``."""
+    return f"{url}/?key={key}" if key else url
+
+
 def format_dashboard_addresses(settings: DashboardSettings, url: str, key: str) -> str:
     """Return the dashboard's addresses as text for the terminal.
 
     If the plain address is meant to be shared, the address with the key gets a line of its own.
     """
-    if key and settings.open is AnonymousAccess.NO:
-        return f"{url}/?key={key}"
-    return f"{url}\n  for you alone, with actions: {url}/?key={key}" if key else url
+    if key and settings.open is not AnonymousAccess.NO:
+        return f"{url}\n  for you alone, with actions: {format_sign_in_url(url, key)}"
+    return format_sign_in_url(url, key)
 
 
 def read_dashboard_settings(variables: Mapping[str, str]) -> DashboardSettings | None:

@@ -1,4 +1,4 @@
-"""Keeps the port and the sign-ins of the dashboard of ``ecos up`` over a restart, in one private file."""
+"""Keeps the dashboard's secret over a restart in one private file, and for ``ecos up`` its port and sign-ins."""
 
 import secrets  # noqa: TID251 nobody may predict the secret
 from contextlib import suppress

@@ -63,7 +63,7 @@ def get_dashboard_address_path(folder: Path) -> Path:
 
 
 def get_dashboard_memory_path(folder: Path) -> Path:
-    """Return the path of the file with the port and the cookies' secret of the dashboard of `ecos up`."""
+    """Return the path of the file with the dashboard's secret, and with its port under `ecos up`."""
     return folder / "dashboard.json"
 
 

@@ -12,6 +12,8 @@ from bot.api.connection import ConnectionLimits, build_default_limits
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
 from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE
+from bot.config.dashboard_memory import DashboardMemory
+from bot.config.folder import get_dashboard_memory_path
 from bot.config.settings import Settings
 from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.page import BotParts
@@ -68,20 +70,20 @@ async def serve_dashboard(
 
 
 def derive_cookie_key(settings: Settings) -> bytes:
-    """Derive the key that signs the dashboard's cookies from the App's or the replica's private key.
+    """Derive the key of the dashboard's cookies and of its secret path from the App's or the replica's private key.
 
-    Whoever has only the client secret must not be able to sign cookies. With a user's token there is no
-    private key, so the result is random, and sign-ins end with the process. A sign-in that began with the
-    operator's key ends with that key. Only a dashboard with a memory keeps such sign-ins over a restart.
+    Whoever has only the client secret must not be able to sign cookies. With a user's token there is no private
+    key, so a secret is saved in the data folder: bookmarks have the path, and must outlast a restart.
     """
-    assert settings.dashboard is not None
-    if settings.dashboard.key and (memory := settings.dashboard.memory):
-        return hmac.digest(memory.saved.secret.encode(), b"dashboard", "sha256")
-    private_key = "".join(settings.private_key.split()).encode()
+    dashboard = settings.dashboard
+    assert dashboard is not None
+    if dashboard.key and dashboard.memory:
+        return hmac.digest(dashboard.memory.saved.secret.encode(), b"dashboard", "sha256")
+    secret = "".join(settings.private_key.split()).encode()
     if settings.pbft is not None:  # a replica lacks the App's key
-        private_key = settings.pbft.key
-    return hmac.digest(
-        private_key or os.urandom(32),
-        f"dashboard {settings.dashboard.client_secret or settings.dashboard.key}".encode(),
-        "sha256",
-    )
+        secret = settings.pbft.key
+    if dashboard.key and not secret:
+        memory = DashboardMemory(get_dashboard_memory_path(settings.data_dir))
+        memory.save()
+        secret = memory.saved.secret.encode()
+    return hmac.digest(secret or os.urandom(32), f"dashboard {dashboard.client_secret}".encode(), "sha256")

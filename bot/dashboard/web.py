@@ -46,7 +46,14 @@ from bot.dashboard.pages import (
     related,
     search,
 )
-from bot.dashboard.prefix import add_prefix, remove_prefix, start_session
+from bot.dashboard.prefix import (
+    add_prefix,
+    build_json_path,
+    can_bind_cookie_to_port,
+    is_from_browser,
+    remove_prefix,
+    start_session,
+)
 from bot.dashboard.proposals import page as drafts
 from bot.dashboard.proposals.forms import DRAFT_BUTTONS
 from bot.dashboard.proposals.typed_input import format_for_copying
@@ -91,7 +98,9 @@ _LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
-_NEEDS_KEY_TEXT = message("Open the address with the key that ecos printed when it started. Each start has a new key.")
+_NEEDS_KEY_TEXT = message(
+    "Open the address with the key that `ecos status --dashboard` prints. Each start has a new key."
+)
 _OPERATORS_ONLY_TEXT = message("This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS.")
 
 
@@ -140,7 +149,7 @@ class Dashboard:
         self.parts = parts
         self.pages = list_all_pages()
         secure = settings.url.startswith("https:")
-        self.cookies = SignedCookies(key, parts.now, secure, settings.memory if settings.key else None)
+        self.cookies = SignedCookies(key, parts.now, secure, settings.memory if settings.key else None, settings.key)
         self.viewers = ViewerFactory(settings, parts)
         self.live = LiveUpdates(parts)
         self._turn_lock = asyncio.Lock()
@@ -226,10 +235,17 @@ class Dashboard:
             raise _SignInRequired(_NEEDS_KEY_TEXT)
         other_query = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
         return_path = sanitize_redirect_path(f"{quote(http.scope['path'])}?{other_query}".removesuffix("?"))
-        response = start_session(http, self.cookies, DASHBOARD_OPERATOR, return_path, host=http.url.hostname)
-        if http.url.port and not self.settings.url:  # A proxy may have rewritten the port.
-            # Python's cookie jars then send it to no other port (RFC 2965). Browsers and curl ignore this.
-            response.headers["set-cookie"] += f"; Port={http.url.port}"
+        is_script_for_json = http.scope["path"].endswith(".json") and not is_from_browser(http)
+        response = start_session(
+            http,
+            self.cookies,
+            DASHBOARD_OPERATOR,
+            return_path,
+            host=http.url.hostname,
+            json_routes=[page.path for page in self.pages] if is_script_for_json else (),
+        )
+        if can_bind_cookie_to_port(http) and urlsplit(self.settings.url).hostname in (None, *LOOPBACK_HOSTS):
+            response.headers["set-cookie"] += "; Port"  # Without a value: the port that the client has asked.
         return response
 
     def _build_sign_in_error(self) -> _SignInRequired:
@@ -337,7 +353,7 @@ class Dashboard:
         return PageFrame(
             title,
             path,
-            twin=_append_request_query(http, "/index.json" if path == "/" else f"{path}.json"),
+            twin=_append_request_query(http, build_json_path(path)),
             menu=sorted(menu, key=lambda page: page.menu or 0),
             login=session.user.login if session else "",
             csrf=self.cookies.build_csrf_token(session.id) if session else "",

@@ -1,22 +1,27 @@
-"""A browser that signs in with the key works under a secret path prefix, while a script uses the plain routes."""
+"""Browsers and curl work under a secret path prefix, so that other ports get no cookie that opens the dashboard."""
 
+import hmac
 import re
 from dataclasses import replace
 
 import pytest
 
 from bot.config.dashboard import AnonymousAccess
+from bot.dashboard.cookies import encode_base64url
 from bot.dashboard.web import Dashboard
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts, parse_form_fields
 from tests.features.agents.runs.requests_harness import STRICT
 from tests.features.agents.runs.run_harness import RunHarness
 
 HERE = "http://127.0.0.1:8040"
+OTHER_SERVER = "http://127.0.0.1:3000"
+CURL = {"user-agent": "curl/8.14.1", "accept": "*/*"}
 
 
-def visit(harness, **headers):
-    settings = replace(SETTINGS, url="", client_id="", open=AnonymousAccess.NO, key="printed")
+def visit(harness, key="printed", **headers):
+    settings = replace(SETTINGS, url="", client_id="", open=AnonymousAccess.NO, key=key)
     visitor = Visitor(harness, None, Dashboard(settings, build_dashboard_parts(harness), b"key"))
     visitor.client.base_url = HERE
     del visitor.client.headers["accept"]
@@ -47,15 +52,82 @@ def test_browser_key_sign_in_uses_the_secret_prefix_and_sends_no_cookie_to_other
     assert browser.get(runs).status_code == 401
 
 
-def test_only_non_browser_clients_get_a_cookie_for_unprefixed_routes():
+def find_cookie_for_other_server(visitor, path):
+    return visitor.client.build_request("GET", OTHER_SERVER + path).headers.get("cookie", "")
+
+
+@pytest.mark.parametrize("user_agent", ["Python-urllib/3.15", "python-httpx/0.28.1", "python-requests/2.32.5"])
+def test_python_client_keeps_the_plain_routes_with_a_cookie_for_one_port(user_agent):
+    client = visit(RunHarness(), **{"user-agent": user_agent})
+
+    assert client.get("/runs?key=printed").headers["location"] == "/runs"
+    assert client.get("/runs").is_success
+    assert not find_cookie_for_other_server(client, "/runs")
+
+
+@pytest.mark.parametrize(
+    ("headers", "path"),
+    [
+        (CURL, "/"),
+        ({"user-agent": "node", "sec-fetch-mode": "cors"}, "/runs"),
+        ({"user-agent": "Python/3.15 aiohttp/3.13"}, "/"),
+        ({"user-agent": "Mozilla/5.0", "accept": "text/html"}, "/index.json"),
+        ({"user-agent": "Mozilla/5.0", "sec-fetch-site": "same-site"}, "/index.json"),
+    ],
+)
+def test_client_that_ignores_ports_gets_no_cookie_for_a_plain_path(headers, path):
+    client = visit(RunHarness(), **headers)
+
+    assert client.send("GET", f"{path}?key=printed", follow_redirects=True).is_success
+    assert [cookie.path for cookie in client.client.cookies.jar] == [f"{client.dashboard.cookies.prefix}/"]
+
+
+def test_curl_reads_plain_json_with_cookies_that_each_open_only_their_own_path():
     harness = RunHarness()
-    urllib, curl, node = {}, {"accept": "*/*"}, {"accept": "*/*", "sec-fetch-mode": "cors"}
-    fetch_in_a_page = node | {"sec-fetch-site": "same-site"}
-    for headers, status in ((urllib, 200), (curl, 200), (node, 200), (fetch_in_a_page, 401)):
-        client = visit(harness, **headers)
-        assert client.send("GET", "/runs.json?key=printed", follow_redirects=True).is_success
-        assert client.get("/runs.json").status_code == status
-        assert "cookie" not in client.client.build_request("GET", "http://127.0.0.1:3000/").headers
+    curl = visit(harness, **CURL)
+    issue = "/issues/gerivdb/WAZAA/29"
+
+    assert curl.send("GET", "/index.json?key=printed", follow_redirects=True).is_success
+    assert [curl.get(path).status_code for path in ("/index.json", "/runs.json", f"{issue}.json")] == [200] * 3
+    assert [find_cookie_for_other_server(curl, path) for path in ("/", "/runs", "/api/runs.json")] == [""] * 3
+    assert len(curl.client.cookies.jar) <= 50, "curl takes no more from one response"
+
+    other_server = visit(harness, cookie=find_cookie_for_other_server(curl, "/issues/1"))
+    for path in ("/", issue, "/index.json", "/runs.json"):
+        refused = other_server.get(path)
+        assert (refused.status_code, curl.dashboard.cookies.prefix in refused.text) == (401, False)
+    assert other_server.post(f"{issue}.json").status_code == 401
+
+
+def test_cookie_for_all_paths_from_version_0_6_signs_nobody_in():
+    harness = RunHarness()
+    browser = visit(harness, key="")
+    text, _, signature = browser.dashboard.cookies.build_session_value(DASHBOARD_OPERATOR, "visit").partition(".")
+    old_signature = encode_base64url(hmac.digest(b"key", f"user {text}".encode(), "sha256"))
+
+    assert visit(harness, key="", cookie=f"ecos-user={text}.{signature}").get("/runs").status_code == 200
+    assert visit(harness, key="", cookie=f"ecos-user={text}.{old_signature}").get("/runs").status_code == 401
+
+
+def test_new_key_ends_the_sign_in_and_keeps_the_bookmark():
+    harness = RunHarness()
+    before, after = visit(harness, accept="text/html"), visit(harness, key="new", accept="text/html")
+    bookmark = before.get("/runs?key=printed").headers["location"]
+    after.client.cookies = before.client.cookies
+    assert after.get(bookmark).status_code == 401
+
+    after.get("/?key=new")
+    assert after.get(bookmark).status_code == 200
+
+
+def test_address_with_an_earlier_prefix_counts_as_plain_and_does_not_tell_the_prefix():
+    browser = visit(RunHarness(), accept="text/html")
+    prefix = browser.dashboard.cookies.prefix
+    bookmark = f"/{'0' * 32}/runs"
+
+    refused = browser.get(bookmark)
+    assert (refused.status_code, prefix in refused.text) == (401, False)
+    assert browser.get(f"{bookmark}?key=printed").headers["location"] == f"{prefix}/runs"
 
 
 def test_a_script_signs_in_by_key_through_a_proxy_that_rewrites_the_host():

@@ -80,14 +80,15 @@ def test_polling_bot_resumes_after_kill_and_answers_each_command_once(user: User
     first.until(lambda: github.comments(issue, ROLL_UP))
     github.post(f"{issue}/comments", body="/ecos link DevTools#162 as depends-on")
     first.until(lambda: answers("DevTools"))
+    first_address = user.run("status", "--dashboard").strip()
     first.kill()
     github.post(f"{issue}/comments", body="/ecos link Extension#1 as depends-on")
     second = user.start("serve", "--poll")
     second.until(lambda: answers("Extension"))
 
     with httpx2.Client(follow_redirects=True, trust_env=False, timeout=None) as browser:
-        assert browser.get(first.wait_for_word_after("Dashboard:")).status_code == 401, "its key has ended"
-        page = browser.get(second.wait_for_word_after("Dashboard:"))
+        assert browser.get(first_address).status_code == 401, "its key has ended"
+        page = browser.get(user.run("status", "--dashboard").strip())
         assert (page.url.query, PLAN in page.text) == (b"", True)
         form = {"csrf": re.findall('name="csrf" value="(.*?)"', page.text)[0], "item": "gerivdb/WAZAA/1"}
         assert browser.post(page.url.join("/actions/stop"), data=form).status_code == 200

@@ -15,8 +15,8 @@ from bot.app.wiring import Bot, ReplicaAdapters
 from bot.basics.errors import BrokenInvariant, Misconfigured, Outage
 from bot.cli.client.service import describe_writer
 from bot.cli.client.supervised import attach_to_supervisor, end_with_parent
+from bot.cli.output.dashboard import describe_dashboard_address
 from bot.cli.terminal import pass_settings
-from bot.config.dashboard import format_dashboard_addresses
 from bot.config.folder import make_data_folder
 from bot.config.group import GroupFile
 from bot.config.pbft import PbftFile, read_member_file
@@ -96,8 +96,7 @@ async def _serve_until_stopped(settings: Settings, shared: SharedSocket | None) 
     async with start_bot(settings, shared) as replica:
         click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger_path})")
         if settings.dashboard and (url := replica.dashboard):
-            key = "" if shared else replica.dashboard_key  # then this output goes into a file
-            click.echo(f"Dashboard: {format_dashboard_addresses(settings.dashboard, url, key)}")
+            click.echo(f"Dashboard: {describe_dashboard_address(settings.dashboard, url, replica.dashboard_key)}")
         announcement_task = asyncio.create_task(_announce_polling(replica.bot))
         try:
             await wait_for_stop(stop, replica)

@@ -27,12 +27,13 @@ from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import get_logs_dir
 from bot.cli.orchestrate.pbft import PbftSupervisor
 from bot.cli.orchestrate.supervisor import CHECK_INTERVAL_S, GroupSupervisor, add_local_member
+from bot.cli.output.dashboard import describe_dashboard_address
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cluster.group.local import LocalGroup
 from bot.cluster.untrusted import advice
 from bot.cluster.untrusted.founding import validate_replica_names
-from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE, derive_dashboard_key, format_dashboard_addresses
+from bot.config.dashboard import HOST_VARIABLE, PORT_VARIABLE, derive_dashboard_key
 from bot.config.folder import get_bot_address_path, get_local_group_path, make_data_folder, renew_operator_token
 from bot.config.group import EtcdAddress, parse_member_name
 from bot.config.settings import read_settings
@@ -177,7 +178,7 @@ def _run_group(
         if dashboard_settings and dashboard_socket:
             dashboard_url = dashboard_settings.url or get_socket_url(dashboard_socket)
             dashboard_key = derive_dashboard_key(dashboard_settings, shared.token)
-            addresses = format_dashboard_addresses(dashboard_settings, dashboard_url, dashboard_key)
+            addresses = describe_dashboard_address(dashboard_settings, dashboard_url, dashboard_key)
             print_safe_text(f"Dashboard {addresses}")
         print_safe_text(f"Logs      {get_logs_dir(data)}/NAME.log")
         if runner_names := [name for name in options.names or local.list_member_names() if name in profiles]:

@@ -10,6 +10,7 @@ from bot.cli.checkup.hidden_links import list_privacy_warnings
 from bot.cli.checkup.policy import list_invalid_config_files
 from bot.cli.checkup.roll_ups import describe_refused_roll_ups
 from bot.cli.client.ledger import LedgerView
+from bot.cli.client.loopback import send_operator_request
 from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.client.service import (
     describe_polling_progress,
@@ -81,9 +82,14 @@ OverviewLine = tuple[str, bool]
     is_flag=True,
     help="Show all work and links of ITEM. Without ITEM, show all open plans and the bot's figures.",
 )
+@click.option(
+    "--dashboard", is_flag=True, help="Only print the address of the running bot's dashboard, with your key to it."
+)
 @json_option()
 @pass_environment
-def status_command(environment: Mapping[str, str], item: str | None, at: str | None, everything: bool) -> None:
+def status_command(
+    environment: Mapping[str, str], item: str | None, at: str | None, everything: bool, dashboard: bool
+) -> None:
     """Show all plans, those with recent progress first. With ITEM, show that plan, issue or pull request.
 
     On a terminal, a plan shows as much of its open work as fits on the screen; a pipe always gets all of it. The
@@ -94,6 +100,12 @@ def status_command(environment: Mapping[str, str], item: str | None, at: str | N
     could save. "policy" is a checksum of the settings in force. "entry" is the number of the last entry in its log,
     and "term" rises when the bot starts or a group changes its leader.
     """
+    if dashboard:
+        if item or at or everything:
+            raise click.UsageError("--dashboard only prints an address: leave out ITEM, --at and --all.")
+        answer = send_operator_request(environment, {"dashboard": True})
+        show_result(answer, [answer["address"]])
+        return
     with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         report = None if at else fetch_bot_report(environment)
         if item is not None:

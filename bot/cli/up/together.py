@@ -8,7 +8,6 @@ from collections.abc import Awaitable, Callable, Mapping
 
 import click
 
-from bot.app.lifecycle import Running
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
 from bot.cli.client.awake import stay_awake_for_work
@@ -79,7 +78,7 @@ async def _run_until_stopped(
 
         replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell)
         scripts = ScriptRunners(terminal.load_settings(), lambda: replica.bot.calls.replica.state, tell)
-        address = _format_sign_in_url(replica)
+        address = replica.bot.dashboard_sign_in_url
         write_private_file(address_file, f"{address}\n")
         if settings.dashboard and settings.dashboard.memory:
             settings.dashboard.memory.save()
@@ -103,11 +102,6 @@ async def _run_until_stopped(
             await supervisor.stop_parts(_NEEDS_WORKER_NAME, _JOBS_WORKER_NAME)
             await cancel_and_wait(*tasks, repeat_seconds=10)
             await messenger.aclose()
-
-
-def _format_sign_in_url(replica: Running) -> str:
-    key = replica.dashboard_key
-    return f"{replica.dashboard}/?key={key}" if key else str(replica.dashboard)
 
 
 async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> None:

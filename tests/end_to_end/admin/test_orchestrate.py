@@ -94,8 +94,9 @@ async def test_orchestrated_replicas_share_the_dashboard_port(tmp_path: Path) ->
             await run.hit_leader(SIGKILL)
             for path in ("/", "/replicas", "/queues") * 3:
                 (await client.get(f"http://127.0.0.1:{port}{path}")).raise_for_status()
-            (address,) = re.findall(r"http://\S+\?key=\w+", "".join(run.lines))
-            await client.get(address)
+            assert "key=" not in "".join(run.lines)
+            _, address, _ = await ecos(life.environment, "status", "--dashboard")
+            await client.get(address.strip())
             for _ in range(9):
                 assert "/sign-out" in (await client.get(f"http://127.0.0.1:{port}/runs")).text
             await run.stop()

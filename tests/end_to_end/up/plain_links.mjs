@@ -1,4 +1,5 @@
 // Signs in, and follows a link without the secret path: signed in, with an outdated path, and signed out.
+// A bookmark with the path or the key of an earlier start counts as such a link.
 import { createRequire } from "node:module";
 
 const { chromium } = createRequire(import.meta.url)("playwright-core");
@@ -16,8 +17,11 @@ await page.goto(link, { waitUntil: "commit" });
 await waitUntilPathIsForgotten();
 
 await page.goto(addressWithKey);
-await page.goto(link, { waitUntil: "commit" });
-await page.waitForURL(/\/[0-9a-f]{32}\/runs$/);
+const signedInLink = new URL("runs", page.url()).href;
+for (const address of [link, new URL(`/${"0".repeat(32)}/runs`, link).href, `${link}?key=earlier`]) {
+  await page.goto(address, { waitUntil: "commit" });
+  await page.waitForURL(signedInLink);
+}
 await page.getByRole("button", { name: "Sign out" }).click();
 await waitUntilPathIsForgotten();
 await page.getByText("Open the address with the key").waitFor();
