@@ -15,7 +15,8 @@ from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.check import PublishRules
-from bot.runner.git.program import check_git_version
+from bot.runner.git.program import Git, check_git_version
+from bot.runner.git.searching import find_words_in_commit
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.github.limit_gate import LimitGate
@@ -66,6 +67,8 @@ class RunnerParts:
     """What holds back the requests of ``pulls`` during a rate limit."""
     is_for_one_command: bool = False
     """Whether a command such as ``ecos merge`` does its own jobs with them, and shows what they leave unchecked."""
+    public_words: dict[str, frozenset[str]] = field(default_factory=dict, repr=False)
+    """For each repository, what :meth:`find_public_words` has last found."""
 
     def check_programs(self) -> None:
         """Raise Misconfigured if git or a program of the profile cannot start, before an issue is claimed in vain."""
@@ -80,18 +83,29 @@ class RunnerParts:
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(job.wrap_command(command.words))
 
-    def gather_secrets(self, job: RunnerJob | None = None) -> SecretScanner:
-        """Return the secrets that must not leave this machine. The tokens of ecos are also recognised by
-        their format.
+    def gather_secrets(self, job: RunnerJob | None = None, repository: str = "") -> SecretScanner:
+        """Return the secrets that must not leave this machine for ``repository``, or for that of ``job``.
+
+        The tokens of ecos are also recognised by their format.
         """
         tokens = (self.pulls.token(), job.issue_token if job else "")
-        return known_secrets.gather_secrets(self.profile, self.environment, tokens)
+        public_words = self.public_words.get(job.repository if job else repository, ())
+        return known_secrets.gather_secrets(self.profile, self.environment, tokens, public_words)
+
+    async def find_public_words(self, repository: str, git: Git, base_commit: str) -> frozenset[str]:
+        """Return the plain words among the secrets that the base has, and stop treating them as secrets there.
+
+        Raises Outage.
+        """
+        words = known_secrets.list_plain_words(self.profile, self.environment)
+        self.public_words[repository] = await find_words_in_commit(git, base_commit, words)
+        return self.public_words[repository]
 
     def build_publish_rules(self, repository: str, job: RunnerJob | None = None) -> PublishRules:
         """Return what the check before a push to ``repository`` refuses and allows."""
         local_files = read_local_files(self.profile, repository, self.environment).given
         return PublishRules(
-            self.gather_secrets(job),
+            self.gather_secrets(job, repository),
             self.profile.allow,
             approved_workflows=job.approved_workflows if job else "",
             local_paths=[file.path for file in local_files],
@@ -105,6 +119,13 @@ class RunnerParts:
         workspace = await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
         workspace.is_persons_pull = job.is_persons_pull
         return workspace
+
+    async def renew_publish_rules(self, job: RunnerJob, workspace: Workspace) -> None:
+        """Let ``workspace`` check for the secrets as they are now, given its base. Raises Outage."""
+        await self.find_public_words(
+            job.repository, self.workspaces.get_clone(workspace.remote).git, workspace.base_commit
+        )
+        workspace.replace_rules(self.build_publish_rules(job.repository, job))
 
     def build_launch_job(self, job: RunnerJob, workspace: Workspace) -> launch.LaunchJob:
         """Return the folders, variables and limits with which the profile's commands run for ``job``."""
@@ -128,6 +149,7 @@ class RunnerParts:
             dollars=job.dollars_left,
             minutes=None if job.seconds_left is None else job.seconds_left / 60,
             tokens=(self.pulls.token(),),
+            public_words=self.public_words.get(job.repository, frozenset()),
             siblings=workspace.siblings,
             failed_output=files.failed_output if files.failed_output.exists() else None,
         )

@@ -12,7 +12,7 @@ from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.record.merge_tests import find_pattern
-from bot.runner.agents.known_secrets import list_secret_values
+from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame.probe import PROBE_FILE_NAME
 from bot.runner.connection import MAX_FAILED_CALLS
@@ -84,7 +84,7 @@ def test_fallback_keeps_its_own_settings_and_neither_profile_can_publish_the_oth
     assert second.test_commands_for("shop/web")[0].words == ("own",)
     assert (second.wrapper, second.reviewer_profile) == (("jail",), None)
     for profile in (first, second):
-        assert {own_key, FIRST["environment"]["API_KEY"]} <= {*list_secret_values(profile, {}, ())}
+        assert {own_key, FIRST["environment"]["API_KEY"]} <= gather_secrets(profile, {}, ()).values
 
 
 def test_commands_without_a_runner_load_a_fallback_as_its_runner_had_it(tmp_path):

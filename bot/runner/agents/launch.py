@@ -18,6 +18,7 @@ from bot.runner.agents.left_out_denials import refuse_left_out_denials
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, SharedPaths, is_relative_program
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.agents.settings_secrets import refuse_unreadable_settings
 from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.unattended import build_unattended_variables
 from bot.runner.agents.variables.gathering import gather_user_variables
@@ -125,6 +126,8 @@ class LaunchJob:
     """The local files that the profile lists for the repository, and that the workspace must do without."""
     withheld_variables: tuple[str, ...] = ()
     """The secret variables that the programs must do without, since the run has another person's commits."""
+    public_words: frozenset[str] = field(default=frozenset(), repr=False)
+    """The plain words of local files and settings that the repository's base has, and that are no secrets here."""
     local_files_failure: SetUpFailure | None = None
     """Why the workspace lacks the local files that it should have. The set-up ends with that."""
 
@@ -160,7 +163,7 @@ class LaunchJob:
     def secrets(self) -> SecretScanner:
         """The secret values that must be masked in the output of this job."""
         tokens = (*self.tokens, *extract_secrets_from_variables(self.variables))
-        return gather_secrets(self.profile, self.environment, tokens)
+        return gather_secrets(self.profile, self.environment, tokens, self.public_words)
 
     @property
     def agent_files_folder(self) -> Path:
@@ -399,6 +402,7 @@ class LaunchJob:
         )
         if agent:
             try:
+                refuse_unreadable_settings(self.profile, self.environment)
                 refuse_left_out_denials(self.profile, self.environment, variables)
                 if self.profile.acp:
                     variables |= build_unattended_variables(variables)

@@ -1,4 +1,4 @@
-"""Reads the local files of a profile from this machine, and knows their secrets."""
+"""Reads the local files of a profile from this machine."""
 
 import errno
 import os
@@ -7,10 +7,9 @@ from pathlib import Path
 
 from bot.config.plain_text import NotTextError
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.agents.secret_files import read_secret_file, recall_secrets
+from bot.runner.agents.secret_files import read_secret_file
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, FileContent, LocalFile, LocalFiles, UnplacedFile
-from bot.text.fingerprints import MIN_SECRET_CHARS
 from bot.toolchains.project_command import ProjectCommand
 
 
@@ -21,23 +20,13 @@ def read_local_files(profile: AgentLaunchProfile, repository: str, environment: 
     return LocalFiles(tuple(LocalFile(path, source, _read_source(source)) for path, source in located.items()))
 
 
-def list_local_secrets(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> set[str]:
-    """List the secrets that the profile's local files have or had, for whichever repository."""
+def read_all_sources(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> list[Path]:
+    """Read the sources of the profile's local files, for whichever repository, and list them."""
     names = {source for steps in profile.repositories.values() for source in (steps.local_files or {}).values()}
     sources = [locate_file(name, profile, environment) for name in sorted(names)]
     for source in sources:
         _read_source(source)
-    return {*recall_secrets(sources).values}
-
-
-def build_secret_variables(files: LocalFiles) -> dict[str, str]:
-    """Return variables with those secrets of the given ``files`` that are too short for the bot to get their hashes.
-
-    The ``ecos`` command of an agent masks them in its calls, as it does the keys in its other variables.
-    """
-    secrets = recall_secrets(file.source for file in files.given).values
-    short = sorted(secret for secret in secrets if len(secret) < MIN_SECRET_CHARS)
-    return {f"ECOS_LOCAL_SECRET_{number}": secret for number, secret in enumerate(short, start=1)}
+    return sources
 
 
 def describe_unplaced_file(unplaced: UnplacedFile) -> SetUpFailure:

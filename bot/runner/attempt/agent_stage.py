@@ -77,6 +77,7 @@ class AgentStage:
                 self._refusals.forget()
         if self._claim.stopped.done():
             return self._claim.stopped.result()
+        await self._parts.renew_publish_rules(self._job, workspace)  # The agent's sign-in may have renewed itself.
         result = await self._judge_ending(workspace, context, agent_exit, commit_before)
         if self._refusals.calls and result.ending in _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE:
             is_repeated = bool(earlier_refusals and agent_exit.refused_calls)

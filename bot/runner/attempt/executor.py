@@ -357,6 +357,7 @@ class AttemptExecutor:
         conflicts = await workspace.prepare(keeps_result=keeps_result)
         if conflicts and await self._branch_lock.acquire(workspace):
             conflicts = await workspace.prepare()
+        await self._parts.renew_publish_rules(self.job, workspace)
         await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
             subject = f"Unpublished work on {self.job.item}"

@@ -24,7 +24,6 @@ class TranscriptSender:
         """The end of what was sent. So the bot knows whose code it may quote."""
         self._parts = parts
         self._job = job
-        self._secrets = parts.gather_secrets(job)
         self._log = parts.folder.get_issue_files(job.item).log
         self._reader: LogReader | None = None
         self._stream = secrets.token_hex(8)
@@ -69,7 +68,7 @@ class TranscriptSender:
             self._has_gap = True
             return
         # Masked before it is cut, since half a secret would not be found.
-        text = self._secrets.mask("".join(f"{line}\n" for line in lines))
+        text = self._parts.gather_secrets(self._job).mask("".join(f"{line}\n" for line in lines))
         size = runs.MAX_TRANSCRIPT_CHUNK_CHARS
         for start in range(0, max(len(text), int(is_last)), size):
             chunk = runs.AppendTranscript(
@@ -108,4 +107,5 @@ class TranscriptSender:
             f"The attempt is not affected, and `ecos run logs '{item}'` has its output."
         )
         with suppress(OSError):  # A closed output must not stop the attempt here: the next report raises it.
-            self._parts.report(RunnerEvent(event="notice", detail=self._secrets.mask(detail), item=item))
+            detail = self._parts.gather_secrets(self._job).mask(detail)
+            self._parts.report(RunnerEvent(event="notice", detail=detail, item=item))

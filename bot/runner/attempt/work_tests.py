@@ -10,9 +10,10 @@ from bot.basics.vocabulary import Language
 from bot.findings.wording import word_file_faults
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
+from bot.runner.agents.call_secrets import build_secret_variables
 from bot.runner.agents.installed_programs import is_installed_in
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.local_sources import build_secret_variables, describe_unplaced_file
+from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
@@ -87,7 +88,7 @@ class WorkTester:
             job,
             withheld_files=files.withheld,
             withheld_variables=files.withheld_variables,
-            variables={**job.variables, **build_secret_variables(files)},
+            variables={**job.variables, **build_secret_variables(job, files)},
         )
 
     async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:

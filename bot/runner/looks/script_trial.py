@@ -73,6 +73,7 @@ class ScriptTrials:
             variables={"ECOS_ITEM": f"{repository}#{NO_ISSUE}", "ECOS_ATTEMPT": "1", "ECOS_TURN": "0"},
             minutes=self._most_seconds / 60,
             tokens=(self._parts.pulls.token(),),
+            public_words=self._parts.public_words.get(repository, frozenset()),
         )
 
     async def _set_up(self, trial: TrialTree, job: LaunchJob) -> LaunchJob:

@@ -41,6 +41,7 @@ class TrialTree:
 
     def __init__(self, parts: RunnerParts, clone: ScratchClone) -> None:
         self.clone = clone
+        self._parts = parts
         self._ref = IssueRef(RepoName(*clone.target.name.split("/")), NO_ISSUE)
         self._branch = build_branch_name(NO_ISSUE, "")
         self._rules = parts.build_publish_rules(clone.target.name)
@@ -49,6 +50,8 @@ class TrialTree:
 
     async def check_out(self) -> WorkingTree:
         self.path.parent.mkdir()
+        await self._parts.find_public_words(self.clone.target.name, self.clone.bare.git, self.clone.commit)
+        self._rules = self._parts.build_publish_rules(self.clone.target.name)
         tree = await self.open_tree()
         await tree.check_out(self.clone.commit, clean=False)
         remote = self.clone.remote

@@ -177,6 +177,7 @@ class PinMover:
         elif await find_guarded_changes(self._git, result.commit, diff):
             problem = "it has changed a workflow or a local action"
         elif all(goal.is_published for goal in result.moved):  # Only a rehearsal has others, with local addresses.
+            await parts.find_public_words(self.head.base.repository, self._git, self.head.base.commit)
             rules = parts.build_publish_rules(self.head.base.repository)
             problems = await check_changes(self._git, {self.head.commit: diff}, {}, rules)
             problem = describe_path_problems(problems, rules.secrets)

@@ -182,7 +182,8 @@ class PinRehearsalRun:
         parts = self.judge.tester.parts
         git = parts.workspaces.get_clone(self.judge.target.base.remote).git
         patch = await build_lock_patch(git, self.judge.target.commit, combination.move.commit)
-        return patch if parts.gather_secrets().mask(patch) == patch else ""
+        secrets = parts.gather_secrets(repository=self.judge.target.base.repository)
+        return patch if secrets.mask(patch) == patch else ""
 
 
 def _names_no_test(failures: Sequence[NewFailure]) -> bool:

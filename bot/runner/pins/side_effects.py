@@ -25,7 +25,7 @@ async def describe_rehearsal(
 ) -> PinRehearsal:
     """Describe the combination with all pins ``moved``, and that with some ``kept`` if it passes. Raises Outage."""
     git = parts.workspaces.get_clone(head.base.remote).git
-    mask = parts.gather_secrets().mask
+    mask = parts.gather_secrets(repository=head.base.repository).mask
     before = await read_project_files(git, head.commit)
     changes = set[PackageChange]()
     for combination in filter(None, (moved, kept)):

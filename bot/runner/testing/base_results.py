@@ -73,7 +73,6 @@ async def run_base_test(
     profile = parts.profile
     log = parts.folder.get_base_branch_files(base.repository).log
     test = BaseTest(profile.name, base.repository, base.branch, log=str(log))
-    secrets = parts.gather_secrets()
     try:
         base = await supply_local_files(parts, base)
         quiet_parts = replace(parts, report=lambda _: None)
@@ -84,7 +83,8 @@ async def run_base_test(
         is_reused = known and (reuses == "any" or known.run.is_settled)
         run = await baseline.run(not_before=now - RESULT_LIFETIME_SECONDS if is_reused else now)
     except CannotStart as error:
-        return replace(test, outcome="not-run", detail=secrets.mask(str(error)))
+        return replace(test, outcome="not-run", detail=parts.gather_secrets().mask(str(error)))
+    secrets = parts.gather_secrets(repository=base.repository)
     git = parts.workspaces.get_clone(base.remote).git
     tests_of_other_clone = await list_tests_of_other_clone(git, base.commit, base.repository)
     test = replace(
@@ -104,7 +104,7 @@ async def _read_uncovered_folders(parts: RunnerParts, base: BaseCommit) -> tuple
 
 
 def list_unrun_commands(parts: RunnerParts, repository: str) -> tuple[CommandResult, ...]:
-    secrets = parts.gather_secrets()
+    secrets = parts.gather_secrets(repository=repository)
     return (
         *(_describe_unrun(row, secrets, is_set_up=True) for row in parts.profile.setup_commands_for(repository)),
         *(_describe_unrun(row, secrets, is_set_up=False) for row in parts.profile.test_commands_for(repository)),

@@ -125,6 +125,9 @@ class CommitTester:
                 log=self.log,
                 environment=parts.environment,
                 tokens=(parts.pulls.token(),),
+                public_words=await parts.find_public_words(
+                    target.base.repository, self._get_clone(target).git, target.base.commit
+                ),
                 siblings=checkout.folder.list_copies(),
                 withheld_files=local_files.withheld,
                 withheld_variables=local_files.withheld_variables,

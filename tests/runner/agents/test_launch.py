@@ -10,7 +10,7 @@ import pytest
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.bubblewrap import iter_arguments
 from bot.runner.agents.fence.mounts import Fence
-from bot.runner.agents.known_secrets import list_secret_values
+from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
@@ -72,7 +72,7 @@ def test_credential_for_github_is_refused_under_any_name(name, value):
     ],
 )
 def test_secret_is_known_wherever_the_profile_or_the_environment_has_it(profile, environment):
-    assert SECRET in list_secret_values(replace(PROFILE, **profile), environment, ())
+    assert SECRET in gather_secrets(replace(PROFILE, **profile), environment, ()).values
 
 
 def test_tokens_of_the_runner_and_of_the_issue_are_masked_in_a_command_for_people():

@@ -31,7 +31,7 @@ RULES = PublishRules(
 )
 
 
-async def find_problems(files, *parents):
+async def find_problems(files, *parents, rules=RULES):
     """Check a commit with ``files``, given the files of each of its ``parents``."""
     blobs = {}
 
@@ -56,7 +56,7 @@ async def find_problems(files, *parents):
         str(number): {path: compare(path, parent) for path in files | parent if files.get(path) != parent.get(path)}
         for number, parent in enumerate(parents)
     }
-    return await check_changes(git, diffs, {}, RULES)
+    return await check_changes(git, diffs, {}, rules)
 
 
 @pytest.mark.anyio
@@ -189,3 +189,13 @@ def test_git_in_an_agents_working_tree_gets_none_of_the_users_secrets():
 def test_earlier_branches_of_an_issue_are_not_those_of_another():
     refs = ["refs/heads/ecos/1", "refs/heads/ecos/12-more", "refs/remotes/origin/ecos/1-old", "refs/tags/ecos/1"]
     assert list_earlier_branches(refs, 1) == ["ecos/1-old", "ecos/1"]
+
+
+@pytest.mark.anyio
+async def test_refusal_names_the_variables_of_the_new_secrets_and_never_a_value():
+    rules = PublishRules(SecretScanner({KEY: "API_KEY in .env", "plum-orchard": "DB_PASSWORD"}))
+
+    problems = await find_problems({"a.py": f"{KEY} plum-orchard", KEY: ""}, {"a.py": "plum-orchard"}, rules=rules)
+
+    advice = "holds a secret (API_KEY in .env): take it out, and read it from the environment"
+    assert describe_path_problems(problems, rules.secrets) == f"*** {advice}; a.py {advice}"

@@ -97,7 +97,10 @@ async def test_agent_and_tests_get_the_file_and_its_key_reaches_no_commit_commen
 
 @pytest.mark.parametrize(
     ("content", "script", "refusal"),
-    [(ENV, "grep KEY .env > notes.txt", "holds a secret"), ("REGION=north\n", "mv .env notes.txt", "is a local file")],
+    [
+        (ENV, "grep KEY .env > notes.txt", "holds a secret (API_KEY in shop.env)"),
+        ("REGION=north\n", "mv .env notes.txt", "is a local file"),
+    ],
 )
 async def test_work_with_a_key_or_a_copy_of_the_file_is_not_pushed(machine, tmp_path, content, script, refusal):
     give_env(machine, tmp_path / "shop.env")
@@ -106,6 +109,28 @@ async def test_work_with_a_key_or_a_copy_of_the_file_is_not_pushed(machine, tmp_
     assert await machine.run_once(f"cat > /dev/null; {script}", attempts=1) == ["refused"]
     assert any(f"notes.txt {refusal}" in event.detail for event in machine.events)
     assert not machine.lab.pulls()
+
+
+@pytest.mark.parametrize(
+    ("base_has", "password", "ending"),
+    [
+        ({"main.py": "import bookshop\n"}, "bookshop", "pull-request"),
+        ({"bookshop/__init__.py": ""}, "bookshop", "pull-request"),
+        ({"main.py": "import garden\n"}, "bookshop", "refused"),
+        ({"main.py": "import q7Lm2Vx9Rb4Nc8Td\n"}, "q7Lm2Vx9Rb4Nc8Td", "refused"),
+    ],
+)
+async def test_plain_word_is_no_secret_where_the_base_has_it_but_a_token_is(
+    machine, tmp_path, base_has, password, ending
+):
+    give_env(machine, tmp_path / "shop.env")
+    (tmp_path / "shop.env").write_text(f"DB_PASSWORD={password}\n")
+    await push_as_reviewer(machine.lab, "api", "main", "rita@example.com", base_has)
+
+    assert await machine.run_once(f"cat > /dev/null; echo 'import {password}' | tee page.py", attempts=1) == [ending]
+    log = machine.parts.folder.get_issue_files("shop/api#1").log.read_text()
+    assert (f"\nimport {password}\n" in log) == (ending == "pull-request")
+    assert ("(DB_PASSWORD in shop.env)" in log) == (ending == "refused")
 
 
 async def test_missing_source_makes_its_repository_wait_without_an_agent_until_it_is_there(machine, tmp_path):

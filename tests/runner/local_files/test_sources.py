@@ -3,13 +3,11 @@
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.cli.client.remote import mask_secrets_in_agent_run
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.known_secrets import gather_secrets
-from bot.runner.agents.local_sources import build_secret_variables, read_local_files
+from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profiles import AGENT_VARIABLE, load_profiles
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, LocalFiles, find_obstacle
-from bot.runner_api.agent_tools import Ask
 
 OLD, NEW = "plum-orchard-lantern", "pear-meadow-candle"
 ENV = f"API_KEY={OLD}\r\n"
@@ -163,16 +161,6 @@ def test_no_file_goes_over_a_tracked_one_into_a_submodule_or_through_a_link(tmp_
 
     assert obstacle in found
     assert bool(found) == bool(obstacle)
-
-
-def test_agents_command_masks_a_short_secret_of_a_given_file_but_no_ordinary_word(tmp_path):
-    (tmp_path / "shop.env").write_text(f"DB_PASSWORD=plumtree9x\nAUTH=localhost\nAPI_KEY={OLD}\n")
-
-    variables = build_secret_variables(read(load(tmp_path)["claude"], tmp_path))
-
-    masked = mask_secrets_in_agent_run(Ask("a/b#1", "plumtree9x on localhost"), {**variables, "ECOS_CLAIM": "1"})
-    assert masked == Ask("a/b#1", "*** on localhost")
-    assert OLD not in variables.values()
 
 
 def test_shipped_profile_that_inherits_the_files_finds_them_beside_the_users_profiles(tmp_path):

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from bot.basics.vocabulary import Language
 from bot.record.proof import MAX_PROOF_ROWS, ModelReview
-from bot.runner.agents.known_secrets import list_secret_values
+from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
@@ -39,7 +39,7 @@ def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
         profile=reviewer,
         folder=job.folder / "review",
         variables={},
-        tokens=tuple(list_secret_values(job.profile, job.environment, job.tokens)),
+        tokens=tuple(gather_secrets(job.profile, job.environment, job.tokens, job.public_words).values),
     )
 
 

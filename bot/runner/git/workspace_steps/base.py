@@ -76,6 +76,9 @@ class WorkspaceBase:
         self.base = self._record.base_of_new_pull if self._record.commit else self.wanted_base
         """The branch into which the work goes. Each look at GitHub sets it to that of its pull request."""
 
+    def replace_rules(self, rules: PublishRules) -> None:
+        self._rules = rules
+
     @property
     def path(self) -> Path:
         """The folder of the working tree.

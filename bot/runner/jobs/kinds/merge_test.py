@@ -146,7 +146,7 @@ class _MergeTestRun:
             new_failure_count=len(self._new_failures),
             rehearsal=self._rehearsal,
             tried_locks=self._tried_locks,
-            proof=proof and clean_proof(proof, self._parts.gather_secrets().mask),
+            proof=proof and clean_proof(proof, self._parts.gather_secrets(repository=self._job.repository).mask),
             is_script_outdated=self._is_script_outdated,
             needs_no_tests=self._accepted.needs_no_tests and self._job.takes_proof,
         )

@@ -7,7 +7,6 @@ from pathlib import Path
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch
-from bot.runner.agents.known_secrets import list_secret_values
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
@@ -50,7 +49,7 @@ class _PlanReviewExecutor:
             folder=folder,
             log=parts.folder.get_issue_files(job.item).log,
             environment=parts.environment,
-            tokens=tuple(list_secret_values(parts.profile, parts.environment, (parts.pulls.token(),))),
+            tokens=tuple(parts.gather_secrets().values),
         )
         self._agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
         session.count_agent(self._agent)

@@ -130,6 +130,7 @@ class _RevertRun:
         head = self._head
         git = self._clone.git
         diffs = {old: await read_diff(git, old, commit) for old in (head.commit, head.base.commit)}
+        await self._parts.find_public_words(head.base.repository, git, head.base.commit)
         rules = self._parts.build_publish_rules(head.base.repository)
         if problems := await check_changes(git, diffs, {}, rules):
             raise ContentRefused(describe_path_problems(problems, rules.secrets))
