@@ -313,6 +313,15 @@ class BareClone:
     async def is_ancestor(self, older: str, newer: str) -> bool:
         return older == newer or not await self.git("rev-list", "-1", older, f"^{newer}")
 
+    async def find_fork_point(self, commit: str, branch: str) -> str:
+        """Return the newest commit in the history of ``commit`` that GitHub's ``branch`` has had, or "".
+
+        The reflog also has the commits that a forced push has removed from ``branch``.
+        """
+        # Git exits with 128 if the branch is gone.
+        output = await self.git("merge-base", "--fork-point", ORIGIN_REF_PREFIX + branch, commit, ok=(0, 1, 128))
+        return output.strip()
+
     async def was_push_received(self, record: WorkspaceRecord, tip: str) -> bool:
         """Return whether GitHub received the commit ``record.sent``, even if the branch's ``tip`` no longer has it."""
         if tip and await self.is_ancestor(record.sent, tip):

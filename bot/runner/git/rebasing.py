@@ -45,8 +45,8 @@ async def rebase_work(
 async def recover_start_commit(tree: WorkingTree, record: WorkspaceRecord, base_tip: str) -> str:
     """Work out from git's history the commit on which the work began.
 
-    This is needed if the record is lost, or was written by an earlier version of ecos. ``base_tip`` is the
-    tip of the branch from which the work began.
+    This is needed if the record is lost, or was written by an earlier version of ecos. ``base_tip`` is a
+    present or former tip of the branch from which the work began.
     """
 
     async def find_merge_base(other: str) -> str:

@@ -16,6 +16,7 @@ from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner.attempt import judge
+from bot.runner.jobs.kinds import pin
 from bot.runner_api.pins import PassedTests, PinTarget, ReportPins
 from tests.runner.git.origin import commit_files, run_git_command, write_files
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, VersionFileKit, open_pinned_plan
@@ -108,6 +109,28 @@ async def test_pull_request_whose_attempt_never_reported_it_still_gets_its_pin(s
     listed = await plan.request_merge()
 
     assert [bool(row.pins) for row in listed.pulls] == [False, True]
+
+
+async def test_pin_commit_is_not_pushed_with_a_commit_that_left_the_base_during_its_tests(submodule, monkeypatch):
+    plan = submodule
+    await plan.run_once()
+    await plan.merge_library_by_hand()
+    await plan.push("web", {"customers.csv": "name,card\n"})
+    checkout = await plan.clone("web")
+    build_commit = pin._PinJobRun._build_commit
+
+    async def remove_dump_meanwhile(*arguments):
+        await plan.lab.push_as_person("web", checkout, "+HEAD~:refs/heads/main")
+        return await build_commit(*arguments)
+
+    monkeypatch.setattr(pin._PinJobRun, "_build_commit", remove_dump_meanwhile)
+    for _ in range(2):
+        await plan.run_once()
+        await plan.skip_minutes(1)
+
+    head = plan.get_branch().head
+    assert plan.run_git("web", "rev-parse", f"{head}:lib") == plan.run_git("api", "rev-parse", "main")
+    assert not plan.run_git("web", "log", head, "--", "customers.csv")
 
 
 async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):

@@ -139,7 +139,9 @@ class PreparingSteps(RemovalSteps):
             self._save_record(busy=True)
             if not record.start:
                 first_tip = refs.get(ORIGIN_REF_PREFIX + record.base_of_new_pull, base)
-                record.start = await rebasing.recover_start_commit(tree, record, first_tip)
+                # Otherwise what a forced push has removed from the base would count as work.
+                fork_point = await self._clone.find_fork_point(record.commit, record.base_of_new_pull)
+                record.start = await rebasing.recover_start_commit(tree, record, fork_point or first_tip)
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
                 record.intent = replace(record.intent, restarts_checks=False)

@@ -315,6 +315,10 @@ class _PinJobRun:
         if passed.commit == self._head.commit:
             await self._reporter.report_pass(passed, (), kept, ())
             return
+        base = self._start.base
+        # A forced push during the tests may have removed what the commit has merged in. The next try starts anew.
+        if not await self._clone.is_ancestor(base.commit, await self._clone.fetch_tip(base.remote, base.branch)):
+            return
         moved = _name_moves(move)
         stale_files = await find_stale_files(self._clone.git, passed.commit, move.moved)
         # The bot must know the commit first, or it would take it for somebody's new work and stop the merge.
