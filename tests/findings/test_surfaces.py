@@ -53,6 +53,8 @@ TOPICS_OF_PAGE = {
 """The review's page lists these under a label of their own, in place of the sentence."""
 AWAITED_BY_MERGE = {FindingKind.RERUN_LATER, FindingKind.RERUN_DUE}
 """Nobody merges despite these, so they need no second comment."""
+STOPPING_MERGE = {FindingKind.REPAIR_RUNS, FindingKind.CHANGES_REQUESTED, FindingKind.WISH_WITH_PLANNER}
+"""A pending repair stops the merge, whatever its requester has read."""
 
 MARKUP = re.compile(r"\\[^\w\s]|\\_|<!--|\]\(|&#?\w+;|\*\*")
 COUNT_OF_DOUBTS = {Language.ENGLISH: "1 issue worth a look", Language.FRENCH: "1 issue à regarder"}
@@ -110,7 +112,7 @@ def test_finding_is_on_each_surface_that_should_show_it(kind, language):
     findings = fetch_findings(night)
     finding = next(finding for finding in findings if finding.kind is kind)
     is_warning = kind.weight.is_warning
-    needs_reading = is_warning and kind not in AWAITED_BY_MERGE
+    needs_reading = is_warning and kind not in AWAITED_BY_MERGE | STOPPING_MERGE
     assert [row.kind for row in findings if row.kind.weight.is_warning] == [kind] * is_warning
     due = list_due_surfaces(finding, is_ready_for_review=has_review_in_comment(night))
 

@@ -3,6 +3,8 @@
 https://docs.github.com/rest/commits/commits#compare-two-commits
 """
 
+from datetime import datetime
+
 from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.objects import GitHubShape
 from bot.github.port import Call, Outcome
@@ -30,11 +32,13 @@ class PullCommitRange(GitHubShape):
 
 class _GitAuthor(GitHubShape):
     name: str = ""
+    date: datetime | None = None
 
 
 class _CommitText(GitHubShape):
     message: str
     author: _GitAuthor | None = None
+    committer: _GitAuthor | None = None
 
 
 class ComparedCommit(GitHubShape):

@@ -224,7 +224,7 @@ ROUTES = (
     ),
     Route("GET", _R + "/contents/{path}", files.show_contents, _FILES, takes="ref"),
     Route("GET", _R + "/commits", commits.list_commits, _FILES, takes="sha"),
-    Route("GET", _R + "/activity", commits.list_activity, _FILES, takes="ref"),
+    Route("GET", _R + "/activity", commits.list_activity, _FILES, takes="activity_type ref"),
     Route("GET", _R + "/tags", commits.list_tags, _FILES),
     Route("GET", _R + "/compare/{basehead}", commits.compare, _FILES),
     Route("GET", _R + "/git/commits/{commit_sha}", commits.show_git_commit, _FILES),

@@ -89,6 +89,12 @@ class MergeCause(StrEnum):
     BRANCH_PENDING = "branch-pending"
     BRANCH_RED = "branch-red"
     BRANCH_UNTESTED = "branch-untested"
+    REPAIR_PENDING = "repair-pending"
+    """A repair waits or runs. A stop of the note's item calls it off."""
+    REMOVED_COMMIT = "removed-commit"
+    """It has commits that a forced push has removed from its base. The names are that branch, and the newest ones."""
+    REMOVED_COMMIT_AND_MERGES = "removed-commit-and-merges"
+    """The same in a branch with merge commits, whose own changes a rebase would lose."""
 
 
 class GitHubOnly(StrEnum):
@@ -364,7 +370,7 @@ class MergeRequest:
 
     @property
     def informed_at(self) -> Instant:
-        """The time up to which the requester could know of requests for changes, and so overrules them."""
+        """The time up to which the requester could know of requests for changes."""
         return self.listed_at or self.at
 
     @property

@@ -125,6 +125,11 @@ class Request:
             return RepairReason.DEPENDENCY_CHANGED
         return RepairReason.CONFLICTS if self.key.startswith(RepairReason.CONFLICTS) else RepairReason.ASKED
 
+    @property
+    def is_by_person(self) -> bool:
+        """Whether a person has asked for a change, and neither an agent nor ecos."""
+        return self.flaw in (RepairReason.CHANGES, RepairReason.ASKED) and not self.by_agent
+
 
 @dataclass(frozen=True, slots=True)
 class WithheldQuestion:

@@ -110,6 +110,7 @@ UNRECORDED = find_shapes(
     # Other routes
     "cli.checkup.registration:_RateLimitResponse",
     "features.pulls.merging.remote.remote_repository:_FolderEntry",
+    "features.pulls.merging.remote.removed_commits:_ForcedPush",
     "github.ci:ActionsPermissions",
     "features.pulls.merging.remote.remote_repository:_FolderEntry",
     "github.files.git_objects:_Blob",

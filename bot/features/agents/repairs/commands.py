@@ -63,7 +63,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
+from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -136,7 +136,7 @@ class RepairWaits(Message):
 
 @kind("repair-stops-merge")
 class RepairStopsMerge(Message):
-    """The reply that the repair was recorded, and overrules the earlier request to merge its pull request."""
+    """The reply that the repair was recorded, and stops the request to merge its pull request."""
 
 
 @kind("remark-noted")
@@ -193,12 +193,6 @@ def _choose_pull(item: IssueId, state: State) -> IssueId | None:
         return of_agents[0]
     of_people = [pull for pull in candidates if is_persons_pull(pull, state)]
     return of_people[0] if len(of_people) == 1 else None
-
-
-def _stops_merge(pull: IssueId, request: Request, state: State) -> bool:
-    """Return whether ``pull`` waits for a merge that was asked for before ``request`` was written."""
-    found = find_merge_request(pull, state) if is_awaiting_merge(pull, state) else None
-    return found is not None and request.written >= found[0].informed_second
 
 
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -374,7 +368,7 @@ def admit_request(
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue
-    reply: Message | None = RepairStopsMerge() if _stops_merge(pull, request, state) else None
+    reply: Message | None = RepairStopsMerge() if is_awaiting_merge(pull, state) else None
     if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
         return CommandAnswer(reply, count_facts)
     if issue == pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:

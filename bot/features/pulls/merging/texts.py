@@ -44,6 +44,7 @@ from bot.state.feature_tables.merges import (
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
 from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
 from bot.state.views import get_issue_ref
+from bot.system.terminal import shell_quote
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.repairs import is_by_script
 
@@ -258,6 +259,12 @@ def explain_note(
     )
     if note.missed_base:
         return say.missed_base(note=values, branch=note.missed_base)
+    if note.cause in (MergeCause.REMOVED_COMMIT, MergeCause.REMOVED_COMMIT_AND_MERGES):
+        base, *commits = note.names
+        has_merges = note.cause is MergeCause.REMOVED_COMMIT_AND_MERGES
+        return say.removed_commits(
+            base=base, onto=shell_quote(f"origin/{base}"), commits=commits, has_merges=has_merges
+        )
     if note.cause is MergeCause.DROPPED_WORK and visible and not can_drop_take_out(visible[0], pull, audience.state):
         return say.dropped_work_mixed(note=values)
     if note.cause is MergeCause.TEST_CONFLICT and note.items:

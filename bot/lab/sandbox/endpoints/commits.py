@@ -32,17 +32,22 @@ def list_commits(call: Call) -> Outcome:
 
 
 def list_activity(call: Call) -> Outcome:
-    """List the moves of all branches, or of ``ref``, the newest first."""
+    """List the moves of all branches, or of ``ref``, the newest first. ``activity_type`` selects one kind."""
     wanted = call.query.get("ref", "").removeprefix("refs/heads/")
     moves = enumerate(call.store.history.moves.get(call.repo.id, ()), start=1)
     listed = [(number, move) for number, move in moves if wanted in ("", move.ref.removeprefix("refs/heads/"))]
+    if kind := call.query.get("activity_type"):
+        listed = [(number, move) for number, move in listed if _classify_move(move) == kind]
     return paged(call, listed[::-1], lambda row: _describe_move(call, *row))
 
 
-def _describe_move(call: Call, number: int, move: BranchMove) -> Json:
-    kind = "force_push" if move.is_forced else "push"
+def _classify_move(move: BranchMove) -> str:
     if NO_COMMIT in (move.before, move.after):
-        kind = "branch_creation" if move.before == NO_COMMIT else "branch_deletion"
+        return "branch_creation" if move.before == NO_COMMIT else "branch_deletion"
+    return "force_push" if move.is_forced else "push"
+
+
+def _describe_move(call: Call, number: int, move: BranchMove) -> Json:
     return {
         "id": number,
         "node_id": node_id("PSH", number),
@@ -50,7 +55,7 @@ def _describe_move(call: Call, number: int, move: BranchMove) -> Json:
         "after": move.after,
         "ref": move.ref,
         "timestamp": iso(move.made.at),
-        "activity_type": kind,
+        "activity_type": _classify_move(move),
         "actor": simple_user(call.store, call.store.users[move.made.by]),
     }
 

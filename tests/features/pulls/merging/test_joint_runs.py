@@ -4,11 +4,13 @@ from dataclasses import replace
 
 import pytest
 
+from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.fold.facts import apply_fact
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
@@ -142,12 +144,20 @@ def test_runners_add_no_commits_to_a_joint_pull_request_with_a_pending_merge():
     assert harness.job(2)
 
 
+def make_retest_due(harness, pull):
+    """Have ``pull`` tested again, which is the one kind of repair that stops no merge."""
+    state = harness.state
+    noted = build_retest_request(harness.get_item_id(pull), "1", state, harness.now)
+    apply_fact(state, noted, state.applied_index, harness.now)
+
+
 @pytest.mark.guard
-def test_merge_request_stops_a_running_repair_outside_a_joint_run():
+def test_merge_request_stops_a_running_retest_outside_a_joint_run():
     harness, pull = RunHarness(policy=MERGE_ENABLED_POLICY, store=build_store()), f"WAZAA#{NUMBER}"
     harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", NUMBER))
-    harness.comment_and_settle("anna", pull, "/ecos repair")
+    harness.settle()
+    make_retest_due(harness, pull)
     repair = harness.job(lasting=3600)
     request_merge(harness, pull)
     assert harness.beat(repair).stop is AgentAttemptEnding.STOPPED
@@ -155,7 +165,7 @@ def test_merge_request_stops_a_running_repair_outside_a_joint_run():
 
 @pytest.mark.guard
 @pytest.mark.parametrize("together", [False, True])
-def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
+def test_retest_does_not_start_until_the_pending_merge_has_ended(together):
     if together:
         harness = JointHarness()
         pull = harness.join(harness.job())
@@ -164,8 +174,8 @@ def test_repair_does_not_start_until_the_pending_merge_has_ended(together):
         harness.deliver(harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "pending", parse_issue_name(pull).number))
     harness.settle()
-    harness.comment_and_settle("anna", pull, "/ecos repair")
     request_merge(harness, pull)
+    make_retest_due(harness, pull)
     assert harness.next().job is None
     harness.ask(RequestMerge(pull, cancel=True))
     assert harness.job().turn

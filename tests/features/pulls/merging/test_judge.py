@@ -49,6 +49,7 @@ STILL_RUNNING = wait("checks-running", names=["tests"])
 TEST_DUE = wait("test-due")
 TEST_FAILED = stop("checks-failed", "test-failed")
 DROPPED = stop("cancelled", "dropped-work", ISSUE)
+REMOVED = stop("refused", "removed-commit", names=["main", "a"])
 QUEUED = wait("queued", OTHER)
 TURN = wait("turn", LIB)
 PENDING = wait("dependent-pending", APP)
@@ -90,6 +91,10 @@ ONE_PULL = {
         Merged("m"),
     ),
     "changes requested": ({"is_overruled": True}, stop("changes-requested")),
+    "repair pending": ({"repair_at": ISSUE}, stop("changes-requested", "repair-pending", ISSUE)),
+    "removed commit in a draft": ({"removed_commits": REMOVED, **DRAFT}, REMOVED),
+    "removed commit, despite checks": ({"removed_commits": REMOVED, "pinned": WAIVED}, REMOVED),
+    "removed commit in a merge queue": ({"removed_commits": REMOVED, **IN_QUEUE}, REMOVED),
     "needs one that does not come first": ({"needs": (OTHER,)}, stop("dependency", "dependency-stopped", OTHER)),
     "obstacle": ({"has_unmet_obstacle": True}, stop("dependency")),
     "dropped work": ({"dropped": (ISSUE,)}, DROPPED),
@@ -187,7 +192,7 @@ def list_reads(pull, make_facts):
         reads.append(step)
 
 
-BEFORE_CHECKS = ["PULL", "OBSTACLES", "RIGHTS", "LANDINGS", "MUTUAL_CONFLICTS", "TEST"]
+BEFORE_CHECKS = ["PULL", "OBSTACLES", "RIGHTS", "REMOVED_COMMITS", "LANDINGS", "MUTUAL_CONFLICTS", "TEST"]
 AFTER_CHECKS = ["DROPPED_WORK", "LATER_WORDS"]
 ALL_READINGS = [*BEFORE_CHECKS, "DEPENDENCIES", "CHECKS", *AFTER_CHECKS, "LAST_READ"]
 READINGS = {

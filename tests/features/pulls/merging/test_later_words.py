@@ -1,14 +1,19 @@
-"""A request for changes after a request to merge stops it, and unanswered comments are a warning before it."""
+"""A pending repair or a later request for changes stops a merge, and unanswered comments are a warning before it."""
+
+import re
 
 import pytest
 
 from bot.basics.errors import Outage
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import Permission
+from bot.features.pulls.merging.observed.pending_repairs import find_item_with_pending_repair
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.state.feature_tables.repairs import REPAIRS, get_repair_state
 from tests.features.agents.runs.joint_harness import JointHarness
 from tests.features.pulls.merging.desk import FIRST, MergeHarness, build_store
 from tests.features.pulls.merging.joint_runs_harness import request_merge
@@ -70,7 +75,7 @@ def test_repair_after_the_request_stops_the_merge_and_goes_to_an_agent():
 
 
 @pytest.mark.parametrize("is_read_late", [False, True])
-def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
+def test_earlier_repair_stops_a_merge_and_still_goes_to_an_agent(is_read_late):
     harness, pull = deliver_with_running_check()
     harness.comment("anna", pull, "/ecos repair round half to even")
     held_back = harness.world.due_webhooks(harness.now) if is_read_late else ()
@@ -81,8 +86,76 @@ def test_request_to_merge_overrules_an_earlier_repair(is_read_late):
         harness.receive(webhook)
     set_status(harness, pull, "success")
 
+    assert read_progress(harness, harness.plan).stage == "changes-requested"
+    assert any("stops the merge" in text for text in harness.list_reply_texts(pull)) is is_read_late
+    assert harness.job().needs_repair == ("repair-requested",)
+
+
+def ask_for_repair(harness, pull):
+    harness.comment_and_settle("anna", pull, "/ecos repair round half to even")
+
+
+def ask_in_review(harness, pull):
+    ref = parse_issue_name(pull)
+    harness.act(acts.SetRole("anna", ref.repo, REVIEWER, Permission.TRIAGE))
+    harness.act(acts.Review(REVIEWER, ref.repo, ref.number, "No.", verdict="changes_requested"))
+    harness.settle()
+
+
+def start_repair(harness, pull):
+    ask_for_repair(harness, pull)
+    harness.job()
+
+
+def ask_on_plan(harness, _):
+    harness.comment("anna", harness.plan, "/ecos repair round half to even")
+    harness.settle()
+
+
+@pytest.mark.parametrize("begin", [ask_for_repair, ask_in_review, start_repair, ask_on_plan])
+def test_repair_that_waits_or_runs_stops_a_merge_until_the_named_command_calls_it_off(begin):
+    harness, pull = deliver_with_running_check()
+    begin(harness, pull)
+    set_status(harness, pull, "success")
+
+    request_merge(harness, harness.plan)
+    harness.settle()
+    assert read_progress(harness, harness.plan).stage == "changes-requested"
+
+    (command,) = re.findall("call it off with `(.*?)`", "".join(harness.list_reply_texts(harness.plan)))
+    harness.comment_and_settle("anna", harness.plan, command)
+    request_merge(harness, harness.plan)
+    harness.settle()
     assert read_progress(harness, harness.plan).stage == "merged"
-    assert not any("stops the merge" in text for text in harness.list_reply_texts(pull))
+
+
+@pytest.mark.parametrize(
+    ("cause", "is_running", "stops"),
+    [("run:1:a", True, True), ("run:1:a", False, False), ("dependency-changed:1", True, False)],
+)
+def test_repair_that_nobody_asked_for_stops_a_merge_only_while_an_agent_may_change_files(cause, is_running, stops):
+    harness, pull = deliver_with_running_check()
+    set_status(harness, pull, "failure")
+    if is_running:
+        harness.job()
+    state = harness.state
+    pull_id = harness.get_item_id(pull)
+    REPAIRS.put(state, pull_id, replace(get_repair_state(pull_id, state), handed=(cause,)), state.applied_index)
+    assert (find_item_with_pending_repair(pull_id, state) is not None) is stops
+
+
+def test_repair_of_a_persons_pull_request_stops_its_merge_until_it_is_called_off():
+    desk = make_desk()
+    desk.comment("anna", FIRST, "/ecos repair not like this")
+    desk.settle()
+    desk.merge(FIRST, despite_checks=True)
+    assert f"`ecos stop 'gerivdb/{FIRST}'`" in read_progress(desk, FIRST).note
+
+    desk.comment("anna", FIRST, "/ecos stop")
+    desk.settle()
+    assert "can be merged now" in read_progress(desk, FIRST).note
+    desk.merge(FIRST)
+    assert desk.list_merged() == [FIRST]
 
 
 @pytest.mark.parametrize("is_on_issue", [False, True])
@@ -115,7 +188,7 @@ def test_review_that_comes_while_the_person_reads_the_list_stops_the_merge():
     assert desk.list_stages(FIRST) == ["changes-requested"]
 
 
-def test_request_to_merge_overrules_an_earlier_review():
+def test_request_to_merge_overrules_an_earlier_review_that_starts_no_repair():
     desk = make_desk()
     desk.do(acts.Review, FIRST, "No.", verdict="changes_requested", by=REVIEWER)
     desk.settle()

@@ -10,7 +10,8 @@ from bot.features.pulls.merging.observed.later_words import is_overruled, judge_
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing, may_merge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.record.snapshots import Actor
+from bot.record.snapshots import Actor, Branches
+from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from tests.features.pulls.merging.canned_harness import (
     HEAD,
@@ -219,7 +220,22 @@ def test_command_in_a_thread_that_ecos_has_seen_change_holds_a_merge_only_for_a_
 
 @pytest.mark.parametrize(("asked_at", "hold"), [(NOW, None), (NOW + 500, UNREAD), (NOW + 1_000, None)])
 def test_command_in_the_second_of_a_request_holds_it_unless_it_made_that_request(asked_at, hold):
-    assert judge_words(CannedDesk(answers={COMMENTS: comment()}, at=asked_at)) == hold
+    desk = CannedDesk(answers={COMMENTS: comment()}, at=asked_at)
+    desk.observe(LIB, updated_at=NOW)
+    assert judge_words(desk) == hold
+
+
+def test_unread_command_from_before_the_request_holds_a_merge():
+    assert judge_words(CannedDesk(answers={COMMENTS: comment()}, at=NOW + 1_000)) == UNREAD
+
+
+@pytest.mark.parametrize(("read_until", "hold"), [(NOW - 1_000, STOP), (NOW, None)])
+def test_unread_review_from_before_the_request_stops_the_merge_of_an_agents_pull_request(read_until, hold):
+    desk = CannedDesk(answers={REVIEWS: [review("tom", "CHANGES_REQUESTED")]}, at=NOW + 1_000)
+    desk.put(BRANCHES, LIB, Branches(head="work", base=""))
+    desk.put(REPAIRS, LIB, RepairState(maker="kilo"))
+    desk.observe(LIB, updated_at=read_until)
+    assert judge_words(desk) == hold
 
 
 @pytest.mark.parametrize(

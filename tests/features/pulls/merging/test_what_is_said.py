@@ -36,13 +36,10 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     assert list_warnings(harness) == []
     harness.comment_and_settle("anna", first, "/ecos repair round half to even")
     lines = list(cli.describe_merge_list(harness.ask(ListMerge(harness.plan))))
-    assert lines[-1] == (
-        f"Warning: gerivdb/{first} has an open request for changes. If you merge now, those changes will be missing."
-    )
+    assert lines[-1] == f"Warning: gerivdb/{first} has an open request for changes, which its newest commit lacks."
     repair, _ = harness.start_agent()
     (warning,) = list_warnings(harness)
     assert f"{first} is being repaired" in warning
-    assert "whose changes would be missing" in warning
     harness.join(repair)
     harness.settle()
     (warning,) = list_warnings(harness)

@@ -120,6 +120,8 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
         yield from _iter_dropped_work(facts)
     yield _require(facts, FactGroup.RIGHTS)
     yield Halt(facts.refusal) if facts.refusal else None
+    yield _require(facts, FactGroup.REMOVED_COMMITS)
+    yield facts.removed_commits  # No option overrides this.
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
         yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
@@ -176,6 +178,8 @@ def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
         yield Halt(MergeStage.EXPIRED, pinned.note)
     if facts.is_overruled:
         yield Halt(MergeStage.CHANGES_REQUESTED)
+    if facts.repair_at:
+        yield _build_halt(MergeStage.CHANGES_REQUESTED, MergeCause.REPAIR_PENDING, facts.repair_at)
     yield _judge_stopped_others(facts, merge.stopped_stages)
     yield _require(facts, FactGroup.OBSTACLES)
     if facts.has_unmet_obstacle:

@@ -20,6 +20,7 @@ class FactGroup(Enum):
     OBSTACLES = auto()
     DROPPED_WORK = auto()
     RIGHTS = auto()
+    REMOVED_COMMITS = auto()
     LANDINGS = auto()
     MUTUAL_CONFLICTS = auto()
     TEST = auto()
@@ -74,6 +75,8 @@ class PullFacts:
     """The pull requests that need it, directly or not, now or when they were listed."""
     is_overruled: bool = False
     """Whether somebody has asked for changes after the request."""
+    repair_at: IssueId | None = None
+    """The item at which a repair of it waits or runs."""
     is_head_unread: bool = False
     pushed_at: Instant = FOREVER
     """When GitHub first showed its head, which is no earlier than the push. It is ``FOREVER`` if that is unknown."""
@@ -94,6 +97,8 @@ class PullFacts:
     """The dropped issues whose work it still has."""
     refusal: MergeStage | None = None
     """Why the requester could not merge it by hand, or ecos may not."""
+    removed_commits: Halt | None = None
+    """The stop for commits that a forced push has removed from its base, and that its merge would bring back."""
     github_only: GitHubOnly | None = None
     """Why a person must merge it on GitHub. While merging is off, they merge all that way, and it has no reason."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()

@@ -8,6 +8,7 @@ from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.guards.pull_facts import MergeFacts, PullFacts, PullState
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.observed.later_words import is_overruled
+from bot.features.pulls.merging.observed.pending_repairs import find_item_with_pending_repair
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.features.pulls.merging.request.dependencies import (
     list_issues_of_pull,
@@ -60,6 +61,7 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
         facts,
         dependents=frozenset((*pinned.dependents, *dependents)),
         is_overruled=is_overruled(pull, candidate.request, state),
+        repair_at=find_item_with_pending_repair(pull, state),
         is_head_unread=is_head_unread(pull, pinned.head, state),
         pushed_at=find_push_time(pinned, state),
         emptied_issues=tuple(

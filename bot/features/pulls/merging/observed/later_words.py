@@ -13,7 +13,7 @@ from bot.github.objects import GitHubAccount, parse_review_stance, to_actor, to_
 from bot.record.snapshots import ReviewStance
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
-from bot.state.feature_tables.repairs import RepairReason, get_repair_state
+from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull
 from bot.state.model import State
 from bot.work.wishes import list_wishes_above
 
@@ -40,8 +40,7 @@ def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bo
         for _, wish in list_wishes_above([pull], state)
     )
     return has_later_wish or any(
-        request.flaw in (RepairReason.CHANGES, RepairReason.ASKED)
-        and not request.by_agent
+        request.is_by_person
         and request.at > merge_request.informed_at
         and request.written >= merge_request.informed_second
         for request in get_repair_state(pull, state).requests
@@ -51,11 +50,16 @@ def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bo
 async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Halt | None:
     """Look on GitHub for what polling has not brought yet: stop for a review, and wait for a command."""
     pull = candidate.pinned.pull
+    state = candidate.audience.state
+    since = candidate.request.informed_second
+    if is_agent_pull(pull, state):  # An earlier review that ecos has yet to read will start a repair.
+        unread_since = max(state.items[pull].updated_at + 1, candidate.now - MAX_WAIT_FOR_COMMAND)
+        since = min(since, Instant(unread_since))
     endpoint = ListEndpoint("reviews", f"pulls/{pull.number}/reviews", Review, size=100)
     reviews = [
         review
         for review in await remote.fetch_list(endpoint) or ()
-        if review.submitted_at and to_instant(review.submitted_at) >= candidate.request.informed_second
+        if review.submitted_at and to_instant(review.submitted_at) >= since
     ]
     last_stances = {
         to_actor(review.user): stance
@@ -66,21 +70,20 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
         if stance is ReviewStance.CHANGES_REQUESTED and await remote.may_triage(reviewer):
             return Halt(MergeStage.CHANGES_REQUESTED)
     texts = [_Text(pull, review.user, review.submitted_at, review.body) for review in reviews]
-    for text in (*texts, *await _fetch_later_comments(candidate, remote)):
+    for text in (*texts, *await _fetch_recent_comments(candidate, remote)):
         if _may_be_unread_command(text, candidate) and await remote.may_triage(to_actor(text.user)):
             return Halt(MergeStage.WAITING, MergeNote(MergeCause.UNREAD_COMMAND, items=(text.thread,)))
     return None
 
 
-async def _fetch_later_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:
+async def _fetch_recent_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:
     """Fetch the recent comments on the pull request, its lines, its issues and its plan."""
     pull = candidate.pinned.pull
     state = candidate.audience.state
     plans = (item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request)
     joint_plans = (member.plan for member in list_pull_members(pull, state).values())
     threads = {pull, *list_issues_of_pull(pull, state), *plans, *joint_plans}
-    since = max(candidate.request.informed_second, candidate.now - MAX_WAIT_FOR_COMMAND)
-    return await _fetch_comments(pull, threads, since, remote, state=state)
+    return await _fetch_comments(pull, threads, candidate.now - MAX_WAIT_FOR_COMMAND, remote, state=state)
 
 
 async def has_unread_command(pull: IssueId, remote: RemoteRepository, state: State, before: Instant) -> bool:
@@ -126,7 +129,10 @@ def _may_be_unread_command(text: _Text, candidate: MergeCandidate) -> bool:
     if not (thread and text.written_at and text.body):
         return False
     written_at = to_instant(text.written_at)
-    wait = MAX_WAIT_FOR_COMMAND if thread.updated_at < written_at else MIN_WAIT_FOR_COMMAND
+    is_unread = thread.updated_at < written_at
+    is_later = written_at >= candidate.request.informed_second
     # The comment that made the request has exactly its time.
-    is_later = written_at >= candidate.request.informed_second and written_at != candidate.request.at
-    return is_later and candidate.now < written_at + wait and _is_command_of_person(text, state)
+    if written_at == candidate.request.at or not (is_unread or is_later):
+        return False
+    wait = MAX_WAIT_FOR_COMMAND if is_unread else MIN_WAIT_FOR_COMMAND
+    return candidate.now < written_at + wait and _is_command_of_person(text, state)

@@ -21,6 +21,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
     find_remote_repository,
     is_any_obstacle_unmet,
 )
+from bot.features.pulls.merging.remote.removed_commits import judge_removed_commits
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt, MergeCandidate, NextMove, UpdateBranch
 from bot.features.pulls.merging.request.dependencies import (
     evaluate_gate_after,
@@ -99,6 +100,8 @@ class FactReader:
             case FactGroup.RIGHTS:
                 github_only = await _find_github_only(remote_pull, remote) if state.policy.merge else None
                 return replace(facts, refusal=await _find_refusal(candidate, remote), github_only=github_only)
+            case FactGroup.REMOVED_COMMITS:
+                return replace(facts, removed_commits=await judge_removed_commits(pinned.head, pinned.base, remote))
             case FactGroup.LANDINGS:
                 return await _renew_red_landings(facts, candidate, self._reads)
             case FactGroup.MUTUAL_CONFLICTS:

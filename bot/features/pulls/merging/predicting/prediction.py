@@ -103,6 +103,7 @@ async def fetch_prediction(
         merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
+            await reader.read(pull, FactGroup.REMOVED_COMMITS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
         remote = find_remote_repository(pull.repo, audience.state, reads)
         if is_shown and remote and pull in listing.pulls:

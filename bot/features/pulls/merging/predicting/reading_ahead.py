@@ -16,6 +16,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
     fetch_pull,
     find_remote_repository,
 )
+from bot.features.pulls.merging.remote.removed_commits import judge_removed_commits
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.features.pulls.merging.testing.tested import judge_merge_test
 from bot.github import ci
@@ -78,6 +79,7 @@ async def read_ahead_for_judging(
             partial(judge_merge_test, candidate, reads),
             partial(fetch_dropped_issues, pinned.pull, pinned.head, candidate.audience.state, reads),
             partial(judge_unread_words, candidate, remote),
+            partial(judge_removed_commits, pinned.head, pinned.base, remote),
         )
     await reads.read_ahead(basics)
     await reads.read_ahead(guards)

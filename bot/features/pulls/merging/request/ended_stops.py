@@ -43,6 +43,8 @@ _UNPREDICTABLE_CAUSES = (
     MergeCause.NO_WORKFLOW_RIGHT,
     MergeCause.GITHUB_REFUSED,
 )
+_PREDICTABLE_CAUSES = (MergeCause.REPAIR_PENDING, MergeCause.REMOVED_COMMIT, MergeCause.REMOVED_COMMIT_AND_MERGES)
+"""The causes that a prediction shows, although their stages are among the unpredictable ones."""
 _WAITS_FOR_OTHERS = (MergeCause.TURN, MergeCause.DEPENDENT_PENDING)
 _STAGES_ABOUT_CHECKS = (MergeStage.CHECKS_FAILED, MergeStage.PROTECTED, MergeStage.EXPIRED)
 _STAGES_ENDED_BY_ASKING = (
@@ -77,6 +79,8 @@ def ends_by_asking_again(pinned: PinnedPull) -> bool:
 def can_recheck(pinned: PinnedPull) -> bool:
     """Return whether a prediction can show that the cause for which ``pinned`` has stopped is gone."""
     cause = pinned.note.cause if pinned.note else None
+    if cause in _PREDICTABLE_CAUSES:
+        return True
     has_own_pins_failed = cause is MergeCause.PINS_FAILED and pinned.stage is MergeStage.CHECKS_FAILED
     has_user_failed = pinned.note is not None and bool(pinned.note.users)
     is_github_only = pinned.note is not None and pinned.note.github_only is not None

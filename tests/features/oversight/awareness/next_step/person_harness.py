@@ -64,6 +64,8 @@ class Person:
             assert options[0] in step.reason
         elif "never started" in step.reason:
             world.let_ci_start()
+        elif "call it off" in step.reason:
+            self._run(step.reason, "stop")
         elif "contents: write" in step.reason:
             world.set_contents_right("write")
         elif re.search("has a conflict|fails its tests|has a failed check", step.reason):
