@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 
 from bot.api.caller import build_caller
-from bot.api.masking import mask_incoming
+from bot.api.masking import has_free_text, mask_incoming
 from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.frozen import dataclass
@@ -39,7 +39,7 @@ class OperationRunner:
     renew: Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
     """Is called with the claims of whoever calls a tool, since each call is a sign of life."""
     fingerprints: Callable[[IssueId], Sequence[Fingerprint]]
-    """Returns the fingerprints of the secrets of the runner that works on an issue."""
+    """Returns the fingerprints of the secrets of the runner that works on an issue. Raises Outage."""
 
     async def run[Params, Result](
         self, operation: Operation[Params, Result], grant: ApiTokenGrant, params: Params
@@ -76,7 +76,7 @@ class OperationRunner:
         caller = await build_caller(grant, self.access, self.ports)
         if grant.only not in caller.list_own_claims():
             raise UserMistake(CLAIM_ENDED_TEXT)
-        masked = mask_incoming(params, self.fingerprints(grant.only))
+        masked = mask_incoming(params, self.fingerprints(grant.only)) if has_free_text(params) else params
         return await self.parts.load_handler(operation)(caller, masked)
 
 

@@ -26,6 +26,10 @@ def mask_incoming[Params](params: Params, fingerprints: Sequence[Fingerprint]) -
     return _mask_texts(params, lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text))
 
 
+def has_free_text(params: object) -> bool:
+    return any(getattr(params, name, "") for name in MASKED_FIELDS)
+
+
 def _mask_texts[Params](params: Params, mask: Callable[[str], str]) -> Params:
     fields = to_plain(params)
     masked = fields | {name: mask(fields[name]) for name in MASKED_FIELDS if fields.get(name)}

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.errors import Outage
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api import agent_tools as tools
@@ -48,6 +49,21 @@ def test_bot_keeps_the_pages_of_fingerprints_together_until_one_is_not_full() ->
         return harness.ask(beat).fingerprint_count
 
     assert [send(0, 300), send(300, 310), send(0, 300), send(0, 5)] == [300, 310, 310, 5]
+
+
+def test_restarted_bot_takes_no_text_from_an_agent_until_it_has_all_fingerprints_again() -> None:
+    harness = RunHarness()
+    job = harness.job()
+    grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.get_item_id(harness.issue))
+    fingerprints = SecretScanner(f"{VALUE}{number:03}" for number in range(310)).compute_fingerprints()
+    harness.crash_and_restart()
+
+    for start in (0, 300):
+        with pytest.raises(Outage, match="cannot mask secrets yet"):
+            harness.run(harness.request(grant, tools.Note(job.item, TEXT)))
+        harness.ask(runs.Beat(PROFILE, job.token, fingerprints=fingerprints[start:][:300], fingerprint_offset=start))
+
+    assert harness.run(harness.request(grant, tools.Note(job.item, TEXT)))["ok"]
 
 
 def test_heartbeat_omits_empty_fingerprints_for_compatibility_with_older_bots() -> None:

@@ -206,7 +206,10 @@ class RunService:
     async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
         """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
         slot = await build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
-        return await self._starter.wait_for_job(slot, params)
+        result = await self._starter.wait_for_job(slot, params)
+        if result.job and (booking := find_booking(slot.holder.agent, Index(result.job.token), slot.state)):
+            self.reports.note_start(booking.item)
+        return result
 
     async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
         """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
@@ -324,7 +327,7 @@ class RunService:
             message = staleness.message.rstrip(".")
         return types.BeatResult(
             slots=slots,
-            fingerprint_count=len(self.reports.get_fingerprints(booking.item)),
+            fingerprint_count=self.reports.count_fingerprints(booking.item),
             stop=stop,
             message=message,
             seconds_left=seconds_left,

@@ -6,6 +6,7 @@ Reports contain the output of agents, so they never enter the log.
 from pathlib import Path
 
 from bot.basics.bounded_cache import BoundedCache
+from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.agents.runs.service.saved_outputs import SavedOutputs
@@ -45,6 +46,8 @@ class ReportStore:
 
     def __init__(self) -> None:
         self._latest_by_issue = BoundedCache[IssueId, Report](MAX_STORED_REPORTS)
+        self._items_with_known_secrets = BoundedCache[IssueId, None](MAX_STORED_REPORTS)
+        """The issues of whose attempt this process has missed no fingerprint."""
         self._saved_outputs: SavedOutputs | None = None
         self.transcripts: TranscriptStore | None = None
         self.change_count = 0
@@ -88,7 +91,18 @@ class ReportStore:
         report = self.get(item)
         return report.activity if report and report.token == token else None
 
+    def note_start(self, item: IssueId) -> None:
+        """Note that a runner has got its job from this process. It sends its fingerprints before its agent starts."""
+        self._items_with_known_secrets.put(item, None)
+
+    def count_fingerprints(self, item: IssueId) -> int:
+        report = self.get(item)
+        return len(report.fingerprints) if report else 0
+
     def get_fingerprints(self, item: IssueId) -> tuple[Fingerprint, ...]:
+        """Return the fingerprints of the attempt at ``item``. Raises Outage if some were lost in a restart."""
+        if item not in self._items_with_known_secrets:
+            raise Outage("nothing was posted, since ecos has just restarted and cannot mask secrets yet: try again")
         report = self.get(item)
         return report.fingerprints if report else ()
 
@@ -96,7 +110,10 @@ class ReportStore:
         previous = self._latest_by_issue.pop(report.item)
         known = previous.fingerprints if previous and previous.token == report.token else ()
         start, page = report.fingerprint_offset, report.fingerprints
-        later_pages = known[start + len(page) :] if len(page) == MAX_FINGERPRINTS else ()
+        is_last_page = len(page) < MAX_FINGERPRINTS
+        if is_last_page and start <= len(known):
+            self._items_with_known_secrets.put(report.item, None)
+        later_pages = () if is_last_page else known[start + len(page) :]
         report = replace(report, fingerprints=known[:start] + page + later_pages, fingerprint_offset=0)
         if previous and previous.is_erased and previous.output == report.output:
             report = replace(report, is_erased=True)
