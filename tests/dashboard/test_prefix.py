@@ -89,6 +89,7 @@ def test_curl_reads_plain_json_with_cookies_that_each_open_only_their_own_path()
 
     assert curl.send("GET", "/index.json?key=printed", follow_redirects=True).is_success
     assert [curl.get(path).status_code for path in ("/index.json", "/runs.json", f"{issue}.json")] == [200] * 3
+    assert not any(cookie.port for cookie in curl.client.cookies.jar), "httpx would obey it, but curl does not"
     assert [find_cookie_for_other_server(curl, path) for path in ("/", "/runs", "/api/runs.json")] == [""] * 3
     assert len(curl.client.cookies.jar) <= 50, "curl takes no more from one response"
 

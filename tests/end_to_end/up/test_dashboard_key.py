@@ -40,6 +40,7 @@ async def test_key_is_not_in_the_log_and_the_manuals_example_and_a_bookmark_work
         address, _, key = (await ask_for_address(laptop, first)).partition("/?key=")
         await curl("-L", "-c", "cookies.txt", f"{home}/index.json?key={key}")
         assert "profiles" in json.loads(await curl("-b", "cookies.txt", f"{home}/runs.json"))
+        assert "Sign out" not in await curl("-b", "cookies.txt", f"{home}/"), "each port would get that cookie"
         bookmark = await curl("-w", "%{redirect_url}", f"{home}/runs?key={key}")
     assert (address, key in first.output) == (home, False)
 
