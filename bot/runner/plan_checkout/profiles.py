@@ -39,7 +39,7 @@ class ProfileChooser:
     def check_may_run(self, profile: AgentLaunchProfile, repositories: Iterable[str]) -> None:
         """Refuse to let ``profile`` run unmerged code of ``repositories`` that belongs into another's wrapper."""
         for maker in self._list_makers(repositories):
-            if maker != profile.name and self._load_profile(maker).has_wrapper:
+            if maker != profile.name and not _confines_as_much(profile, self._load_profile(maker)):
                 raise Misconfigured(
                     f"the profile {profile.name} would run the work of {maker} outside its wrapper. "
                     "Merge that work first"
@@ -58,3 +58,8 @@ class ProfileChooser:
                 f"Run `ecos run --agent {name}` once on this machine, without --folder"
             )
         return profile
+
+
+def _confines_as_much(profile: AgentLaunchProfile, maker: AgentLaunchProfile) -> bool:
+    """Return whether ``maker`` has no wrapper, or the same bubblewrap as ``profile``, as all have by default."""
+    return profile.bubblewrap == maker.bubblewrap if maker.bubblewrap else not maker.wrapper

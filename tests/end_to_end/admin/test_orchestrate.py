@@ -60,7 +60,7 @@ async def test_orchestrate_starts_runners_only_for_names_with_an_agent_profile(t
     profiles = "coder: {command: [git, --version]}\nlate: {command: [no-such-program]}\n"
     (tmp_path / "config/ecos/profiles.yml").write_text(profiles)
     more = {name: str(tmp_path / name[4:-5].lower()) for name in ("XDG_CONFIG_HOME", "XDG_STATE_HOME")}
-    more |= {"GH_TOKEN": "ghp_" + 36 * "0", "PATH": os.environ["PATH"]}
+    more |= {"GH_TOKEN": "ghp_" + 36 * "0", "PATH": os.environ["PATH"], "ECOS_BUBBLEWRAP": "no"}
     started = r"the runner of coder is started \(pid (\d+)"
     async with open_live_sandbox(tmp_path) as plain:
         life = replace(plain, environment={**plain.environment, **more})

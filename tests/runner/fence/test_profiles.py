@@ -8,6 +8,7 @@ from bot.config.installation import remember_installation
 from bot.runner.agents.profiles import build_plain_profile, load_profiles
 from bot.runner.folder import Folder
 from bot.runner.plan_checkout.profiles import ProfileChooser
+from bot.runner_api.plan_pulls import PlanPull
 from bot.system.private_files import make_private_folder, write_private_file
 
 TEXT = """
@@ -101,3 +102,19 @@ def test_choice_of_the_set_up_covers_a_runner_with_its_own_address_or_token(tmp_
 
     for profile in (profiles["kilo"], profiles["script"], build_plain_profile("plain", home | variables)):
         assert bool(profile.bubblewrap) == is_wrapped
+
+
+def test_checkout_runs_the_work_of_several_profiles_only_if_bubblewrap_shows_them_the_same(tmp_path):
+    load(tmp_path)
+    folder = Folder(tmp_path / "runner")
+    folder.create_subfolders()
+    for name in ("kilo", "script", "listed", "free"):
+        folder.record_profile_source(name, tmp_path / "profiles.yml", has_wrapper=name != "free")
+    pull = PlanPull("shop/core", 1, is_merged=False, is_by_outsider=False, issues=(), profile="script")
+    chooser = ProfileChooser([pull], folder, {"ECOS_BUBBLEWRAP": "yes"})
+    profiles = load(tmp_path, ECOS_BUBBLEWRAP="yes")
+
+    chooser.check_may_run(profiles["kilo"], ["shop/core"])
+    for name in ("listed", "free"):
+        with pytest.raises(Misconfigured, match="outside its wrapper"):
+            chooser.check_may_run(profiles[name], ["shop/core"])
