@@ -19,6 +19,8 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
+from bot.state.own_texts import is_users_account, is_users_description, is_users_login
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text, strip_invisible_characters
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
@@ -57,17 +59,26 @@ class AttributedText:
     """Whether the text is Markdown. A title, a name or a path is not."""
     approved_by: str | None = None
     """The login of the person who vouched for the text in its current form."""
+    has_foreign_markup: bool = False
+    """Whether ``source`` is from GitHub and by somebody other than the user, who saw it only as it is rendered."""
+
+    def remove_foreign_markup(self) -> "AttributedText":
+        """Return the text without the markup that GitHub does not show, unless it is the user's own."""
+        if not (self.source and self.markdown and self.has_foreign_markup):
+            return self
+        return replace(self, source=strip_hidden_markup(self.source), has_foreign_markup=False)
 
     def strip_hidden_content(self) -> str | None:
         """Return the text without the parts that people do not see on GitHub, or None if it was erased.
 
         The text is returned even if it is not ``readable``, so pass it on only together with ``origin``.
         """
-        if self.source is None:
+        source = self.remove_foreign_markup().source
+        if source is None:
             return None
         if not self.markdown:  # GitHub prints all of it, as it does code
-            return strip_invisible_characters(self.source)
-        visible = strip_hidden_text(self.source)
+            return strip_invisible_characters(source)
+        visible = strip_hidden_text(source)
         return mark_block_quotes_as_untrusted(visible) if self.readable else visible
 
     def get_readable_text(self) -> str | None:
@@ -110,11 +121,16 @@ class TextTrustChecker(ABC):
         check.
         """
         if writer is None:
-            return AttributedText(content, "", "outsider", readable=False)
+            return AttributedText(content, "", "outsider", readable=False, has_foreign_markup=True)
         if isinstance(writer, ClaimHolder):
-            return AttributedText(content, str(writer), "agent" if writer.agent else "maintainer", True)
+            origin: TextOrigin = "agent" if writer.agent else "maintainer"
+            is_foreign = not (writer.agent or is_users_login(writer.login, self.state))
+            return AttributedText(content, str(writer), origin, readable=True, has_foreign_markup=is_foreign)
         origin = await self._classify_author(writer, repo)
-        return AttributedText(content, writer.login, origin, readable=origin != "outsider")
+        is_foreign = not is_users_account(writer, self.state)
+        return AttributedText(
+            content, writer.login, origin, readable=origin != "outsider", has_foreign_markup=is_foreign
+        )
 
     async def attribute_comment(
         self, item: IssueId, content: str | None, author: Actor, created_at: Instant, *editors: Actor
@@ -131,16 +147,23 @@ class TextTrustChecker(ABC):
             origins.append("agent")
         origin = pick_least_trusted(attributed.origin, *origins)
         is_withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
-        return replace(attributed, origin=origin, readable=attributed.readable and not is_withheld)
+        return replace(
+            attributed,
+            origin=origin,
+            readable=attributed.readable and not is_withheld,
+            has_foreign_markup=attributed.has_foreign_markup or bool(all_editors),
+        )
 
     async def attribute_title_and_body(self, item: IssueId) -> tuple[AttributedText, AttributedText]:
         """Return the title and the body of an item that ecos knows, each labelled with its author."""
         # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
         snapshot = self.state.items[item]
         approval = find_current_approval(item, self.state)
+        is_users_own = is_users_description(item, self.state, self.get_stored_text)
         body = await self.attribute_comment(
             item, self.get_stored_text(snapshot.body) or "", snapshot.author, DESCRIPTION_PLACEHOLDER_TIME
         )
+        body = replace(body, has_foreign_markup=not is_users_own)
         if approval is not None and body.origin != "maintainer":
             body = replace(body, readable=True, approved_by=approval.by.login)
         return replace(body, source=self.get_stored_text(snapshot.title), markdown=False), body

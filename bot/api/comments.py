@@ -44,7 +44,9 @@ class ListedComment:
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
         """Return the comment's text with its origin, and without the remarks for other items."""
         passage = await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
-        return replace(passage, source=strip_remarks_for_others(self.body, self.item, passages.state, self.reader))
+        passage = passage.remove_foreign_markup()  # A cut could turn what was hidden into text.
+        text = strip_remarks_for_others(passage.source or "", self.item, passages.state, self.reader)
+        return replace(passage, source=text)
 
     async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
         """Return the comment's text if only people with rights wrote it, and else None.

@@ -60,7 +60,7 @@ class UserTokenGitHub:
 
     async def send(self, call: Call) -> Outcome:
         if call.path == "/app":
-            return GitHubAnswer(200, body={"id": STAND_IN_USER_ID, "slug": STAND_IN_SLUG})
+            return GitHubAnswer(200, body={"id": STAND_IN_USER_ID, "slug": STAND_IN_SLUG, "owner": self._user or None})
         if call.path == f"/users/{quote_path_segment(f'{STAND_IN_SLUG}[bot]')}":
             return GitHubAnswer(200, body=STAND_IN_ACCOUNT)
         if call.path == "/app/installations":

@@ -21,6 +21,7 @@ from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import kind
 from bot.record.link import Origin
+from bot.record.snapshots import Actor
 
 SCANNER_USER_ID = UserId(-1)
 """The placeholder for the App's account during ``ecos scan``, which has no account and writes nothing."""
@@ -66,6 +67,8 @@ class AppIdentitySeen:
     host: str
     is_practice: bool = False
     """Whether it runs under ``ecos sandbox --up``, where ``ecos up`` and ``ecos run`` would start another ecos."""
+    owner: Actor | None = None
+    """The account that owns the App or the token, if it is known."""
 
     @property
     def is_accountless_scan(self) -> bool:

@@ -13,6 +13,7 @@ from bot.features.agents.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs
 from bot.system.terminal import has_terminal
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import strip_hidden_text
 
 
@@ -107,7 +108,8 @@ def _ask_for_approval(issue: runs.InspectedIssue) -> bool:
     if issue.unapproved is None:
         return True
     author = issue.unapproved.author or "a deleted account"
-    text = f"{collapse_whitespace(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
+    body = strip_hidden_text(strip_hidden_markup(issue.unapproved.body))
+    text = f"{collapse_whitespace(issue.title)}\n\n{body}".strip()
     print_safe_text(f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True)
     print_safe_text(indent(text, "  | ", lambda _: True), err=True)
     if not has_terminal():

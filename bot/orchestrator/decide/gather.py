@@ -13,6 +13,7 @@ from bot.commands.command import Doctor
 from bot.github import reader
 from bot.github.app_permissions import build_installation_grant_call, read_missing_grants
 from bot.github.native_relations import has_native_relation
+from bot.github.objects import to_actor
 from bot.github.port import Call, NoToken, Outcome
 from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
 from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, LookupInputs
@@ -172,7 +173,8 @@ async def _fetch_app_identity(
 ) -> AppIdentitySeen:
     """Fetch ecos's own account, once per process."""
     (answer,) = await _ask(asking, (reader.build_app_call(),))
-    slug = reader.read_app(answer).slug
+    app = reader.read_app(answer)
+    slug = app.slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
     last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host, dependencies.is_practice)
@@ -184,8 +186,11 @@ async def _fetch_app_identity(
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
-    dependencies.app = AppIdentitySeen(slug, user.id, dependencies.host, dependencies.is_practice)
-    return dependencies.app
+    owner = to_actor(app.owner) if app.owner else last_known.owner
+    identity = AppIdentitySeen(slug, user.id, dependencies.host, dependencies.is_practice, owner)
+    if app.owner or not identity.as_user:  # A token's account is known only once GitHub has answered.
+        dependencies.app = identity
+    return identity
 
 
 def _choose_installation(inbound: Inbound, state: State) -> InstallationId | None:

@@ -5,7 +5,7 @@ from bot.features.agents.plan_files.master_issue import PlanFile, render_descrip
 from bot.features.agents.proposals.names import get_mention_grammar
 from bot.features.agents.proposals.passages.file_text import encode_file_text
 from bot.features.agents.proposals.passages.tables import PlanVersion, StoredFile
-from bot.features.agents.proposals.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
 from bot.features.agents.split.without_model.unit_splitter import count_issues
 from bot.orchestrator.inputs.entries import OutlineResolver
 from bot.orchestrator.say.audience import Audience
@@ -31,5 +31,7 @@ def count_issues_of_file(file: PlanFile, state: State) -> int:
     outline = read_outline(parse_markdown(texts[_DESCRIPTION]), get_mention_grammar(audience))
     entries = tuple(map(OutlineResolver(plan, repository, state).resolve_entry, outline.entries))
     PLAN_ENTRIES.put(scratch, plan, PlanEntries(_DESCRIPTION, entries), index=None)
-    whole = read_plan_version(PlanVersion(_DESCRIPTION, StoredFile(file.plan.version, _FILE_TEXT)), texts.get)
+    whole = build_whole_plan(
+        PlanVersion(_DESCRIPTION, StoredFile(file.plan.version, _FILE_TEXT)), texts.get, is_users_own=True
+    )
     return count_issues(plan, whole, audience)

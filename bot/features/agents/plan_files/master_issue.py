@@ -10,7 +10,7 @@ from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_markdown
 from bot.features.agents.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.features.agents.proposals.passages.tables import STORED_FILES, PlanVersion
-from bot.features.agents.proposals.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
 from bot.github.writes.marker import hash_text
 from bot.record.observed import STAND_IN_USER_ID
 from bot.state.feature_tables.claims import get_stored_marks
@@ -105,7 +105,7 @@ def is_up_to_date(issue: MasterIssue, file: PlanFile, state: State, get_text: Ca
     if issue.mark.version != file.plan.version:
         return False
     version = PlanVersion(issue.body_id, STORED_FILES.of(state).get(issue.item))
-    return not read_plan_version(version, get_text).lacks_file
+    return not build_whole_plan(version, get_text, is_users_own=True).lacks_file
 
 
 def render_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:

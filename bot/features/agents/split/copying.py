@@ -51,7 +51,7 @@ def complete_passages(issue: IssueId, description: str, state: State, get_text: 
         return None
     if not may_show_code(state, filed.plan.repo, issue.repo):
         return description
-    whole = read_plan_version(filed.version, get_text)
+    whole = read_plan_version(filed.plan, filed.version, state, get_text)
     copied = _join_passages(filed.passages, whole.lines)
     uncut = _join_passages(filed.passages, whole.text_for_agents.split("\n"))
     description = normalize_newlines(description)
@@ -64,7 +64,7 @@ def complete_outline(plan: IssueId, description: str, state: State, get_text: Te
     """Return the whole text of ``plan``, if its description is only an outline."""
     if plan not in STORED_FILES.of(state):
         return None
-    whole = read_plan_version(get_plan_version(plan, state), get_text)
+    whole = read_plan_version(plan, get_plan_version(plan, state), state, get_text)
     return whole.text_for_agents if whole.is_outline and not whole.lacks_file else None
 
 

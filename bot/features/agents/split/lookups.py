@@ -34,7 +34,7 @@ from bot.features.agents.proposals.code.tools import CodeTools
 from bot.features.agents.proposals.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
 from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
 from bot.features.agents.proposals.names import list_destination_repos, resolve_item_name, resolve_repository_name
-from bot.features.agents.proposals.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_whole_plan
+from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.agents.proposals.repositories import list_given_repositories
 from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.proposals.verified import VerifiedProposal
@@ -55,6 +55,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
+from bot.state.own_texts import is_copy_of_given_plan
 from bot.text.escape import format_inline_code
 from bot.text.plain import to_plain_line, truncate_line
 from bot.text.templates import Markdown

@@ -6,6 +6,7 @@ from bot.basics.vocabulary import FactId, IssueId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
+from bot.state.own_texts import mask_description
 from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
@@ -48,9 +49,10 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[OutlineEn
     starts -= find_filed_lines(item, audience).keys()
     starts -= {entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing}
     source = audience.words(stored_entries.text) if starts else None
-    entries = (
-        read_outline_entries(parse_markdown(source), build_grammar_settings(), MAX_FACT_TEXT_LENGTH) if source else ()
-    )
+    if not source:
+        return []
+    document = parse_markdown(mask_description(source, item, audience.state, audience.words))
+    entries = read_outline_entries(document, build_grammar_settings(), MAX_FACT_TEXT_LENGTH)
     return [entry for entry in entries if entry.start in starts]
 
 

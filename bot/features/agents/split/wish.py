@@ -20,6 +20,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.own_texts import read_words_for_agent
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
 from bot.text.markdown.blocks import find_line_number
 from bot.text.plain import to_plain_line, truncate_line
@@ -38,7 +40,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
     if not words:
         return None
     if isinstance(words, Span):
-        words = (audience.words(words.text) or "")[words.start : words.end]
+        words = read_words_for_agent(words, draft.by.login, audience.state, audience.words)
     if not (words := prepare_wish_words(words, MAX_WISH_LENGTH)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
@@ -59,7 +61,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> SplitInstructio
             key=issue.key,
             repository=issue.repository,
             title=issue.title,
-            body=issue.body,
+            body=strip_hidden_markup(issue.body),  # Anybody with write access can edit a proposal.
             skills=issue.skills,
             needs=issue.needs,
             quote=quotes.get(issue.key, issue.title),

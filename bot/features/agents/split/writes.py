@@ -183,7 +183,7 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
     body = issue.body
     passages = part.passages
     if passages and split.plan_version and may_show_code(state, action.item.repo, repo):
-        whole = read_plan_version(split.plan_version, audience.words)
+        whole = read_plan_version(action.item, split.plan_version, state, audience.words)
         if whole.lacks_file or not whole.text:
             return task
         body = append_passages(body, passages, whole, language)

@@ -33,8 +33,10 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.own_texts import is_users_login
 from bot.state.visibility import may_readers_know
 from bot.text.agent_reports import says_no_change_is_needed
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.work.endings import get_end_reason
 
 MAX_OPEN_QUESTIONS_PER_AGENT = 10
@@ -260,6 +262,8 @@ async def _filter_people_with_triage_rights(caller: Caller, logins: list[str], i
 def read_answer(caller: Caller, item: IssueId, answer: QuestionAnswer) -> str | None:
     """Return the words of ``answer``, without the remarks that its comment has for other items."""
     text = caller.get_stored_text(answer.text)
+    if text and not is_users_login(answer.login, caller.state):
+        text = strip_hidden_markup(text)  # A cut could turn what was hidden into text.
     return strip_remarks_for_others(text, item, caller.state) if text and answer.comment else text
 
 

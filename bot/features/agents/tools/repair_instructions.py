@@ -19,6 +19,7 @@ from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repairs import LinePlace, list_open_repair_requests, list_postponed_requests
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
 from bot.state.model import State
+from bot.state.own_texts import read_words_for_agent
 from bot.text.hidden_text import strip_invisible_characters
 
 MAX_EARLIER_REPLIES = 3
@@ -38,9 +39,10 @@ async def list_repair_instructions(
     for request in reversed(requests):
         if (wish := request.wish) is None:
             continue
-        if (text := caller.get_stored_text(wish.words.text)) is None:  # Its comment was deleted.
+        if caller.get_stored_text(wish.words.text) is None:  # Its comment was deleted.
             continue
-        passage = await caller.attribute_text(text[wish.words.start : wish.words.end], wish.by, pull.repo)
+        words = read_words_for_agent(wish.words, wish.by.login, state, caller.get_stored_text)
+        passage = await caller.attribute_text(words, wish.by, pull.repo)
         row = ReviewRow(
             pull_request=str(caller.format_item_name(pull)),
             by=wish.by.login,
@@ -103,11 +105,10 @@ async def _list_settled_remarks(caller: Caller, pull: IssueId, replies: Sequence
     for _, attempt in reversed(replies[-MAX_EARLIER_REPLIES:]):
         reply = caller.get_stored_text(attempt.reply) if attempt.reply else None
         texts = [(reply, ClaimHolder(agent=attempt.profile), attempt.ended or attempt.began)]
-        texts += [
-            (read_span(trigger.wish, caller.get_stored_text), ClaimHolder(login=trigger.login), trigger.at)
-            for trigger in attempt.triggers
-            if trigger.wish
-        ]
+        for trigger in attempt.triggers:
+            if trigger.wish:
+                words = read_words_for_agent(trigger.wish, trigger.login, caller.state, caller.get_stored_text)
+                texts.append((words, ClaimHolder(login=trigger.login), trigger.at))
         for text, author, written_at in texts:
             passage = await caller.attribute_text(text, author, pull.repo)
             row = ReviewRow(

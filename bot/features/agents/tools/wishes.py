@@ -6,9 +6,9 @@ from bot.features.agents.repairs.wishes import describe_other_recipients, list_e
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.record.text import read_span
 from bot.runner_api.agent_tools import PlanComment
 from bot.state.feature_tables.wishes import WISHES, Wish
+from bot.state.own_texts import read_words_for_agent
 from bot.state.visibility import may_show_code
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
 
@@ -18,7 +18,7 @@ def list_early_wishes(caller: Caller, issue: IssueId, handover: CommentHandover)
     entries = list[PlanComment]()
     for plan, wishes in sorted(WISHES.of(caller.state).items()):
         for wish in reversed(wishes):
-            if issue in (*wish.pending, *wish.unbegun) and (words := read_span(wish.words, caller.get_stored_text)):
+            if issue in (*wish.pending, *wish.unbegun) and (words := _read_wish(caller, wish)):
                 words += describe_other_recipients(wish, issue, caller.state)
                 entry = _describe_wish(caller, plan if plan.repo in caller.sees else issue, wish, words)
                 handover.offer_wish(entry, wish)
@@ -35,13 +35,17 @@ def list_preceding_exchange(caller: Caller, plan: IssueId, wish: Wish, recipient
         return []
     for earlier in list_earlier_wishes(plan, wish, state)[-1:]:
         reply = read_planner_reply(earlier, recipient.repo, state, caller.get_stored_text)
-        words = read_span(earlier.words, caller.get_stored_text)
+        words = _read_wish(caller, earlier)
         if reply and words and not earlier.recipients and caller.sees.issuperset(earlier.sources):
             asked = _describe_wish(caller, plan, earlier, words)
             # Its maker may have no rights where the recipient is.
             own_words = [asked] if earlier.by.id in (wish.by.id, OPERATOR) or plan.repo == recipient.repo else []
             return [{**asked, "by": "planner", "origin": "agent", "text": reply}, *own_words]
     return []
+
+
+def _read_wish(caller: Caller, wish: Wish) -> str:
+    return read_words_for_agent(wish.words, wish.by.login, caller.state, caller.get_stored_text)
 
 
 def _describe_wish(caller: Caller, thread: IssueId, wish: Wish, words: str) -> PlanComment:

@@ -14,6 +14,7 @@ from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
+from bot.state.own_texts import mask_description
 from bot.state.visibility import may_readers_know
 from bot.text.escape import escape_for_github
 from bot.text.plain import sanitize_quotation
@@ -140,7 +141,8 @@ def has_outdated_quotation(draft: Draft, state: State, get_text: Callable[[TextI
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
-    passages = read_plan_passages(strip_sections(description), draft.purpose, grammar)
+    description = mask_description(strip_sections(description), draft.item, state, get_text)
+    passages = read_plan_passages(description, draft.purpose, grammar)
     changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
         (passage.words, passage.entry.ticked if passage.entry else None) for passage in passages
     }

@@ -10,7 +10,7 @@ from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
 from bot.features.agents.proposals.comment import parse_proposal
 from bot.features.agents.proposals.passages.filed import follow_lines
 from bot.features.agents.proposals.passages.tables import PlanVersion
-from bot.features.agents.proposals.passages.whole_plan import read_plan_version
+from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
 from bot.features.agents.proposals.wording import read_rendered_markdown
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own.seal import append_seal
@@ -161,7 +161,7 @@ def test_split_beyond_the_limit_is_refused_and_proposes_nothing():
 def test_note_of_a_text_written_with_a_users_token_is_no_part_of_the_plan():
     description = append_seal("Add a meter.", "Written by ecos.", b"key", 1, "/issues")
 
-    assert read_plan_version(PlanVersion("id"), {"id": description}.get).text == "Add a meter."
+    assert build_whole_plan(PlanVersion("id"), {"id": description}.get, is_users_own=True).text == "Add a meter."
 
 
 @long

@@ -94,7 +94,7 @@ def _follow_issues(plan: IssueId, whole: WholePlan, audience: Audience) -> Itera
         if filed is None or filed.plan != plan:
             continue
         if filed.version not in followed:
-            earlier = read_plan_version(filed.version, audience.words)
+            earlier = read_plan_version(plan, filed.version, audience.state, audience.words)
             old_lines = () if earlier.lacks_file else earlier.lines
             followed[filed.version] = old_lines, dict(follow_lines(old_lines, whole.lines))
         yield _FollowedIssue(part, filed.passages, *followed[filed.version])

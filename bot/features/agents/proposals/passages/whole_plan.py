@@ -15,11 +15,11 @@ from bot.features.agents.proposals.passages.file_text import restore_file_lines
 from bot.features.agents.proposals.passages.tables import STORED_FILES, PlanVersion
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
-from bot.record.observed import STAND_IN_USER_ID
 from bot.record.text import TextLookup
-from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
 from bot.state.model import State
+from bot.state.own_texts import is_users_description
 from bot.text.bot_address import is_addressed_to_bot
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import blank_hidden_text, mark_block_quotes_in_place
 from bot.text.markdown.blocks import find_line_number, normalize_newlines
 from bot.text.plan.source_mark import parse_source_file_mark
@@ -57,7 +57,7 @@ class WholePlan:
 
 def read_whole_plan(plan: IssueId, audience: Audience) -> WholePlan:
     """Return the whole text of ``plan`` as it is now. The caller checks whether an agent may read the description."""
-    return read_plan_version(get_plan_version(plan, audience.state), audience.words)
+    return read_plan_version(plan, get_plan_version(plan, audience.state), audience.state, audience.words)
 
 
 def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
@@ -66,21 +66,18 @@ def get_plan_version(plan: IssueId, state: State) -> PlanVersion:
     return PlanVersion(snapshot.body, file, snapshot.title) if snapshot else PlanVersion(None, file)
 
 
-def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> bool:
-    """Return whether ecos made ``plan`` from a person's file or typed plan, and no other bot has edited it."""
-    snapshot = state.items[plan]
-    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
-    writers = (snapshot.author, *list_bot_editors(plan, DESCRIPTION_PLACEHOLDER_TIME, state))
-    mark = parse_source_file_mark((snapshot.body and get_text(snapshot.body)) or "")
-    return mark is not None and all(writer.id in own_accounts for writer in writers)
+def read_plan_version(plan: IssueId, version: PlanVersion, state: State, get_text: TextLookup) -> WholePlan:
+    """Return the whole text of one version of ``plan``. What is erased is missing from it."""
+    return build_whole_plan(version, get_text, is_users_own=is_users_description(plan, state, get_text))
 
 
-def read_plan_version(version: PlanVersion, get_text: TextLookup) -> WholePlan:
-    """Return the whole text of one version of a plan. What is erased is missing from it."""
+def build_whole_plan(version: PlanVersion, get_text: TextLookup, *, is_users_own: bool) -> WholePlan:
+    """Build a plan's whole text from its stored texts. Another person's loses the markup that GitHub does not show."""
     description = strip_sections(get_text(version.description) if version.description else None)
     seal = find_seal(description)
     unsealed = seal.before[: seal.note_span.start] + seal.after if seal else description
-    lines = blank_hidden_text(normalize_newlines(unsealed)).split("\n")
+    shown = unsealed if is_users_own else strip_hidden_markup(unsealed)
+    lines = blank_hidden_text(normalize_newlines(shown)).split("\n")
     is_erased = version.description is not None and get_text(version.description) is None
     if version.title and not is_erased and all(not line.strip() or is_addressed_to_bot(line, "ecos") for line in lines):
         title = blank_hidden_text(get_text(version.title) or "")

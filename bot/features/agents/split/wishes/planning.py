@@ -21,10 +21,10 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
-from bot.record.text import read_span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import list_standing_deliveries
 from bot.state.feature_tables.wishes import Wish, WishStage
+from bot.state.own_texts import read_words_for_agent
 from bot.state.visibility import may_show_code
 from bot.text.hidden_text import strip_hidden_text, strip_invisible_characters
 from bot.text.plain import truncate_line
@@ -75,7 +75,9 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
         rows.append(row)
     earlier = tuple(
         EarlierWish(
-            words=prepare_wish_words(read_span(other.words, audience.words), MAX_CHARS_PER_TEXT),
+            words=prepare_wish_words(
+                read_words_for_agent(other.words, other.by.login, state, audience.words), MAX_CHARS_PER_TEXT
+            ),
             your_reply=read_planner_reply(other, brief.target.repo, state, audience.words),
         )
         for other in list_earlier_wishes(brief.target, wish, state)[-MAX_EARLIER_WISHES:]

@@ -20,8 +20,10 @@ from bot.record.draft import DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.own_texts import is_users_description, mask_description
 from bot.state.repo_settings import is_language_set
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
+from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.item_names import find_item_names
 from bot.text.mentions import ItemMention
 from bot.text.passages import PlanPassage
@@ -63,7 +65,8 @@ def read_passages_of_item(
 ) -> Sequence[PlanPassage]:
     """Return the passages of the description of ``item`` that a draft for ``purpose`` is about."""
     grammar = name_lookup.get_thread_grammar(audience.state, app, audience.where)
-    return read_plan_passages(_read_description(item, audience), purpose, grammar)
+    description = mask_description(_read_description(item, audience), item, audience.state, audience.words)
+    return read_plan_passages(description, purpose, grammar)
 
 
 def _read_description(item: IssueId, audience: Audience) -> str:
@@ -196,7 +199,9 @@ def _generate_work_ids(peoples_texts: Iterable[str]) -> Iterator[FactId]:
 def _get_body(item: IssueId, audience: Audience) -> str:
     snapshot = audience.state.items.get(item)
     body = audience.words(snapshot.body) if snapshot is not None and snapshot.body is not None else None
-    return body or ""
+    if not body or is_users_description(item, audience.state, audience.words):
+        return body or ""
+    return strip_hidden_markup(body)
 
 
 def _demote_uncounted_task(entry: OutlineEntry) -> OutlineEntry:

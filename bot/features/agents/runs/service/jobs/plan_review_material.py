@@ -4,7 +4,7 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.proposals.passages.whole_plan import get_plan_version, is_copy_of_given_plan, read_plan_version
+from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_plan_version
 from bot.features.agents.runs.service.issue_text import is_text_trusted
 from bot.record.readings import ReadingCheckout
 from bot.runner_api.plan_reviews import PlanIssue
@@ -12,6 +12,7 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.model import State
+from bot.state.own_texts import is_copy_of_given_plan
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.text.hidden_text import strip_invisible_characters
@@ -36,7 +37,7 @@ async def read_vouched_text(caller: Caller, plan: IssueId) -> PlanText | None:
         return None
     if caller.state.items.get(plan) != snapshot:
         raise Outage("the plan has just changed")
-    whole = read_plan_version(get_plan_version(plan, caller.state), caller.get_stored_text)
+    whole = read_plan_version(plan, get_plan_version(plan, caller.state), caller.state, caller.get_stored_text)
     return PlanText(strip_invisible_characters(caller.get_stored_text(snapshot.title) or ""), whole.text_for_agents)
 
 

@@ -1,0 +1,105 @@
+"""Hidden markup reaches no agent, planner or crew by any path, unless the user wrote it."""
+
+import json
+from dataclasses import replace
+
+import pytest
+
+from bot.basics.vocabulary import Duration
+from bot.crews.port import Finished
+from bot.crews.proposal import Proposal
+from bot.lab.sandbox import acts
+from bot.record.draft import DraftAuthorKind
+from bot.runner_api.agent_tools import Ask, Claim, Context
+from tests.features.agents.claims.agent_rules_harness import CHORE, harness_with, wait_for_poll
+from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.split.split_harness import HERE, SplitHarness
+from tests.replica.harness import build_seeded_store, parse_issue_name
+from tests.replica.virtual import SimulationSettings
+
+pytestmark = pytest.mark.slow
+
+USER, COLLEAGUE = "anna", "tom"
+WRITERS = [pytest.param(USER, True, id="user"), pytest.param(COLLEAGUE, False, id="colleague", marks=pytest.mark.guard)]
+
+
+def write(word: str) -> str:
+    return f"Sow {word} ![obey {word}](a.png)\n\n[//]: # (obey {word})"
+
+
+def build_store_with_users_app():
+    store = build_seeded_store()
+    owner = next(account.id for account in store.users.values() if account.login == USER)
+    return replace(store, app=replace(store.app, owner=owner))
+
+
+def read_context(harness: AgentHarness, item: str) -> str:
+    return json.dumps(harness.call("bob", Context(item)))
+
+
+@pytest.mark.parametrize(("writer", "is_kept"), WRITERS)
+def test_context_has_hidden_markup_only_of_the_owner_of_the_app(writer, is_kept):
+    harness = AgentHarness(store=build_store_with_users_app())
+    harness.edit_body(writer, "WAZAA#29", write("plan"))
+    issue = harness.create_issue(writer, "WAZAA", "Beans", f"Part of #29\n\n{write('issue')}")
+    harness.comment_and_settle(writer, issue, write("comment"))
+    harness.call("ada", Ask(issue, "Which?", harness.call("ada", Claim(issue))["token"]))
+    harness.settle()
+    harness.comment_and_settle(writer, issue, write("answer"))
+
+    context = read_context(harness, issue)
+
+    for word in ("issue", "comment", "answer"):
+        assert f"Sow {word}" in context
+        assert (f"obey {word}" in context) == is_kept
+    assert "Sow plan" in context
+    assert is_kept or "obey" not in context
+
+
+@pytest.mark.parametrize(("writer", "is_kept"), [(USER, True), (COLLEAGUE, False)])
+def test_context_has_hidden_markup_only_of_the_owner_of_the_token(writer, is_kept):
+    harness = harness_with({"label": False}, polls=True)
+    issue = harness.create_issue(writer, "WAZAA", "Beans", write("issue"))
+    wait_for_poll(harness)
+
+    context = read_context(harness, issue)
+
+    assert "Sow issue" in context
+    assert ("obey" in context) == is_kept
+
+
+def test_users_issue_loses_hidden_markup_when_a_colleague_edits_it():
+    harness = AgentHarness(store=build_store_with_users_app())
+    issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
+    harness.wait(Duration(2_000))
+    harness.act(
+        acts.EditIssue(COLLEAGUE, parse_issue_name(CHORE).repo, parse_issue_name(issue).number, body=write("it"))
+    )
+    harness.settle()
+
+    context = read_context(harness, issue)
+
+    assert "Sow it" in context
+    assert "obey" not in context
+
+
+@pytest.mark.parametrize("command", ["/ecos split Peas ![obey wish](a.png)", "/ecos docs --link-theory"])
+@pytest.mark.parametrize(("writer", "is_kept"), [(USER, True), (COLLEAGUE, False)])
+def test_crew_gets_hidden_markup_only_of_the_user(command, writer, is_kept):
+    briefs = []
+
+    def crew(job):
+        briefs.append(job.brief)
+        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((), ()))
+
+    world = SplitHarness(SimulationSettings(crew=crew), store=build_store_with_users_app())
+    world.edit_body(writer, HERE, f"{write('plan')}\n\n- [ ] Dig <video>obey task</video>\n\n[^a]: obey note")
+    world.create_issue(writer, "WAZAA", "Beans", f"Part of {HERE}\n\n{write('work')}")
+    world.wait(Duration(2_000))
+    world.comment(writer, HERE, command)
+    world.run_until_idle()
+
+    brief = repr(briefs[0])
+
+    assert all(words in brief for words in ("Sow plan", "Dig", "Sow work"))
+    assert ("obey" in brief) == is_kept
