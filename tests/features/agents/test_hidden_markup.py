@@ -94,7 +94,7 @@ def test_crew_gets_hidden_markup_only_of_the_user(command, writer, is_kept):
 
     world = SplitHarness(SimulationSettings(crew=crew), store=build_store_with_users_app())
     world.edit_body(writer, HERE, f"{write('plan')}\n\n- [ ] Dig <video>obey task</video>\n\n[^a]: obey note")
-    world.create_issue(writer, "WAZAA", "Beans", f"Part of {HERE}\n\n{write('work')}")
+    world.comment(USER, world.create_issue(writer, "WAZAA", "Beans", write("work")), f"Part of {HERE}")
     world.wait(Duration(2_000))
     world.comment(writer, HERE, command)
     world.run_until_idle()
