@@ -22,6 +22,7 @@ from bot.runner.agents.settings_secrets import refuse_unreadable_settings
 from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.unattended import build_unattended_variables
 from bot.runner.agents.variables.gathering import gather_user_variables
+from bot.runner.agents.variables.installer_settings import iter_source_files
 from bot.runner.agents.variables.rule import Grant, Recipient, grant_variables
 from bot.runner.agents.variables.source_paths import list_source_paths
 from bot.system.places import (
@@ -376,6 +377,22 @@ class LaunchJob:
                     f"profile {profile.name} `bubblewrap: {{read: [{hidden}]}}`"
                 )
 
+    def refuse_hidden_installer_settings(self, command: Command) -> None:
+        """Raise CannotStart if ``command`` starts an installer whose source is in a file that bubblewrap hides."""
+        if not self.profile.bubblewrap:
+            return
+        granted = {name.upper() for name in self.grant_variables(agent=False).variables}
+        for file in iter_source_files(bubblewrap.build_base_request(self.environment)):
+            installer = file.installer
+            if file.has_credential and installer.is_started_by(command) and granted.isdisjoint(installer.variables):
+                fence = plan_fence(self.build_fence_request(agent=False), LocalDisk())
+                if fence.find_hidden_stop(file.path, LocalDisk()):
+                    raise CannotStart(
+                        f"no installer runs without the package source in {file.path}, which bubblewrap hides since "
+                        f"it has a password: set {installer.variables[0]}, and add that to `variables` of the "
+                        f"profile {self.profile.name}"
+                    )
+
     def _list_source_paths(self, *, agent: bool) -> list[Path]:
         """List the files and folders that are named by the package sources which a program gets from the shell."""
         granted = self.grant_variables(agent=agent).variables
@@ -461,12 +478,14 @@ class LaunchJob:
         certificates = (variables.get(name, "") for name in environment.CERTIFICATE_VARIABLES)
         # The folder of the profiles is private as a whole, but a script that lies there is meant to run.
         beside_profiles = self._list_named_files(word for word in words if word.startswith("{profiles}/"))
+        base_request = bubblewrap.build_base_request(self.environment)
         source_paths = self._list_source_paths(agent=agent)
         # An installer's settings are private as a rule. A folder is shown only if it has nothing private.
         source_files = [str(path) for path in source_paths if path.is_file()]
+        source_files += (file.path for file in iter_source_files(base_request) if not file.has_credential)
         source_folders = [str(path) for path in source_paths if path.is_dir()]
         request = replace(
-            bubblewrap.build_base_request(self.environment),
+            base_request,
             search_path=tuple(os.get_exec_path(environment.select_base_variables(variables))),
             read=(
                 *self.expand_command(listed.read),

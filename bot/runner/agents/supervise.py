@@ -185,6 +185,7 @@ async def run_commands(
             reason = f"{name} is not run, since another person's commits do not get the password in {sources}"
             add_to_log(job.log, f"--- {reason}")
             return ProgramEnding("crashed", reason, reason, command, printed=reason)
+        command_job.refuse_hidden_installer_settings(command.words)
         try:
             if not (job.workspace / command.folder).is_dir():
                 raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")

@@ -182,6 +182,45 @@ def test_isolation_that_would_lose_a_source_is_refused(tmp_path, settings, varia
         job.refuse_lost_sources(agent=False)
 
 
+@pytest.mark.parametrize(
+    ("path", "text", "is_shown"),
+    [
+        (".config/pip/pip.conf", f"[global]\nindex-url = {INDEX}", True),
+        (".config/pip/pip.conf", f"[global]\nindex-url = {PRIVATE_INDEX}", False),
+        (".config/uv/uv.toml", f'[[index]]\nurl = "{INDEX}"', True),
+        (".npmrc", f"@acme:registry={INDEX}", True),
+        (".npmrc", f"# registry={INDEX}\nfund=false", False),
+        (".yarnrc", f'registry "{INDEX}"', True),
+        (".config/go/env", "GOPRIVATE=acme.test", True),
+        (".cargo/config.toml", '[source.crates-io]\nreplace-with = "mirror"', True),
+    ],
+)
+def test_bubblewrap_shows_an_installers_settings_if_they_name_a_source_and_no_password(tmp_path, path, text, is_shown):
+    job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {}, {path: text})
+    assert (str(tmp_path / path) in job.build_fence_request(agent=False).read) is is_shown
+
+
+@pytest.mark.anyio
+async def test_installer_whose_source_is_in_a_hidden_file_does_not_start_but_other_commands_do(tmp_path):
+    files = {
+        ".config/pip/pip.conf": f"[global]\nindex-url = {PRIVATE_INDEX}",
+        ".npmrc": f"registry = https://registry.npmjs.org/\n//registry.npmjs.org/:_authToken={KEY}",
+    }
+    install = ("sh", "-c", ".venv/bin/pip install .")
+    job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {}, files)
+
+    with pytest.raises(CannotStart, match=r"pip\.conf, which bubblewrap hides since it has a password: set PIP_INDEX"):
+        await run_commands(job, "the set-up command", (ProjectCommand(install),))
+    for command in (("npm", "ci"), ("uv", "pip", "install", "."), ("pytest",)):
+        job.refuse_hidden_installer_settings(command)
+    build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {"PIP_INDEX_URL": INDEX}).refuse_hidden_installer_settings(
+        install
+    )
+    build_job(tmp_path, "kilo", {"bubblewrap": {"read": ["~/.config/pip"]}}, {}).refuse_hidden_installer_settings(
+        install
+    )
+
+
 def test_link_adds_its_private_modules_to_the_shells(tmp_path):
     job = build_job(tmp_path, "kilo", {"silence": "1m"}, {"GOPRIVATE": "acme.test"})
     job = replace(job, link=replace(job.link, variables={"GOPRIVATE": "github.test/acme"}))
