@@ -80,7 +80,7 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
 
 @pytest.mark.long
 def test_agent_script_of_the_manual_takes_a_full_and_a_shallow_clone_to_a_merge(client, terminal, tmp_path):
-    guide = (ROOT / "docs/try.md").read_text().partition("## Practise on your own code")[2]
+    guide = (ROOT / "docs/try.md").read_text().partition("### Write an agent script")[2].partition("\n### ")[0]
     blocks = dict(re.findall(r"(?s)```(\w+)\n(.*?)```", guide))
     config = tmp_path / "home/.config/ecos"
     config.mkdir(parents=True)
@@ -146,7 +146,7 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
 def test_practice_that_is_ended_while_its_agent_works_does_not_say_that_the_work_is_kept(client, terminal, tmp_path):
     config = tmp_path / "home/.config/ecos"
     config.mkdir(parents=True)
-    guide = (ROOT / "docs/try.md").read_text().partition("## Practise on your own code")[2]
+    guide = (ROOT / "docs/try.md").read_text().partition("### Write an agent script")[2].partition("\n### ")[0]
     blocks = dict(re.findall(r"(?s)```(\w+)\n(.*?)```", guide))
     (config / "agent.py").write_text(f"{blocks['python']}\n{ENDLESS_WORK}")
     (config / "profiles.yml").write_text(blocks["yaml"].replace("python3", sys.executable))

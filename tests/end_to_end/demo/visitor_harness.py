@@ -28,6 +28,7 @@ def terminal(tmp_path):
         "TMPDIR": str(tmp_path / "tmp"),
         "XDG_STATE_HOME": str(tmp_path / "state"),
         "PYTHONPATH": str(ROOT),
+        "ECOS_BUBBLEWRAP": "no",  # Or the results would depend on this machine.
     }
     return Beside(tmp_path / "here", get_inherited_environment() | own)
 
