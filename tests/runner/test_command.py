@@ -54,6 +54,12 @@ def run(tmp_path: Path, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.M
         ("set mine", {}, 2, "Name what to change"),
         ("--agent lost", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "needs the program no-such-agent"),
         ("--agent untested", ELSEWHERE | {"GH_TOKEN": "ghp_0"}, 2, "the program no-such-tests"),
+        (
+            "--agent mine",
+            ELSEWHERE | {"GH_TOKEN": "ghp_0", "UV_INDEX_A_PASSWORD": "pw"},
+            2,
+            "UV_INDEX_A_PASSWORD, which",
+        ),
         ("logs api#1", {}, 1, "No agent has run for api#1"),
         ("logs api#1", {}, 1, "on the runner's machine"),
     ],

@@ -10,7 +10,7 @@ import pytest
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.lab.runs.lab import PROFILE, TOKEN, USER, run_lab, shop
+from bot.lab.runs.lab import PROFILE, REVIEWER, TOKEN, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.folder import Folder
 from bot.runner.plan_checkout.profiles import ProfileChooser
@@ -52,11 +52,25 @@ async def check_out(lab, folder, *options, item=PLAN):
     return result | {clone["folder"]: clone for clone in result["clones"]} | {"printed": errors}
 
 
-async def open_plan_with_pull(lab):
+async def open_plan_with_pull(lab, author=USER):
     lab.person.merges = False
     lab.open("api", "Halves")
-    lab.act(acts.OpenPull(USER, API, "Half", f"Part-Of: {PLAN}", files={"half": "1"}))
+    lab.act(acts.OpenPull(author, API, "Half", f"Part-Of: {PLAN}", files={"half": "1"}))
     await lab.stage.rest()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("author", [USER, REVIEWER])
+async def test_set_up_gets_a_secret_variable_only_with_the_users_own_commits(tmp_path, author):
+    folder = tmp_path / "try"
+    async with run_lab(tmp_path / "lab", shop("api")) as lab:
+        await open_plan_with_pull(lab, author)
+        record_profile(lab, setup=["sh", "-c", "env > seen"], environment={"DB_PASSWORD": "plum-orchard-lantern"})
+
+        result = await check_out(lab, folder, "--yes")
+
+    assert ("DB_PASSWORD" in (folder / "api/seen").read_text()) is (author == USER)
+    assert ("does not get DB_PASSWORD" in str(result["api"]["notes"])) is (author != USER)
 
 
 @pytest.mark.slow

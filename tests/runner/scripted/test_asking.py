@@ -47,7 +47,7 @@ class ScriptedReviewer:
             reviewer=AgentLaunchProfile("judge"),
             workspace=self.attempt.workspace,
             commit="work",
-            passed=PassedWork(SimpleNamespace(describe_for_agent=list)),
+            passed=PassedWork(SimpleNamespace(describe_for_agent=list, siblings=())),
             context={"text": "## Acceptance criteria\n- [ ] It rounds"},
             first_review=None,
         )
