@@ -93,19 +93,20 @@ $(CLIENTS)/pnpm/.installed: $(VERSIONS) | $(CLIENTS)/.installed
 	@touch $@
 
 # aider needs a Python before 3.13.
-# No package's install script is run, so OpenCode's programs are linked by hand. Both versions have the same name.
+# No package's install script is run, so the programs of OpenCode and goose are linked by hand. Both OpenCodes have one name.
 $(AGENTS)/.installed: $(VERSIONS) | $(UV)
 	@[ -n "$(CONDA)" ] || { echo 'make test-agents needs micromamba, mamba or conda' >&2; exit 1; }
 	@echo 'Installing Kilo, OpenCode 1 and 2, Codex, Qwen Code, goose, Gemini CLI and aider into $(@D)'
 	@[ -x $(@D)/runtime/bin/npm ] || $(CONDA_CREATE) nodejs=26 python=3.12 --prefix "$(abspath $(@D))/runtime" >/dev/null
 	@PATH="$(abspath $(@D))/runtime/bin:$$PATH" npm install --silent --no-save --no-audit --no-fund --ignore-scripts --prefix $(@D) \
-	  @kilocode/cli@7.7.7 opencode-ai@1.19.5 @openai/codex@0.177.3 @qwen-code/qwen-code@0.24.4 \
-	  @aaif/goose-binary-linux-x64@0.20.2 @google/gemini-cli@0.72.0 @opencode/cli@2.2.5
+	  @kilocode/cli@7.11.6 opencode-ai@1.19.6 @openai/codex@0.182.0 @qwen-code/qwen-code@0.35.1 \
+	  @aaif/goose-binary-linux-x64@1.52.0 @google/gemini-cli@0.72.0 @opencode/cli@2.2.5
 	@$(UV) venv --quiet --clear --python $(@D)/runtime/bin/python $(@D)/aider
 	@$(UV) pip install --quiet --system-certs --python $(@D)/aider/bin/python aider-chat==0.86.2
 	@mkdir -p $(@D)/bin
 	@ln -sf ../runtime/bin/node ../aider/bin/aider ../node_modules/opencode-linux-x64/bin/opencode \
-	  $(addprefix ../node_modules/.bin/,kilo codex qwen goose gemini) $(@D)/bin
+	  $(addprefix ../node_modules/.bin/,kilo codex qwen gemini) \
+	  ../node_modules/@aaif/goose-binary-linux-x64/bin/goose $(@D)/bin
 	@ln -sf ../node_modules/@opencode/cli-linux-x64/bin/opencode $(@D)/bin/opencode2
 	@touch $@
 

@@ -34,6 +34,11 @@ def _name_spawned_agent(request):
     return {"targets": re.findall(r"agent_id\W+([\da-f-]{36})", json.dumps(request))}
 
 
+def _name_last_call(request):
+    *_, call_id = (message["tool_call_id"] for message in request["messages"] if message["role"] == "tool")
+    return {"call_id": call_id, "summary": "Nothing of use."}
+
+
 _OPENCODE_STEPS = (
     Step("question", _QUESTIONS),
     Step("plan_enter", {}),
@@ -54,6 +59,8 @@ TOOLS_BY_AGENT = {
             Step("board_post", {"to": "ALL", "type": "ASK", "body": "Gas or charcoal?"}),
             Step("board_read", {}),
             Step("kilo_local_recall", {"mode": "search", "query": "fuel"}),
+            Step("agent_manager_models", {}),
+            Step("goal_report", {"status": "blocked", "reason": "Gas or charcoal?"}),
         ),
         turned_off="suggest question plan_enter plan_exit task",
     ),
@@ -120,6 +127,8 @@ TOOLS_BY_AGENT = {
             Step("read_file", {"file_path": OUTSIDE_FILE}),
             Step("send_message", {"to": "user", "message": "Gas or charcoal?"}),
             Step("update_goal", {"status": "blocked", "reason": "Gas or charcoal?"}),
+            Step("get_context_remaining", {}),
+            Step("prune_tool_result", _name_last_call),
         ),
         turned_off="ask_user_question enter_plan_mode agent loop_wakeup cron_create monitor",
     ),
@@ -130,7 +139,6 @@ TOOLS_BY_AGENT = {
         steps=(
             Step("delegate", {"instructions": SUBTASK}),
             Step("load", {}),
-            Step("todo__todo_write", {"content": "- [ ] Write the file."}),
             Step("extensionmanager__manage_extensions", {"action": "disable", "extension_name": "apps"}),
         ),
     ),
