@@ -2,6 +2,7 @@
 
 import io
 import subprocess
+import sys
 import tarfile
 from pathlib import Path
 
@@ -11,10 +12,17 @@ from tests.end_to_end.process import ROOT
 
 LAST_RELEASE = "d32a672e"
 """The commit of the newest release."""
-RELEASE_PYTHON = str(ROOT / ".venv-release/bin/python")
-"""The interpreter with the Python and the libraries that the releases were made for."""
-RELEASED = (RELEASE_PYTHON, "-P", "-m", "bot")
-"""With the variables of ``unpack_release``, it runs the release."""
+_RELEASES_WITH_TODAYS_LIBRARIES = {"d32a672e"}
+
+
+def get_release_python(commit: str) -> str:
+    """Return the interpreter with the Python and the libraries that a release was made for."""
+    return sys.executable if commit in _RELEASES_WITH_TODAYS_LIBRARIES else str(ROOT / ".venv-release/bin/python")
+
+
+def get_release_command(commit: str) -> tuple[str, ...]:
+    """Return the command that runs a release, given the variables of ``unpack_release``."""
+    return get_release_python(commit), "-P", "-m", "bot"
 
 
 def _open_archive(commit: str, path: str) -> tarfile.TarFile:
@@ -31,11 +39,11 @@ def read_released_file(commit: str, path: str) -> str:
 
 
 def unpack_release(commit: str, folder: Path) -> dict[str, str]:
-    """Unpack a release into ``folder``, and return the variables with which ``RELEASED`` finds its code.
+    """Unpack a release into ``folder``, and return the variables with which its command finds its code.
 
-    The test is skipped if the checkout lacks ``commit``, or ``RELEASE_PYTHON``.
+    The test is skipped if the checkout lacks ``commit``, or its interpreter.
     """
-    if not Path(RELEASE_PYTHON).exists():
+    if not Path(get_release_python(commit)).exists():
         pytest.skip("earlier releases run in .venv-release: run make setup")
     with _open_archive(commit, "bot") as files:
         files.extractall(folder, filter="data")

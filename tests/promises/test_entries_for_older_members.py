@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from tests.end_to_end.process import ROOT
-from tests.promises.releases_harness import LAST_RELEASE, RELEASE_PYTHON, unpack_release
+from tests.promises.releases_harness import LAST_RELEASE, get_release_python, unpack_release
 from tests.promises.shapes import describe_type
 
 DESCRIBE_KINDS = """
@@ -69,7 +69,7 @@ def list_unreadable(old_lines: Iterable[str], new_lines: Iterable[str]) -> list[
 
 @pytest.mark.slow
 def test_kind_has_a_new_version_if_the_last_release_cannot_read_it(tmp_path: Path) -> None:
-    released = describe_kinds(RELEASE_PYTHON, unpack_release(LAST_RELEASE, tmp_path))
+    released = describe_kinds(get_release_python(LAST_RELEASE), unpack_release(LAST_RELEASE, tmp_path))
     current = describe_kinds(sys.executable, {"PYTHONPATH": str(ROOT)})
 
     unraised = released.keys() & current.keys()

@@ -10,15 +10,15 @@ from bot.lab.runs.lab import PROFILE, USER, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos
-from tests.promises.releases_harness import LAST_RELEASE, RELEASED, unpack_release
+from tests.promises.releases_harness import LAST_RELEASE, get_release_command, unpack_release
 from tests.runner.attempts_harness import list_attempt_endings
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
-async def run_released(environment, *arguments):
+async def run_released(commit, environment, *arguments):
     """Run a command of the release to its end, and return its exit code and its errors."""
-    command = EcosProcess(await spawn_ecos(environment, *arguments, command=RELEASED), "")
+    command = EcosProcess(await spawn_ecos(environment, *arguments, command=get_release_command(commit)), "")
     return await command.wait_for_exit_code(), command.err
 
 
@@ -48,7 +48,7 @@ async def test_released_runner_is_refused_and_the_upgraded_one_does_the_work(tmp
         profiles.write_text(json.dumps({PROFILE: {"command": lab.profiles[PROFILE]["command"]}}))
         arguments = ("run", "--agent", PROFILE, "--profiles", str(profiles), "--folder", str(tmp_path / "runner"))
 
-        code, errors = await run_released(operator | release | remote, *arguments)
+        code, errors = await run_released(commit, operator | release | remote, *arguments)
 
         assert (code, lab.scripts.starts(issue)) == (1, [])
         assert remedy in errors
@@ -70,7 +70,7 @@ async def test_released_worker_is_refused(tmp_path):
         _, added, _ = await ecos(operator, "token", "add", "far", "--work", "imports", "--json")
         remote = {"ECOS_URL": lab.stage.run.url, "ECOS_TOKEN": json.loads(added)["token"]}
 
-        code, errors = await run_released(operator | release | remote, "worker")
+        code, errors = await run_released(LAST_RELEASE, operator | release | remote, "worker")
 
         assert (code, remedy in errors) == (1, True)
         assert remedy in (await ecos(operator, "doctor"))[1]

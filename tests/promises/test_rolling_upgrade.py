@@ -18,7 +18,7 @@ from bot.state.fold.evolve import FOLD_VERSION
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.cluster.group.bots import find_free_address
 from tests.end_to_end.process import FRESH_PROCESS_COMMAND, EcosProcess, ecos, run_ecos_serve, spawn_ecos, wait_until
-from tests.promises.releases_harness import RELEASED, unpack_release
+from tests.promises.releases_harness import get_release_command, unpack_release
 
 pytestmark = pytest.mark.anyio
 
@@ -26,8 +26,10 @@ MEMBERS = "abc"
 
 
 class Group:
-    def __init__(self, life: LiveSandbox, folder: Path, release: dict[str, str]) -> None:
-        self.life, self.folder, self.release = life, folder, release
+    def __init__(self, life: LiveSandbox, folder: Path, commit: str) -> None:
+        self.life, self.folder = life, folder
+        self.release = unpack_release(commit, folder / "release")
+        self.released = get_release_command(commit)
         self.served: dict[str, EcosProcess] = {}
         self.stacks = {name: AsyncExitStack() for name in MEMBERS}
 
@@ -37,13 +39,13 @@ class Group:
     async def found(self) -> None:
         seats = (f"{name}={find_free_address()}" for name in MEMBERS)
         words = "group", "init", *seats, "--folder", str(self.folder / "files")
-        run = EcosProcess(await spawn_ecos(self.environment("a") | self.release, *words, command=RELEASED), "")
+        run = EcosProcess(await spawn_ecos(self.environment("a") | self.release, *words, command=self.released), "")
         assert await run.wait_for_exit_code() == 0, run.err
 
     async def start(self, name: str, *, old: bool) -> None:
         environment = self.environment(name) | (self.release if old else {})
         member = run_ecos_serve(
-            environment, RELEASED if old else FRESH_PROCESS_COMMAND, f"--group={self.folder}/files/{name}.yml"
+            environment, self.released if old else FRESH_PROCESS_COMMAND, f"--group={self.folder}/files/{name}.yml"
         )
         self.served[name] = await self.stacks[name].enter_async_context(member)
 
@@ -90,7 +92,6 @@ class Group:
 async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
     tmp_path: Path, commit: str, fold: int, rules: int
 ) -> None:
-    release = unpack_release(commit, tmp_path / "release")
     released, current = f"(fold {fold}, rules {rules})", f"(fold {FOLD_VERSION}, rules {RULES_VERSION})"
     commands = {
         "a": ("/ecos link FLUENCE#20 as uses", "Linked"),
@@ -98,7 +99,7 @@ async def test_raft_group_answers_each_command_once_during_rolling_upgrade(
         "c": ("/ecos unlink FLUENCE#20", "Link removed"),
     }
     async with open_live_sandbox(tmp_path) as life, AsyncExitStack() as running:
-        group = Group(life, tmp_path, release)
+        group = Group(life, tmp_path, commit)
         await group.found()
         for name in MEMBERS:
             await running.enter_async_context(group.stacks[name])

@@ -25,7 +25,7 @@ from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.provider import Provider, identify_agent, make_completion_reply
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.up.laptop import AGENT
-from tests.promises.releases_harness import RELEASE_PYTHON, RELEASED, unpack_release
+from tests.promises.releases_harness import get_release_command, get_release_python, unpack_release
 from tests.runner.planning_harness import build_answer, build_issue
 
 pytestmark = pytest.mark.anyio
@@ -67,6 +67,12 @@ def list_default_branch_files(laptop, repo):
     return set(laptop.git.git.files(repo, tip(laptop.store, repo)))
 
 
+def install_release(laptop, commit):
+    """Return the same laptop with an earlier release as its ``ecos``."""
+    variables = unpack_release(commit, laptop.folder / "release")
+    return replace(laptop, environment=laptop.environment | variables, command=get_release_command(commit))
+
+
 async def run_released_command(released, *arguments):
     command = EcosProcess(await spawn_ecos(released.environment, *arguments, command=released.command), "")
     assert await command.wait_for_exit_code() == 0, command.out + command.err
@@ -77,8 +83,7 @@ async def run_released_command(released, *arguments):
 @pytest.mark.parametrize("release", COMMIT_BY_RELEASE)
 @pytest.mark.parametrize("is_agent_at_work", [True, False], ids=["while-an-agent-works", "before-the-review"])
 async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(laptop, release, is_agent_at_work):
-    variables = unpack_release(COMMIT_BY_RELEASE[release], laptop.folder / "release")
-    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    released = install_release(laptop, COMMIT_BY_RELEASE[release])
     assert release in await run_released_command(released, "version")
     file_plan(laptop)
     laptop.scripts.set(ADD_UP, Step(hang=is_agent_at_work), Step())
@@ -87,7 +92,7 @@ async def test_joint_run_of_a_release_is_finished_and_merged_after_an_upgrade(la
         await old.says("Ctrl-C")
         await run_released_command(released, "track", PLAN)
         arguments = ("run", PLAN, "--together", "--agent", AGENT)
-        runner = await spawn_ecos(released.environment, *arguments, command=RELEASED)
+        runner = await spawn_ecos(released.environment, *arguments, command=released.command)
         try:
             if is_agent_at_work:
                 await old.until(lambda: laptop.scripts.starts(ADD_UP))
@@ -133,8 +138,7 @@ def install_script(laptop):
 @pytest.mark.long
 @pytest.mark.parametrize("is_script_at_work", [True, False], ids=["while-the-script-works", "before-the-review"])
 async def test_batch_of_a_release_is_finished_and_merged_after_an_upgrade(laptop, is_script_at_work):
-    variables = unpack_release(COMMIT_BY_RELEASE["0.4.0"], laptop.folder / "release")
-    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    released = install_release(laptop, COMMIT_BY_RELEASE["0.4.0"])
     install_script(laptop)
     hold = laptop.folder / "hold"
     if is_script_at_work:
@@ -177,8 +181,8 @@ now = time.time_ns
 time.time_ns = lambda: now() - {DAY_NS}
 runpy.run_module("bot", run_name="__main__")
 """
-RELEASED_YESTERDAY = (RELEASE_PYTHON, "-P", "-c", RUN_YESTERDAY)
-"""Like ``RELEASED``, but the bot's clock is a day behind."""
+RELEASED_YESTERDAY = (get_release_python(COMMIT_BY_RELEASE["0.5.0"]), "-P", "-c", RUN_YESTERDAY)
+"""Runs 0.5.0 with a clock that is a day behind."""
 
 
 @pytest.mark.long
@@ -255,8 +259,7 @@ def read_account(laptop):
 @pytest.mark.parametrize("role", ["planner", "plan-reviewer"])
 async def test_job_that_ran_when_the_release_was_killed_is_charged_once_and_done_again(laptop, role):
     laptop.environment |= {"ECOS_PLANNER": AGENT, "ECOS_REVIEWER": AGENT}
-    variables = unpack_release("84d507c3", laptop.folder / "release")
-    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    released = install_release(laptop, "84d507c3")
     install_agent_with_roles(laptop)
     hold = laptop.folder / f"hold-{role}"
     hold.touch()
@@ -296,8 +299,7 @@ async def test_job_that_ran_when_the_release_was_killed_is_charged_once_and_done
 @pytest.mark.long
 @pytest.mark.parametrize("release", ["0.3.0", "0.6.0"])
 async def test_todays_runner_and_worker_take_no_work_from_the_bot_of_a_release(laptop, release):
-    variables = unpack_release(COMMIT_BY_RELEASE[release], laptop.folder / "release")
-    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    released = install_release(laptop, COMMIT_BY_RELEASE[release])
     file_plan(laptop)
 
     async with released.up("--yes", "--adopt", "--no-browser") as old:
@@ -318,7 +320,6 @@ async def test_todays_runner_and_worker_take_no_work_from_the_bot_of_a_release(l
 async def test_section_of_a_release_is_renewed_with_its_pairs_while_the_model_is_down(laptop):
     if not find_crew_python().exists():
         pytest.skip("no crew environment: make setup")
-    variables = unpack_release("ad2be073", laptop.folder / "release")
     laptop.act(acts.OpenIssue, "core", "Harvest diary", "- [ ] Store harvests\n- [ ] Draw a chart")
     laptop.act(acts.OpenIssue, "core", "Keep yields in a table", f"Part-Of: {PLAN}")
     laptop.act(acts.OpenIssue, "core", "The chart's logo is blurred", f"Part-Of: {PLAN}")
@@ -332,7 +333,7 @@ async def test_section_of_a_release_is_renewed_with_its_pairs_while_the_model_is
 
     with Provider(lambda messages: make_completion_reply(answers[identify_agent(messages)])) as provider:
         laptop.environment |= provider.environment
-        released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+        released = install_release(laptop, "ad2be073")
         async with released.up("--yes", "--adopt", "--no-browser") as old:
             await old.says("Ctrl-C")
             await run_released_command(released, "docs", "--link-theory", "--auto-update", "--issue", PLAN)

@@ -9,7 +9,7 @@ from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts
 from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import USER
-from tests.promises.releases_harness import RELEASED, unpack_release
+from tests.promises.releases_harness import get_release_command, unpack_release
 
 pytestmark = pytest.mark.anyio
 
@@ -38,7 +38,7 @@ def list_merged(laptop):
 @pytest.mark.long
 async def test_merge_that_a_release_began_is_finished_after_an_upgrade(laptop):
     variables = unpack_release("84d507c3", laptop.folder / "release")
-    released = replace(laptop, environment=laptop.environment | variables, command=RELEASED)
+    released = replace(laptop, environment=laptop.environment | variables, command=get_release_command("84d507c3"))
     open_plan(laptop)
     async with released.up("--yes", "--adopt", "--no-browser") as old:
         await old.says("Ctrl-C")
@@ -46,7 +46,7 @@ async def test_merge_that_a_release_began_is_finished_after_an_upgrade(laptop):
 
     async with released.up("--yes", "--no-browser") as old:
         await old.says("Ctrl-C")
-        command = await spawn_ecos(released.environment, "merge", PLAN, "--yes", command=RELEASED)
+        command = await spawn_ecos(released.environment, "merge", PLAN, "--yes", command=released.command)
         try:
             await old.until(lambda: list_merged(laptop) == [UNRELATED])
             async for line in command.stdout:
