@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 
 from bot.runner.agents.profiles import RepositorySteps
+from bot.runner.git.local_files import LocalFiles
 from bot.runner.git.served import ServedCopy
 from bot.runner.libraries import kept_builds
 from bot.runner.libraries.builds import BuildFailed, _read_archive
@@ -90,6 +91,18 @@ async def test_stand_in_is_built_again_only_for_another_commit_or_wrapper(bench)
     bench.configure(wrapper=("env", f"BUILT={bench.folder / 'wrapped'}"))
     await bench.check_tests_pass()
     assert (bench.folder / "wrapped").read_text() == "numbers\n"
+
+
+@pytest.mark.parametrize("bench", PYTHON_KITS, indirect=True)
+async def test_build_that_had_a_secret_variable_is_not_reused_for_anothers_commits(bench):
+    await seed_python_pair(bench)
+    bench.configure(environment={**bench.parts.profile.environment, "DB_PASSWORD": "plum-orchard-lantern"})
+    await bench.check_tests_pass()
+    base = replace(bench.target.base, local_files=LocalFiles(withheld_variables=("DB_PASSWORD",)))
+
+    run = await bench.tester.run(replace(bench.target, base=base), await bench.gather())
+
+    assert (run.has_passed, len(bench.list_builds())) == (True, 2)
 
 
 @pytest.mark.parametrize("bench", PYTHON_KITS, indirect=True)

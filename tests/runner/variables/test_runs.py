@@ -1,11 +1,12 @@
 """Which variables real programs get in a runner's work, with real git and a simulated GitHub."""
 
+import json
 from dataclasses import replace
 
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.lab.runs.lab import REVIEWER, USER
+from bot.lab.runs.lab import REVIEWER, USER, run_lab, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -16,6 +17,7 @@ from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import MachineCheckInput
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.toolchains.project_command import ProjectCommand
+from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap
 from tests.runner.local_files.harness import push_as_reviewer, read_verdict
 from tests.runner.merge_tests_harness import ShellKit, open_morning
@@ -98,6 +100,18 @@ async def test_preflight_names_a_variable_that_the_agent_will_not_get(machine, t
     report = await check_machine(machine.parts, MachineCheckInput(repositories=(), test_bases=False))
 
     assert PreflightObstacle(Problem.UNLISTED_VARIABLE, machine.parts.profile.name, "GATE") in report.findings
+
+
+async def test_runners_start_names_a_variable_that_the_agent_will_not_get(tmp_path):
+    (tmp_path / "agent.json").write_text('{"apiKey": "{env:GATE}"}')
+    profile = {"command": ["true"], "bubblewrap": "false", "agent_paths": {"read": ["{profiles}/agent.json"]}}
+    (tmp_path / "profiles.yml").write_text(json.dumps({"mine": profile}))
+    options = ("--agent", "mine", "--once", "--profiles", str(tmp_path / "profiles.yml"))
+
+    async with run_lab(tmp_path / "lab", shop("api")) as lab:
+        _, _, errors = await ecos(lab.environment() | {"XDG_STATE_HOME": str(tmp_path / "state")}, "run", *options)
+
+    assert "mine will not get GATE" in errors
 
 
 async def test_bubblewrap_shows_the_files_of_sources_and_keeps_a_scoped_registry(tmp_path):
