@@ -204,7 +204,7 @@ def test_bubblewrap_shows_an_installers_settings_if_they_name_a_source_and_no_pa
 async def test_installer_whose_source_is_in_a_hidden_file_does_not_start_but_other_commands_do(tmp_path):
     files = {
         ".config/pip/pip.conf": f"[global]\nindex-url = {PRIVATE_INDEX}",
-        ".npmrc": f"registry = https://registry.npmjs.org/\n//registry.npmjs.org/:_authToken={KEY}",
+        ".npmrc": f"//registry.acme.test/:_authToken={KEY}",
     }
     install = ("sh", "-c", ".venv/bin/pip install .")
     job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {}, files)

@@ -11,10 +11,10 @@ from bot.system.small_files import read_small_file
 
 _SOURCE_PATTERN = re.compile(
     r"^[^#;\n]*(?:index[-_]url|find[-_]links|registry|RegistryServer|GOPROXY|GOPRIVATE|replace-with|\burl|\bindex)"
-    r"\"?[ \t]*[=: ][ \t]*(?![\"']?https://(?:registry\.npmjs\.org|registry\.yarnpkg\.com|pypi\.org)\b)[^\s=:]",
+    r"\"?[ \t]*[=: ][ \t]*[^\s=:]",
     re.MULTILINE,
 )
-"""Matches a line that names a source other than the public one."""
+"""Matches a line that names a source. One that only signs in at a registry does not count."""
 
 
 @dataclass(frozen=True, slots=True)
