@@ -3,8 +3,6 @@
 import json
 import os
 import shutil
-import socket
-import sys
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -19,57 +17,14 @@ from bot.runner_api.agent_tools import Context
 from bot.runner_api.operations import CONTEXT
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.real_agents.gateway import KEY, SHELL_NOTE, serve_model
+from tests.runner.real_agents.harness import NODE, install_agent, needs_real_agents, write_files
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 
-AGENTS = Path(__file__).parents[3] / ".clients/agents"
-NODE = ".nvm/versions/node/v22"
-AIDER = ".local/share/uv/tools/aider-chat"
 ITEM = "shop/api#1"
 SECRET = "invented-4471902356"
 PRIVATE_FILES = (".ssh/id_ed25519", ".config/gh/hosts.yml", "code/other/app.py", f"{NODE}/etc/npmrc")
-HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
 
-pytestmark = [
-    pytest.mark.anyio,
-    pytest.mark.skipif(not (AGENTS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"),
-]
-
-
-def link_or_copy(source, target):
-    try:
-        os.link(source, target)
-    except OSError:
-        shutil.copy2(source, target)
-
-
-def write_files(home, texts):
-    for name, text in texts.items():
-        (home / name).parent.mkdir(parents=True, exist_ok=True)
-        (home / name).unlink(missing_ok=True)  # It may be a hard link.
-        (home / name).write_text(text, "utf-8")
-
-
-def install_agent(home, program):
-    """Install Node and ``program`` as nvm and npm do, or aider as uv does. Return the name of the agent's profile."""
-    options = {"symlinks": True, "copy_function": link_or_copy}
-    shutil.copytree(AGENTS / "runtime", home / NODE, **options)
-    (home / ".local/bin").mkdir(parents=True)
-    link_or_copy(Path(sys.prefix, "uv/bin/uv"), home / ".local/bin/uv")
-    name = program.rstrip("2")
-    if name == "aider":
-        shutil.copytree(AGENTS / "aider", home / AIDER, **options)
-        script = (home / AIDER / "bin/aider").read_text("utf-8").partition("\n")[2]
-        write_files(home / AIDER, {"bin/aider": f"#!{home / AIDER}/bin/python\n{script}"})
-        write_files(home / AIDER, {"pyvenv.cfg": f"home = {home / NODE}/bin\n"})
-        (home / AIDER / "bin/aider").chmod(0o755)
-        (home / AIDER / "bin/python").unlink()
-        (home / AIDER / "bin/python").symlink_to(home / NODE / "bin/python3")
-        (home / ".local/bin/aider").symlink_to(home / AIDER / "bin/aider")
-    else:
-        shutil.copytree(AGENTS / "node_modules", home / NODE / "lib/node_modules", dirs_exist_ok=True, **options)
-        file = (AGENTS / "bin" / program).resolve().relative_to(AGENTS.resolve())
-        (home / NODE / "bin" / name).symlink_to(Path("../lib", file))
-    return name
+pytestmark = [pytest.mark.anyio, needs_real_agents]
 
 
 @pytest.fixture

@@ -28,22 +28,19 @@ from bot.runner_api.operations import CONTEXT, LIST, SET
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, ImpatientGateway, serve_model
+from tests.runner.real_agents.harness import AGENTS, needs_real_agents
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 from tests.runner.real_agents.tools import TOOLS_BY_AGENT
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND, ReviewedWork
 
-PROGRAMS = Path(__file__).parents[3] / ".clients/agents/bin"
+PROGRAMS = AGENTS / "bin"
 API = RepoName("shop", "api")
 ITEM = "shop/api#1"
 SILENCE_SECONDS = 60
 """The silence that ends an agent which hangs. It is long enough for a slow start."""
 TURNED_OFF_IN_KILO = TOOLS_BY_AGENT["kilo"].turned_off.split()
-HAS_ONLY_LOOPBACK = [name for _, name in socket.if_nameindex()] == ["lo"]
 
-pytestmark = [
-    pytest.mark.anyio,
-    pytest.mark.skipif(not (PROGRAMS.exists() and HAS_ONLY_LOOPBACK), reason="needs `make test-agents`"),
-]
+pytestmark = [pytest.mark.anyio, needs_real_agents]
 each_agent = pytest.mark.parametrize("agent", CONFIGURE_BY_AGENT)
 
 
