@@ -24,6 +24,7 @@ class Problem(StrEnum):
     """What a preflight can find. The texts have a sentence and a remedy for each."""
 
     NO_AGENT = "no-agent"
+    OTHER_VERSION = "other-version"
     AGENT_NOT_ALLOWED = "agent-not-allowed"
     PAUSED = "paused"
     DAILY_LIMIT = "daily-limit"

@@ -1,14 +1,18 @@
 """Real runners and workers of earlier releases get no work from today's bot, and both sides say what to upgrade."""
 
+import asyncio
 import json
 
 import pytest
 
 from bot import __version__
 from bot.basics.vocabulary import RepoName
+from bot.cli.client.remote import call_operation
+from bot.features.oversight.preflight.operations import CHECK
 from bot.lab.runs.lab import PROFILE, USER, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
+from bot.runner_api.preflight import PreflightRequest, Problem
 from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos
 from tests.promises.releases_harness import LAST_RELEASE, get_release_command, unpack_release
 from tests.runner.attempts_harness import list_attempt_endings
@@ -54,6 +58,8 @@ async def test_released_runner_is_refused_and_the_upgraded_one_does_the_work(tmp
         assert remedy in errors
         for view in (("run", "status"), ("doctor",), ("brief",), ("why", issue)):
             assert remedy in (await ecos(operator, *view))[1].replace("`", ""), view
+        preflight = await asyncio.to_thread(call_operation, operator, CHECK, PreflightRequest(repository="shop/api"))
+        assert Problem.OTHER_VERSION in {obstacle.problem for obstacle in preflight.findings}
 
         async with lab.runner("--once", **remote) as upgraded:
             await lab.until(lambda: upgraded.ended)

@@ -17,7 +17,7 @@ from bot.preflight.texts import (
 from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightObstacle, PreflightRequest, Problem
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
-_PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION)
+_PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION, Problem.OTHER_VERSION)
 """``check_pauses`` and ``check_server`` report these, also while no work awaits agents."""
 
 

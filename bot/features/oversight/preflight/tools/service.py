@@ -151,7 +151,7 @@ class PreflightService:
         names_with_documents = sorted(str(state.repositories[repo].snapshot.name) for repo in with_documents)
         of_machine = of_machine.limit_to_documents(names_with_documents)
         obstacles = (
-            *(() if starts_by_itself else _check_agents(connected, repos, caller)),
+            *(() if starts_by_itself else _check_agents(listing.profiles, connected, repos, caller)),
             *check_write_limit(len([*list_proposed_work(caller, plan)]) if plan else 0),
             *of_github.findings,
             *_check_adoption(repos, state),
@@ -219,9 +219,12 @@ def _find_served_repositories(profile: str, state: State) -> set[RepoId]:
 
 
 def _check_agents(
-    connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], caller: Caller
+    known: Sequence[runs.ProfileRow], connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], caller: Caller
 ) -> Iterator[PreflightObstacle]:
     """Check that a runner is connected that may start agents now, in each of ``repos``."""
+    if not connected and any(row.refusal for row in known):
+        yield PreflightObstacle(Problem.OTHER_VERSION)
+        return
     if not connected:
         yield PreflightObstacle(Problem.NO_AGENT, detail=PRACTICE_COMMAND if caller.state.is_practice else "")
         return
