@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping, Sequence
 
 from bot.record.plain import from_plain, to_plain
 from bot.text.fingerprints import Fingerprint, find_secrets_by_fingerprint
-from bot.text.secrets import SecretScanner, extract_secrets_from_variables
+from bot.text.secrets import SecretScanner, extract_secrets_from_variables, mask_values
 
 MASKED_FIELDS = ("text", "title", "body", "note", "question")
 """The arguments with free text, in which secrets are masked.
@@ -23,7 +23,7 @@ def mask_incoming[Params](params: Params, fingerprints: Sequence[Fingerprint]) -
 
     This covers agents that call the bot directly, or hide their variables from ``ecos``.
     """
-    return _mask_texts(params, lambda text: SecretScanner(find_secrets_by_fingerprint(text, fingerprints)).mask(text))
+    return _mask_texts(params, lambda text: mask_values(text, {*find_secrets_by_fingerprint(text, fingerprints)}))
 
 
 def has_free_text(params: object) -> bool:

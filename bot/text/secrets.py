@@ -49,6 +49,7 @@ _PATH_OR_REFERENCE = compile_lazily(
 _RARE_SIGN = compile_lazily(r"[^\w\s./\\:~${}-]")
 _MIN_RARE_SIGNS_OF_KEY = 4
 """With so many different signs a value is a key, even if it begins like a path or has no letters."""
+_BASE64_LIKE_PATH = compile_lazily(r"(?=.*[+=])/[A-Za-z0-9+/]+=*")
 _COMMON_WORD = compile_lazily(
     "true|false|none|null|empty|unset|undefined|enabled|disabled|optional|required|default|anonymous"
     "|no|not|needed|used|unused|ignored|set|a|any|anything|whatever|something|real|my|your|here|for"
@@ -163,16 +164,7 @@ class SecretScanner:
 
     def mask(self, text: str, replacement: str = MASK) -> str:
         """Replace each secret in ``text`` with ``replacement``. Secrets that overlap are replaced as one."""
-        spans = [match.span() for match in _match_known_key_patterns(text)]
-        for value in self.find_known_secret_values(text):
-            spans += (match.span() for match in re.finditer(re.escape(value), text))
-        safe_parts: list[str] = []
-        position = 0
-        for start, end in sorted(spans):
-            if start >= position:
-                safe_parts.append(text[position:start])
-            position = max(position, end)
-        return replacement.join([*safe_parts, text[position:]])
+        return mask_values(text, self.find_known_secret_values(text), replacement)
 
     def compute_fingerprints(self) -> tuple[Fingerprint, ...]:
         """Return the fingerprints of the given values, which the bot may be told in place of the values themselves."""
@@ -203,6 +195,20 @@ class PrivateKeyMasker:
         if borders:
             self._lines_left = _MAX_LINES_BETWEEN_KEY_LINES if borders[-1] == "BEGIN" else 0
         return line
+
+
+def mask_values(text: str, values: Iterable[str], replacement: str = MASK) -> str:
+    """Mask ``values``, which are known to be secrets, and keys in well-known formats."""
+    spans = [match.span() for match in _match_known_key_patterns(text)]
+    for value in values:
+        spans += (match.span() for match in re.finditer(re.escape(value), text))
+    safe_parts: list[str] = []
+    position = 0
+    for start, end in sorted(spans):
+        if start >= position:
+            safe_parts.append(text[position:start])
+        position = max(position, end)
+    return replacement.join([*safe_parts, text[position:]])
 
 
 def extract_secrets_from_variables(variables: Mapping[str, str]) -> Iterator[str]:
@@ -247,7 +253,7 @@ def _is_harmless_value(value: str) -> bool:
     """
     if len(value) < MIN_SECRET_LENGTH:
         return True
-    if len({*_RARE_SIGN.findall(value)}) >= _MIN_RARE_SIGNS_OF_KEY:
+    if len({*_RARE_SIGN.findall(value)}) >= _MIN_RARE_SIGNS_OF_KEY or _BASE64_LIKE_PATH.fullmatch(value):
         return False
     if _PATH_OR_REFERENCE.fullmatch(value) or re.search("EXAMPLE(KEY)?$", value):
         return True

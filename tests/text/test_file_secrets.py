@@ -101,6 +101,7 @@ def test_value_that_its_name_or_place_calls_a_secret_is_masked(text, encoding, l
         (f"STRIPE=whsec_{RANDOM}", f"whsec_{RANDOM}"),
         (f"HOOK=https://chat.example/services/T01/{RANDOM}", RANDOM),
         (f"SIGNING=ab/{RANDOM}+x/9=", f"ab/{RANDOM}+x/9="),
+        (f"SIGNING=/abc/{RANDOM}/x9=", f"/abc/{RANDOM}/x9="),
         ("SIGNING=deadbeefcafe00112233", "deadbeefcafe00112233"),
         ("TENANT=3f2b8c1e-7777-4888-9999-aaaabbbbcccc", "3f2b8c1e-7777-4888-9999-aaaabbbbcccc"),
         ("PASSWORD=plum orchard; lantern", "plum orchard; lantern"),

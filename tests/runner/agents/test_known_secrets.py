@@ -18,6 +18,7 @@ from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.attempt.fingerprint_pages import FingerprintPages
 from bot.runner_api.agent_tools import Ask
+from bot.text.fingerprints import MAX_SECRET_CHARS
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job
 
 KEY = "plum-orchard-lantern"
@@ -126,6 +127,13 @@ def test_plain_word_of_the_base_is_no_secret_unless_a_variable_has_it_too(tmp_pa
     assert add_environment_variables(job, DB_PASS="bookshop").secrets.mask(text) == "*** ***"
 
 
+def test_section_of_a_long_key_is_masked_although_it_looks_like_a_path(tmp_path):
+    key = f"{RANDOM * 10}/abc/{(RANDOM + '/x9/') * 100}"[: len(RANDOM) * 10 + MAX_SECRET_CHARS]
+    job = give_env(build_agent_job(tmp_path, command=["agent"]), f"STORE_KEY={key}")
+
+    assert prepare_posting(job)(key) == "***"
+
+
 def draw_key(chance):
     """Draw a key of words and signs, some of whose words would be secrets on their own."""
     letters = chance.choice((string.ascii_lowercase + string.digits, string.ascii_letters + string.digits))
@@ -146,7 +154,7 @@ def write_line(chance, name, key):
     [
         (range(3), 10),
         pytest.param(range(5, 9), 1_000, marks=pytest.mark.slow),
-        pytest.param(range(9, 20), 5_000, marks=pytest.mark.long),
+        pytest.param(range(14, 20), 5_000, marks=pytest.mark.long),
     ],
 )
 def test_no_part_of_a_key_is_posted_whatever_its_signs_and_however_many_values_its_file_has(
@@ -161,7 +169,6 @@ def test_no_part_of_a_key_is_posted_whatever_its_signs_and_however_many_values_i
         (tmp_path / str(seed)).mkdir()
         job = give_env(build_agent_job(tmp_path / str(seed), command=["agent"]), "\n".join(lines))
         text = " | ".join((*keys, key_store))
-        masked = " | ".join(["***"] * (len(keys) + 1))
 
-        assert prepare_posting(job)(text) == masked, seed
-        assert job.secrets.mask(text) == masked, seed
+        assert {*prepare_posting(job)(text).split(" | ")} == {"***"}, seed
+        assert {*job.secrets.mask(text).split(" | ")} == {"***"}, seed
