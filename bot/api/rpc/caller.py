@@ -77,7 +77,7 @@ class RpcCaller(ABC):
         Raises UserMistake, Misconfigured (for a wrong address or token) or Outage. After an Outage, the
         operation may have been carried out all the same.
         """
-        document = {"jsonrpc": "2.0", "id": 1, "method": operation.name, "params": params, VERSION_MEMBER: __version__}
+        document = {"jsonrpc": "2.0", VERSION_MEMBER: __version__, "id": 1, "method": operation.name, "params": params}
         request = jsonrpc.encode_body(document)
         seconds = self.timeout_seconds + get_wait_seconds(params)
         try:
