@@ -19,11 +19,13 @@ PLACES: dict[str, tuple[str, ...]] = {
         "features/agents/split/batch_proposal.py",
         "features/oversight/awareness/needs.py",
         "state/feature_tables/orders.py",
+        "work/requests.py",
     ),
     "round": (
         "features/agents/orders/",
         "features/agents/plan_files/service/typed.py",
         "state/feature_tables/orders.py",
+        "work/requests.py",
     ),
     "look": (
         "cli/plans/split_sentence.py",

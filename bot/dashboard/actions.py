@@ -8,6 +8,7 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 
 from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
@@ -39,6 +40,7 @@ from bot.features.agents.claims.hold_facts import AnswerSubmitted, NoChangeConfi
 from bot.features.agents.claims.rules import identify_wait_for_person
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, split_file
+from bot.features.agents.runs.consent.facts import build_consent_call
 from bot.features.agents.runs.facts import LimitsCalled
 from bot.features.agents.runs.limits import is_base_failing
 from bot.features.agents.runs.service.requesting import TextNotApproved, request_run
@@ -48,6 +50,7 @@ from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
 from bot.state.feature_tables.agents import find_agent_by_name
+from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
@@ -176,6 +179,7 @@ async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     item = await authorize_form_item(viewer, request)
     parts = request.parts
     if is_plan(item, viewer.audience.work):
+        await _record_consent(item, viewer, parts)
         if choice := request.form.get("together"):
             await record_together_choice(item, viewer, parts, together=choice == "yes")
         return await _request_plan_runs(item, viewer, parts)
@@ -187,6 +191,23 @@ async def _handle_run(viewer: Viewer, request: Request) -> str | None:
     if approved:
         raise PageOutdated
     return f"{page}/approve"
+
+
+async def _handle_allow(viewer: Viewer, request: Request) -> None:
+    """Record that the viewer allows the request that waits at an item, unless another has come since the page."""
+    item = await authorize_form_item(viewer, request)
+    parts = request.parts
+    if request.form.get("version") != str(find_time_of_last_request(item, parts.state)):
+        raise PageOutdated
+    await _record_consent(item, viewer, parts)
+
+
+async def _record_consent(item: IssueId, viewer: Viewer, parts: BotParts) -> None:
+    """Record that the viewer allows work on ``item``, and on those of its issues that they may triage."""
+    assert viewer.user is not None
+    call = build_consent_call(item, viewer.user, viewer.audience.work)
+    issues = [issue for issue in call.parts if (await viewer.role(issue.repo)).is_at_least(Permission.TRIAGE)]
+    await submit_for_decision(parts, replace(call, parts=tuple(issues)))
 
 
 async def _request_plan_runs(plan: IssueId, viewer: Viewer, parts: BotParts) -> str | None:
@@ -255,6 +276,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/split-file": _handle_split_file,
     TYPED_PLAN_ROUTE: handle_typed_plan,
     "/actions/run": _handle_run,
+    "/actions/allow": _handle_allow,
     "/actions/send-comments": _handle_comment_sending,
     "/actions/changes": _handle_change_request,
     **REMARK_BUTTONS,
@@ -280,6 +302,7 @@ CONFIRMATIONS = {
     "/actions/adopt-and-save": message("ecos now keeps GitHub up to date."),
     "/actions/adopt": message("ecos now keeps GitHub up to date."),
     "/actions/run": message("A runner takes the work once it is ready and its text is approved."),
+    "/actions/allow": message("Allowed. A runner takes the work as it stands."),
     "/actions/changes": message("Your request is saved. The agent gets it with its next attempt."),
     "/actions/send-comments": message("The agent gets the open comments and findings with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),

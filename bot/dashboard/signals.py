@@ -15,6 +15,7 @@ from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import can_be_approved
+from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.text.markdown.strip import strip_markdown
 
 MAX_NAMED_EVIDENCE = 5
@@ -45,6 +46,8 @@ class SignalRow:
     """The command that hides it."""
     workflows_of: NamedItem | None = None
     """The plan or issue whose review has the workflows that this row asks to approve."""
+    request_version: int | None = None
+    """If the viewer can allow another person's request here, what identifies the item as this row shows it."""
 
 
 @dataclass(frozen=True)
@@ -96,7 +99,15 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
         evidence=_name_evidence(others, viewer),
         silence=None,
         workflows_of=workflows_of,
+        request_version=_find_request_version(entry, viewer),
     )
+
+
+def _find_request_version(entry: Entry, viewer: Viewer) -> int | None:
+    wait = entry.turns[0].wait if entry.turns else None
+    if wait is None or viewer.user is None or not (wait.includes_writers or wait.names(viewer.user)):
+        return None
+    return find_time_of_last_request(wait.item, viewer.audience.state)
 
 
 def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:

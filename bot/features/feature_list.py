@@ -10,6 +10,7 @@ from bot.features.agents.plan_files.feature import PLAN_FILES
 from bot.features.agents.repairs.feature import REPAIRING
 from bot.features.agents.reverts.feature import REVERTING
 from bot.features.agents.runs.comment.feature import RUN_COMMENT_FEATURE
+from bot.features.agents.runs.consent.feature import CONSENT
 from bot.features.agents.runs.drops.feature import DROPPING
 from bot.features.agents.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.agents.runs.head_tests.feature import HEAD_TESTS
@@ -86,6 +87,7 @@ FEATURES: tuple[Feature, ...] = (
     MERGING,
     DROPPING,
     STEERING,
+    CONSENT,
     WORKFLOW_APPROVAL,
     PLAN_COMMENT,
     HEAD_TESTS,

@@ -16,6 +16,7 @@ class HeadTestOutlook(StrEnum):
     UNASKED = "unasked"
     DUE = "due"
     NO_RUNNER = "no-runner"
+    NOT_ALLOWED = "not-allowed"
     FAULT = "fault"
     CONFLICT = "conflict"
     UNTRUSTED = "untrusted"

@@ -16,6 +16,7 @@ from bot.record.proof import CommitProof, FileFault, NewFailures
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.merge_tests import (
     MergeTest,
@@ -127,6 +128,8 @@ def find_test_outlook(pull: IssueId, head: str, state: State) -> HeadTestOutlook
     test_request = find_head_test_request(pull, state)
     newest = next(iter(list_tests_of_head(pull, head, state)), None)
     if test_request and test_request.head == head and is_head_test_due(pull, state):
+        if find_request_wait(pull, state):
+            return HeadTestOutlook.NOT_ALLOWED
         if fault := find_fault_since(pull, test_request.entry, state):
             return HeadTestOutlook.NO_RUNNER if fault.lacks_runner else HeadTestOutlook.FAULT
         return HeadTestOutlook.DUE

@@ -30,6 +30,11 @@ class Actor:
     login: str
     bot: bool = False
 
+    @property
+    def is_operator(self) -> bool:
+        """Whether this is the person who runs ecos. A deleted account has the same id, but no login."""
+        return self.id == 0 and bool(self.login)
+
 
 @dataclass(frozen=True, slots=True)
 class RepositorySnapshot:

@@ -67,6 +67,8 @@ class RunnerParts:
     """What holds back the requests of ``pulls`` during a rate limit."""
     is_for_one_command: bool = False
     """Whether a command such as ``ecos merge`` does its own jobs with them, and shows what they leave unchecked."""
+    item: str = ""
+    """The issue, pull request or plan that they are used for. Only work that the bot hands out has one."""
     public_words: dict[str, frozenset[str]] = field(default_factory=dict, repr=False)
     """For each repository, what :meth:`find_public_words` has last found."""
 

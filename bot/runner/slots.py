@@ -26,11 +26,13 @@ from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.limit_reporter import report_rate_limits
+from bot.runner.named_people import describe_named_people, fetch_named_people
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.profiles.changes import reload_accepted_commands
 from bot.runner.publishing.saved_reports import post_overdue_reports
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
+from bot.runner_api.consent import advise_naming
 from bot.runner_api.jobs import OfferedProfile, TakeJob, WaitingJob
 from bot.runner_api.operations import LIST, NEXT
 from bot.system.tasks import cancel_and_wait, wait_for
@@ -67,7 +69,9 @@ class AgentRunner:
         """
         self._parts = parts
         self._once = once
-        self._work_request = replace(work_request, lasting=CLAIM_LIFETIME_SECONDS)
+        self._work_request = replace(
+            work_request, lasting=CLAIM_LIFETIME_SECONDS, works_for=describe_named_people(parts.profile, None)
+        )
         self._wanted_slots = work_request.limits.slots or 1
         self._last_idle_reason = ""
         self._tasks: dict[int, asyncio.Task[None]] = {}
@@ -88,6 +92,7 @@ class AgentRunner:
         self._takes_disk_space = False
         self._repositories_without_tests: set[str] = set()
         self._dollar_warnings: set[str] = set()
+        self._told_requesters: set[str] = set()
         parts.bot.on_outage_change = self._report_connection_change
 
     @property
@@ -209,6 +214,11 @@ class AgentRunner:
         accepts that field.
         """
         shortage = await self._disk_guard.make_room()
+        try:
+            works_for = await fetch_named_people(self._parts)
+        except Outage as outage:
+            return await self._pause_after_failure(outage, wait_seconds)
+        self._work_request = replace(self._work_request, works_for=works_for)
         work_request = replace(self._work_request, slot=slot, wait=wait_seconds)
         asks_for_no_slots = bool(shortage) and not self._takes_disk_space
         if asks_for_no_slots:  # Then no bot starts an attempt, however old it is.
@@ -218,9 +228,8 @@ class AgentRunner:
         try:
             answer = await self._fallbacks.ask_for_work(self._parts, work_request)
         except OperationFailed as failure:
-            await asyncio.sleep(min(wait_seconds, MAX_BACKOFF_SECONDS))
-            message = f"No work is started, since {str(failure).rstrip('.')}."
-            return runs.NextResult(slots=self._wanted_slots, reason=_FAILED_CALL_REASON, message=message)
+            return await self._pause_after_failure(failure, wait_seconds)
+        self._advise_naming(answer.requesters)
         self._takes_disk_space = answer.takes_disk_space
         can_say_more = asks_for_no_slots and answer.takes_disk_space
         if answer.takes_can_join and not work_request.can_join:
@@ -238,6 +247,17 @@ class AgentRunner:
         if shortage and answer.reason == _DISK_REASON:
             return replace(answer, message=shortage)
         return answer
+
+    async def _pause_after_failure(self, failure: Outage, wait_seconds: int) -> runs.NextResult:
+        await asyncio.sleep(min(wait_seconds, MAX_BACKOFF_SECONDS))
+        message = f"No work is started, since {str(failure).rstrip('.')}."
+        return runs.NextResult(slots=self._wanted_slots, reason=_FAILED_CALL_REASON, message=message)
+
+    def _advise_naming(self, requesters: Sequence[str]) -> None:
+        profile = self._parts.profile
+        if not profile.works_for and not self._told_requesters.issuperset(requesters):
+            self._told_requesters.update(requesters)
+            self._report_notice(advise_naming(profile.name, requesters))
 
     async def _retest_failed_bases(self, answer: runs.NextResult) -> bool:
         """Use the free slot to test the failed base branches of waiting repositories again. Return whether
@@ -278,9 +298,10 @@ class AgentRunner:
         fallbacks = self._fallbacks.list_usable(self._parts.profile)
         await end_abandoned_jobs(self._parts.folder, [self._parts.profile, *fallbacks], self._parts.environment)
         reviews_plans = not (self._work_request.issue or self._disk_guard.lacks_room)
+        account = await self._parts.pulls.fetch_own_account()
         return [
-            offer_profile(self._parts.profile, reviews_plans=reviews_plans),
-            *(offer_profile(fallback, FALLBACK_KINDS, reviews_plans=reviews_plans) for fallback in fallbacks),
+            offer_profile(self._parts.profile, account, reviews_plans=reviews_plans),
+            *(offer_profile(fallback, account, FALLBACK_KINDS, reviews_plans=reviews_plans) for fallback in fallbacks),
         ]
 
     def open_parts(self, profile: str) -> nullcontext[RunnerParts]:
@@ -309,7 +330,7 @@ class AgentRunner:
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
-        parts = self._fallbacks.get_parts(self._parts, job.fallback)
+        parts = dataclasses.replace(self._fallbacks.get_parts(self._parts, job.fallback), item=job.item)
         profile = parts.profile
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit(profile, job.seconds_left)

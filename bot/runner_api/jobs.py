@@ -10,6 +10,7 @@ from msgspec import Meta, Struct
 from bot.api.arguments import Arguments, Item, JsonObject
 from bot.record.merge_tests import RepositoryPattern
 from bot.runner_api.activity import Activity
+from bot.runner_api.consent import WorksFor
 from bot.runner_api.pins import ProfileName
 from bot.runner_api.runs import Amount, Output, ProfileLimits, RunnerName, Seconds
 
@@ -37,6 +38,8 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     fault: Output = ""
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
     is_script: bool = False
+    works_for: WorksFor | None = None
+    """For whom the profile works. Without that, it takes the jobs of everybody who has the right to ask."""
     respects_bases_and_deletions: bool = False
     """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
 
@@ -75,6 +78,8 @@ class LeasedJob(Struct, frozen=True, kw_only=True):
     subject: str
     profile: str
     order: JobInput
+    item: str = ""
+    """The pull request or the plan that the job is for, if it has one."""
     seconds: float = 0
     """The time that all runs of its agent may use together. A job without an agent has none."""
     dollars: float | None = None

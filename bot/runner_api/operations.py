@@ -6,7 +6,7 @@ Their handlers belong to features, so ``bot/features/agents/runs/service/binding
 from bot.api.arguments import Outcome
 from bot.api.operation import CallerRight, Operation, OperationEffect, Tool
 from bot.messaging.jsonrpc import Nothing
-from bot.runner_api import agent_tools, jobs, pins, reviews, runs
+from bot.runner_api import agent_tools, consent, jobs, pins, reviews, runs
 from bot.runner_api.repository_names import RepositoryNames
 
 READS = OperationEffect.READS
@@ -36,6 +36,7 @@ BEGIN_REVIEW = Operation(
     "runs.begin_review", reviews.BeginReview, reviews.ReviewAllowance, effect=IDEMPOTENT, right=RUNNER
 )
 REPORT_REVIEW = Operation("runs.report_review", reviews.ReportReview, bool, effect=IDEMPOTENT, right=RUNNER)
+CHECK_PUSHES = Operation("runs.check_pushes", consent.CheckPushes, str, effect=IDEMPOTENT, right=RUNNER)
 TAKE_JOB = Operation("runs.take_job", jobs.TakeJob, jobs.TakeResult, effect=IDEMPOTENT, right=RUNNER)
 REPORT_JOB = Operation("runs.report_job", jobs.ReportJob, jobs.ReportResult, effect=IDEMPOTENT, right=RUNNER)
 

@@ -12,6 +12,7 @@ from bot.record.looks import CopyTask
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.record.reverts import RevertTask
 from bot.runner_api.activity import Activity
+from bot.runner_api.consent import WorksFor
 from bot.runner_api.pins import CommandText, CommitId, FailedCommand, PassedTests, ProfileName
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
@@ -224,6 +225,8 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """
     makes_copies: bool = False
     """Whether the profile is a built-in script, and not a user's of that name on an older runner."""
+    works_for: WorksFor | None = None
+    """For whom the runner works. Without that, it takes the work of everybody who has the right to ask."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""
@@ -260,6 +263,8 @@ class CopyJob(Struct, frozen=True, kw_only=True):
     repository: str
     """The present name of the source's repository."""
     task: CopyTask
+    approved_at: int | None = None
+    """For a repeated copy, when it was approved. Others may have changed its source since."""
 
 
 class RunnerJob(Struct, frozen=True, kw_only=True):
@@ -393,6 +398,8 @@ class NextResult(Struct, frozen=True, kw_only=True):
     more: bool = False
     """If there is no ``job``, whether work can still come without a person's help."""
     waiting: tuple[WaitingRepository, ...] = ()
+    requesters: tuple[str, ...] = ()
+    """The logins of the people whose requests wait, since the runner does not work for them."""
     takes_can_join: bool = False
     takes_disk_space: bool = False
     """Whether the bot accepts ``Next.lacks_disk_space``."""

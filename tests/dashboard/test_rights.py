@@ -241,8 +241,10 @@ async def test_run_of_a_plan_requests_no_issue_where_the_operator_may_only_read(
         state = add_link(state, part, Relation.PART_OF, ISSUE)
     viewer, parts = await build_viewer(ANNA, {API: "triage", WEB: "read"}, state, operators=("anna",))
     monkeypatch.setattr(actions, "request_run", request_run := AsyncMock())
+    monkeypatch.setattr(actions, "submit_for_decision", submit_consent := AsyncMock())
     await FORM_HANDLERS["/actions/run"](viewer, Request(parts, {}, {}, {"item": "acme/api/1"}))
     assert [call.args[2] for call in request_run.call_args_list] == [OTHER_ISSUE]
+    assert submit_consent.call_args.args[1].parts == (OTHER_ISSUE,)
 
 
 async def test_plan_file_is_split_only_with_write_rights(monkeypatch):

@@ -28,7 +28,7 @@ from bot.runner.jobs.offered_profiles import ALL_KINDS, offer_profile
 from bot.runner.parts import RunnerParts
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
-from bot.runner_api.jobs import OfferedProfile, TakeJob
+from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import ENROLL, NEXT
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
@@ -39,10 +39,10 @@ CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
 @dataclass
 class _OneProfile:
     parts: RunnerParts
-    offered_profile: OfferedProfile
+    kinds: tuple[str, ...]
 
     async def list_offered_profiles(self, waiting):
-        return [self.offered_profile]
+        return [offer_profile(self.parts.profile, await self.parts.pulls.fetch_own_account(), self.kinds)]
 
     def open_parts(self, profile):
         return nullcontext(self.parts)
@@ -80,7 +80,7 @@ class RunnerMachine:
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
 
     def build_job_loop(self, *kinds, only=(), stays=False):
-        profiles = _OneProfile(self.parts, offer_profile(self.parts.profile, kinds or ALL_KINDS))
+        profiles = _OneProfile(self.parts, kinds or ALL_KINDS)
         request = TakeJob(runner=secrets.token_hex(4), only=tuple(only), stays=stays)
         return JobLoop(self.parts.bot, profiles, request, self.notices.append)
 

@@ -51,7 +51,9 @@ class DocumentsKit(ShellKit):
 async def read_verdict(morning, pull):
     """Run ``ecos plan`` while a runner is connected, and return the verdict with its causes and its words."""
     parts = morning.machine.parts
-    await parts.bot.call(TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile),)))
+    await parts.bot.call(
+        TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile, await parts.pulls.fetch_own_account()),))
+    )
     (row,) = json.loads(await morning.run_command("plan", pull, "--json"))["review"]["verdicts"]
     verdict = row["verdict"]
     return verdict["result"], [reason["cause"] for reason in verdict["reasons"]], json.dumps(verdict)

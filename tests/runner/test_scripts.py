@@ -46,7 +46,7 @@ def test_script_gets_the_agents_tests_unless_they_would_leave_their_wrapper(tmp_
     script = define_script(tmp_path)
 
     assert script.test_commands_for("shop/api")
-    assert (script.reviewer_profile, "planning" in offer_profile(script).kinds) == (None, False)
+    assert (script.reviewer_profile, "planning" in offer_profile(script, None).kinds) == (None, False)
     assert not define_script(tmp_path, {"wrapper": ["box"]}).test_commands_for("shop/api")
 
 

@@ -66,6 +66,7 @@ from bot.runner_api.runs import LimitName
 from bot.state.feature_tables import orders
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.claims import ClaimStage
+from bot.state.feature_tables.consent import RequestKind
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import MergeTestOutcome
 from bot.state.feature_tables.merges import GitHubOnly, MergeStage, UntestedReason
@@ -121,6 +122,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/runs/comment:run:need": ("", *InterventionReason),
     "features/agents/reverts:refused:why": RevertRefusal,
     "features/agents/reverts:stays:why": StayReason,
+    "features/agents/runs/consent:request:kind": RequestKind,
     "features/agents/runs/drops:order_goes_on:period": RepeatPeriod,
     "features/agents/runs/drops:refused:why": DropRefusal,
     "features/agents/runs/head_tests:next_step:outcome": HeadOutcome,

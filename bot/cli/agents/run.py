@@ -37,6 +37,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.fallbacks import add_fallbacks
+from bot.runner.named_people import add_named_people
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
@@ -324,7 +325,7 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
         request = await _build_work_request(parts, options, name)
         if not _has_agent_token(environment):
             request = add_fallbacks(request, profile.fallback_profiles)
-        preview = await parts.bot.call(PREVIEW, request)
+        preview = await parts.bot.call(PREVIEW, await add_named_people(request, parts))
         if not preview.jobs:  # A missing program is then the only cause to name.
             parts.check_programs()
         message = preview.message

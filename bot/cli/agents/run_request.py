@@ -8,17 +8,20 @@ import click
 
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.cli.output.formatting import collapse_whitespace, format_count, print_safe_text
-from bot.features.agents.runs.operations import INSPECT, REQUEST
+from bot.features.agents.runs.operations import ALLOW, INSPECT, REQUEST
 from bot.features.agents.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs
+from bot.runner_api.consent import Allow
 from bot.system.terminal import has_terminal
 from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import strip_hidden_text
 
 
 async def request_work(parts: RunnerParts, request: runs.Next) -> None:
-    """Let the named issue start without a label, or offer to label the issues of the named plan."""
+    """Allow work on the named item. Let an issue start without a label, or offer to label the issues of a plan."""
+    if named_item := request.issue or request.plan:
+        await parts.bot.call(ALLOW, Allow(named_item))
     if request.issue:
         await _request_issue(parts, request.issue)
     elif request.plan:

@@ -21,6 +21,7 @@ from bot.features.oversight.preflight.server_report import RunnerSetup, ServerRe
 from bot.messaging.jsonrpc import Nothing
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles
 from bot.runner.git.program import check_git_version
+from bot.runner_api.consent import advise_naming
 from bot.runner_api.operations import BASE_BRANCHES
 from bot.state.feature_tables.job_waits import JobObstacle
 
@@ -98,6 +99,8 @@ def judge_server_report(report: ServerReport) -> Iterator[Diagnosis]:
     yield from map(report_preflight_obstacle, report.missing_permissions)
     for client in report.refused_clients:
         yield report_warning(client.kind, f"{client.name}: {client.explain_refusal()}")
+    for profile, logins in report.requesters:
+        yield report_warning("requests", advise_naming(profile, logins))
     if (setup := report.runners) is None:
         return
     if not setup.requires_label:

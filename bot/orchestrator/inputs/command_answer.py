@@ -8,6 +8,7 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command
 from bot.orchestrator.inputs import name_lookup
+from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
 from bot.record.fact import Fact
@@ -18,6 +19,7 @@ from bot.record.observed import CommandsReadLate, EarlierCommandOutcome, LateCom
 from bot.record.text import Span
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
+from bot.state.feature_tables.consent import ConsentGiven
 from bot.state.model import State
 from bot.state.visibility import may_name_repository, may_readers_know
 from bot.text.mentions import ItemMention
@@ -56,6 +58,15 @@ class Speaker:
     def has_run(self) -> bool:
         """Whether an earlier answer of ecos, finished or not, said that the command ran."""
         return self.late is not None and self.late.earlier is EarlierCommandOutcome.RAN
+
+    @property
+    def person(self) -> Actor:
+        return Actor(self.provenance.by, self.provenance.login)
+
+    def give_consent(self, item: IssueId, *, is_for_tests: bool = False) -> ConsentGiven:
+        """Return the fact that this person allows runners to work on ``item`` as it stood at their command."""
+        is_on_github = self.text != TERMINAL_LINE_ID
+        return ConsentGiven(item, self.person, self.at if is_on_github else None, is_for_tests)
 
     def is_late_and_written_before(self, later: Instant) -> bool:
         """Return whether the command is read late and was written before the time ``later``."""

@@ -81,6 +81,8 @@ class JobBoard:
         """The functions that list the jobs which follow from the state, in the order in which they are done."""
         self.on_change: Callable[[], None] = lambda: None
         """Wakes the worker that calls :meth:`check`."""
+        self.on_connect: Callable[[], None] = lambda: None
+        """Is called when the first runner connects."""
         self.wake_runner: Callable[[], None] | None = None
         """Makes the runner in the bot's own process ask for jobs, if there is one."""
         self.collect_live_facts: Callable[[], object] = lambda: None
@@ -133,6 +135,8 @@ class JobBoard:
 
     def list_jobs(self, view: JobView) -> list[Job]:
         """List all jobs that are not done, also those under a lease. A person waits for the posted ones."""
+        for posted in self.posted:
+            posted.job = replace(posted.job, requests=tuple(posted.list_requests(view.state)))
         jobs = [posted.job for posted in self.posted if not posted.failure]
         if not is_standing_back(view.state):
             jobs += (job for list_source in self.sources for job in list_source(view))
@@ -148,7 +152,10 @@ class JobBoard:
 
     def connect(self, taker: Taker) -> None:
         was_idle = self.is_idle
+        is_first = not self._connections
         self._connections[taker.key] = _Connection(taker, self._get_last_tries(taker))
+        if is_first:
+            self.on_connect()
         if was_idle:
             self.on_change()
 
@@ -267,7 +274,9 @@ class JobBoard:
             posted.checks += 1
             if posted.checks > 1:  # The first one may come at once.
                 posted.job = replace(posted.job, readiness=Readiness.READY)
-            posted.idle_checks = posted.idle_checks + 1 if self.explain_wait(posted.job) else 0
+            obstacle = self.explain_wait(posted.job)
+            is_waiting_for_person = obstacle is JobObstacle.NOT_ALLOWED and posted.waits_for_consent
+            posted.idle_checks = posted.idle_checks + 1 if obstacle and not is_waiting_for_person else 0
             if posted.idle_checks > (MAX_SILENT_CHECKS if posted.waits_for_runner or self.wake_runner else 0):
                 posted.end(CrewFault.AGENT_STOPPED if posted.agent else CrewFault.NO_RUNNER)
 

@@ -1,13 +1,15 @@
 """Describes a job and a runner, as far as that decides who may take what."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId, TextId
+from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId, TextId, UserId
 from bot.record.merge_tests import RepositoryPattern
 from bot.state.feature_tables.attempts import LimitSettings
+from bot.state.feature_tables.consent import WorkRequest
 from bot.state.model import State
+from bot.work.named_people import NamedPeople
 
 
 class Readiness(Enum):
@@ -69,6 +71,8 @@ class Job:
     compares_copies: bool = False
     code: tuple[CodeOrigin, ...] = ()
     commands: TestedCommands | None = None
+    requests: tuple[WorkRequest, ...] = ()
+    """What people have done that the job acts on. A runner takes it only if named people have made or allowed all."""
     readiness: Readiness = Readiness.READY
     version: str = ""
     """What tells the job from an earlier one with the same kind and subject, after which a runner would pause."""
@@ -122,6 +126,13 @@ class Taker:
     """The repositories for which the policy names a base, if it is too old to ask for that."""
     restores_deleted_copies: bool = False
     """Whether it is so old that it takes a copy which its owner has deleted or moved for a missing one."""
+    people: NamedPeople | None = None
+    """For whom it works. Only a client that is no runner of ecos leaves that open."""
+    writers: frozenset[tuple[UserId, RepoId]] = frozenset()
+    """Who is known to have write access, if ``people`` includes those."""
+
+    def list_unallowed(self, requests: Iterable[WorkRequest]) -> list[WorkRequest]:
+        return self.people.list_unallowed(requests, lambda *writer: writer in self.writers) if self.people else []
 
     @property
     def key(self) -> tuple[str, str, bool]:

@@ -1,12 +1,16 @@
 """Defines a job that a part of the bot waits for. Any other job follows from the state."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.record.draft import CrewFault
+from bot.state.feature_tables.consent import WorkRequest
+from bot.state.model import State
+
+ListRequests = Callable[[State], Iterable[WorkRequest]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +36,10 @@ class PostedJob[Result]:
     """Whether its time and money count against the limits of the taker's agent."""
     waits_for_runner: bool = True
     """Whether the job waits a minute for a runner. If not, it fails at once unless the bot has a runner of its own."""
+    waits_for_consent: bool = True
+    """Whether the job waits without limit for a person to allow it. If not, it fails as if there were no runner."""
+    list_requests: ListRequests = lambda _: ()
+    """Lists the requests behind the job anew, since a person may allow them while it waits."""
     input_number: int = 1
     result: Result | None = None
     """The newest result of the newest input."""

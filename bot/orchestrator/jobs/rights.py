@@ -27,7 +27,9 @@ def find_job_obstacle(job: Job, taker: Taker) -> JobObstacle | None:
     has_wrapper = taker.reviewer.has_wrapper if job.is_review and taker.reviewer else taker.has_wrapper
     if not (has_wrapper or all(_may_run_unwrapped(origin, job, taker) for origin in job.code)):
         return JobObstacle.WRAPPER
-    return None if _has_tested_commands(job, taker) else JobObstacle.COMMANDS
+    if not _has_tested_commands(job, taker):
+        return JobObstacle.COMMANDS
+    return JobObstacle.NOT_ALLOWED if taker.list_unallowed(job.requests) else None
 
 
 def _is_there_for(job: Job, taker: Taker) -> bool:

@@ -12,6 +12,7 @@ from bot.config.values import quote_for_error
 from bot.config.variables import is_credential
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.agents.source_variables import is_source_variable
+from bot.runner_api.consent import LOGIN_PATTERN, MAX_NAMED_LOGINS, WRITE_ACCESS
 from bot.runner_api.runs import MAX_NAMED_SIBLINGS
 from bot.toolchains.project_command import Command, ProjectCommand, normalize_folder
 
@@ -229,6 +230,17 @@ def _parse_siblings(entry: Entry) -> tuple[str, ...]:
     return tuple(row.parse_name() for row in rows)
 
 
+def _parse_named_people(entry: Entry) -> tuple[str, ...]:
+    rows = [entry] if isinstance(entry.value, str) and entry.value else [*entry.iter_list(f"[sam, {WRITE_ACCESS}]")]
+    if len(rows) > MAX_NAMED_LOGINS:
+        raise entry.build_mistake(f"name at most {MAX_NAMED_LOGINS} people, or write {WRITE_ACCESS}")
+    logins = [row.parse_name().removeprefix("@") for row in rows]
+    for row, login in zip(rows, logins, strict=True):
+        if not re.search(LOGIN_PATTERN, login):
+            raise row.build_mistake(f"list logins, such as [sam, rita], or write {WRITE_ACCESS} for all who may write")
+    return tuple(WRITE_ACCESS if login.casefold() == WRITE_ACCESS else login for login in logins)
+
+
 def _parse_profile_name(entry: Entry) -> str:
     """Parse the name of another profile. ``false`` stands for none, even if one was inherited."""
     name = entry.parse_name()
@@ -347,5 +359,6 @@ PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
     "cleanup": _parse_non_repository_command,
     "reviewer": _parse_profile_name,
     "fallback": _parse_profile_name,
+    "works_for": _parse_named_people,
 }
 """The function that parses the value of each key of a profile."""

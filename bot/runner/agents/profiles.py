@@ -92,6 +92,8 @@ class AgentLaunchProfile:
     """The name of the profile that continues the work which this one cannot finish."""
     fallback_profiles: tuple["AgentLaunchProfile", ...] = ()
     """The settings with which that fallback starts, then those of its fallback, and so on."""
+    works_for: tuple[str, ...] = ()
+    """The logins for whom it works besides its user, and ``WRITE_ACCESS`` for all who may write."""
     predecessor: "AgentLaunchProfile | None" = None
     """The profile whose test commands apply too: the one before a fallback, or for a script the set-up's agent."""
     file: Path = _SHIPPED_PROFILES_FILE
@@ -310,6 +312,8 @@ def _apply_bubblewrap_choice(profile: AgentLaunchProfile, choices: BubblewrapCho
 
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
+    if not agent.script:
+        script = replace(script, works_for=tuple(dict.fromkeys((*script.works_for, *agent.works_for))))
     script = _share_sources(script, agent)
     if script.is_built_in:  # The user has not written this profile, and so has not chosen to do without a wrapper.
         script = _keep_wrapped(script, agent)
@@ -393,6 +397,7 @@ def _resolve_fallbacks(
         reviewer=first.reviewer if second.reviewer is None else second.reviewer,
         siblings=second.siblings or first.siblings,
         skills=second.skills or first.skills,
+        works_for=first.works_for,
         file=first.file,
     )
     second = replace(second, reviewer_profile=_resolve_reviewer(second, profiles))

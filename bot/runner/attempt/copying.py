@@ -15,6 +15,7 @@ from bot.runner.copies.source import load_source
 from bot.runner.copies.target import compare_copy, write_copy
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
+from bot.runner.pushes.checking import check_source_pushes
 from bot.runner.result import AttemptResult
 from bot.runner_api.agent_tools import ContextReport
 from bot.text.templates import MessageTemplates
@@ -39,6 +40,8 @@ async def make_copy(
     task = job.copy.task
     try:
         source = await load_source(parts, job.copy.repository, task.source)
+        if job.copy.approved_at is not None:
+            await check_source_pushes(parts, job.copy.repository, source.source, job.copy.approved_at)
         claim.progress.on_start()
         async with workspace.edit_index() as git:
             outcome = await compare_copy(git, source, workspace.base_commit)

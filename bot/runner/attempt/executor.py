@@ -32,6 +32,7 @@ from bot.runner.git.author import SigningFailed
 from bot.runner.git.clone import ConfiguredBaseMissing
 from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.git.push_errors import (
+    CommitsNotAllowed,
     ForeignCommitsConflict,
     NeedsPerson,
     PlanBranchConflict,
@@ -65,6 +66,7 @@ _REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-change
 """The reasons for a repair for which merging the base, or testing again, may be enough."""
 _ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
     launch.CannotStart: AgentAttemptEnding.NO_PROGRAM,
+    CommitsNotAllowed: AgentAttemptEnding.STOPPED,
     ForeignCommitsConflict: AgentAttemptEnding.FOREIGN_COMMITS,
     PlanBranchConflict: AgentAttemptEnding.STOPPED,
     SiblingsUnavailable: AgentAttemptEnding.CLONE_FAILED,

@@ -22,7 +22,6 @@ from bot.runner.git.push_errors import ContentRefused, WorkflowsUnapproved
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
 from bot.runner.libraries.surroundings import Surroundings
-from bot.runner.local_files.ownership import COPY_TRAILER
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import (
     build_commit_message,
@@ -34,6 +33,7 @@ from bot.runner.publishing.delivery import (
 from bot.runner.publishing.description import Report, get_earlier_unpublished
 from bot.runner.publishing.renaming import rename_pull
 from bot.runner.publishing.unpublished import add_unpublished_list
+from bot.runner.pushes.ownership import COPY_TRAILER
 from bot.runner.result import AttemptResult
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.pins import PassedTests

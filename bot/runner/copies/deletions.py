@@ -6,7 +6,7 @@ from bot.runner.copies.changes import PathChange, list_changes
 from bot.runner.copies.paths import is_at_or_below
 from bot.runner.copies.rules import SourceFiles
 from bot.runner.git.program import Git
-from bot.runner.local_files.ownership import COPY_TRAILER
+from bot.runner.pushes.ownership import COPY_TRAILER
 
 
 async def find_own_deletions(git: Git, commit: str, absent_paths: Collection[str], source: SourceFiles) -> set[str]:

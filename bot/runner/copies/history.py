@@ -9,7 +9,7 @@ from bot.runner.copies.line_ends import digest_content
 from bot.runner.copies.paths import REGULAR_MODES, is_at_or_below
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git
-from bot.runner.local_files.ownership import GITHUB_COMMITTER
+from bot.runner.pushes.ownership import GITHUB_COMMITTER
 
 MAX_HISTORY_BYTES = 50_000_000
 """How much of the earlier versions is read, newest first. A copy of a still older one counts as changed."""

@@ -7,6 +7,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from bot.basics.errors import UserMistake
+from bot.runner.git.own_commits import record_own_commits
 from bot.runner.git.program import Git, GitFailed
 from bot.system.files import write_script
 
@@ -67,6 +68,11 @@ class UserCommitMaker:
 
         Raises SigningFailed.
         """
+        commit = await self._write_commit(tree, parents, message)
+        record_own_commits(self._clone, [commit])
+        return commit
+
+    async def _write_commit(self, tree: str, parents: Sequence[str], message: str) -> str:
         settings = await self._read_user_settings()
         git = self._git.with_settings(
             {key: settings[key] for key in _DEFAULT_IDENTITY} | {"i18n.commitEncoding": "UTF-8"}

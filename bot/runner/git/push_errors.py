@@ -39,3 +39,7 @@ class PlanBranchConflict(UserMistake):
 
 class ResultOutdated(UserMistake):
     """The branch has changed on GitHub since a script began. Its result is given up, and computed again."""
+
+
+class CommitsNotAllowed(Exception):
+    """A run would have commits of somebody for whom the runner does not work, and nobody has allowed them."""

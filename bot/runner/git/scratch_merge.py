@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_fresh
+from bot.runner.git.own_commits import record_own_commits
 from bot.runner.git.program import GitFailed
 from bot.runner.git.rebasing import read_unmerged_entries
 from bot.runner.git.workspaces import WorkspaceStore
@@ -19,6 +20,7 @@ async def try_merge(workspaces: WorkspaceStore, base: BaseCommit, heads: Sequenc
             commit = head
         elif merged := await _merge_in_checkout(workspaces, base, commit, head):
             commit = merged
+            record_own_commits(clone.path, [merged])
         else:
             return None
     return commit

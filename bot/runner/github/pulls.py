@@ -18,6 +18,7 @@ from bot.github.files.comparison import build_containment_call, read_containment
 from bot.github.objects import FetchedItem, GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call, GitHub, GitHubAnswer
 from bot.github.reader import build_repository_path, parse_answer, parse_if_present, read_item, require_answer
+from bot.runner.github.pushes import TokenAccount, fetch_token_account
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.github.unclear_writes import send_write
 from bot.system.network.proxies import LOOPBACK_HOSTS
@@ -100,6 +101,14 @@ class PullRequestClient:
     fetch_configured_base: Callable[[int], Awaitable[str]] = _assume_no_configured_base
     """Asks the bot for the base of the repository with an id. Whoever builds, tests or reads work must pass it."""
     _merge_commits: dict[IssueRef, str] = field(default_factory=dict)
+    _accounts: dict[str, TokenAccount | None] = field(default_factory=dict, repr=False)
+
+    async def fetch_own_account(self) -> TokenAccount | None:
+        """Return the account of the token, for which GitHub is asked once. An App's token has none."""
+        token = self.token()
+        if token not in self._accounts:
+            self._accounts[token] = await fetch_token_account(self.github)
+        return self._accounts[token]
 
     async def fetch_repository(self, repo: RepoName) -> RemoteRepository:
         """Fetch ``repo`` with its base, and check that its clone address is on the host of the API."""

@@ -12,6 +12,7 @@ from bot.record.looks import LOOK_KIND
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
+from bot.runner.github.pushes import TokenAccount
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
@@ -46,6 +47,8 @@ class LocalProfiles:
     own_subjects: tuple[str, ...] = ()
     """The subjects of the jobs that the person has asked this very command to do."""
     _offered: dict[str, AgentLaunchProfile] = field(default_factory=dict)
+    _account: TokenAccount | None = None
+    _knows_account: bool = False
     _enrolled: set[str] = field(default_factory=set)
     _told: set[str] = field(default_factory=set)
     _tried: set[str] = field(default_factory=set)
@@ -70,6 +73,7 @@ class LocalProfiles:
             must_be_script = name not in recorded and all(job.kind == LOOK_KIND for job in own_jobs)
             try:
                 profile = await asyncio.to_thread(self._load_profile, name, must_be_script=must_be_script)
+                await self._find_account(profile)
                 if name in chosen:
                     await self._enroll(profile)
             except (Misconfigured, Outage, UserMistake, OSError) as error:
@@ -78,14 +82,14 @@ class LocalProfiles:
                 continue
             loaded[name] = profile
             if name in recorded:
-                profiles.append(offer_profile(profile))
+                profiles.append(offer_profile(profile, self._account))
             else:
                 chosen_kinds = {job.kind for job in own_jobs if job.is_personal}
-                profiles.append(offer_profile(profile, chosen_kinds))
+                profiles.append(offer_profile(profile, self._account, chosen_kinds))
         for fallback in [other for name in recorded if name in loaded for other in loaded[name].fallback_profiles]:
             if len(profiles) < MAX_PROFILES_PER_RUNNER and all(offered.name != fallback.name for offered in profiles):
                 loaded[fallback.name] = fallback
-                profiles.append(offer_profile(fallback, FALLBACK_KINDS))
+                profiles.append(offer_profile(fallback, self._account, FALLBACK_KINDS))
         self._offered |= loaded
         await end_abandoned_jobs(self.folder, self._offered.values(), self.environment)
         return profiles
@@ -96,6 +100,13 @@ class LocalProfiles:
         profile = load() if name in self._tried else isolate_if_possible(load, self.environment, self.tell)
         self._tried.add(name)
         return profile
+
+    async def _find_account(self, profile: AgentLaunchProfile) -> None:
+        """Ask GitHub once whose token this machine has. Raises Misconfigured and Outage."""
+        if not self._knows_account:
+            async with self.open_runner_parts(profile) as parts:
+                self._account = await parts.pulls.fetch_own_account()
+            self._knows_account = True
 
     async def _enroll(self, profile: AgentLaunchProfile) -> None:
         """Make sure that the bot knows ``profile``, and the user its risk. Raises Outage and OSError."""

@@ -4,6 +4,7 @@ The code of a kind is imported only for its first job, so this module must stay 
 """
 
 import asyncio
+import dataclasses
 import time
 import traceback
 from collections.abc import Callable, Sequence
@@ -16,6 +17,7 @@ from msgspec.structs import replace
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.git.clone_leases import release_clones_afterwards
+from bot.runner.git.push_errors import CommitsNotAllowed
 from bot.runner.jobs import kinds
 from bot.runner.jobs.session import JobSession
 from bot.runner_api.jobs import LeasedJob, OfferedProfile, TakeJob, TakeResult, WaitingJob
@@ -185,10 +187,10 @@ class JobLoop:
             module = await asyncio.to_thread(import_module, f"{kinds.__name__}.{job.kind}")
             async with self._profiles.open_parts(job.profile) as parts:
                 mask = parts.gather_secrets().mask
-                session.parts = parts
+                session.parts = dataclasses.replace(parts, item=job.item)
                 with release_clones_afterwards(), session.programs.follow_programs():
                     await module.run_job(session)
-        except (Outage, OSError, Misconfigured, UserMistake) as error:
+        except (CommitsNotAllowed, Outage, OSError, Misconfigured, UserMistake) as error:
             fault = mask(str(error))
             self._tell_fault(job, fault)
             return fault

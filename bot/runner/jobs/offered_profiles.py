@@ -6,7 +6,9 @@ from collections.abc import Iterable
 import msgspec
 
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.github.pushes import TokenAccount
 from bot.runner.jobs import kinds
+from bot.runner.named_people import describe_named_people
 from bot.runner_api.jobs import OfferedProfile, OfferedReviewer
 from bot.runner_api.runs import ProfileLimits
 
@@ -17,8 +19,13 @@ _KINDS_WITH_AGENT = ("command_search", "plan_review", "planning")
 
 
 def offer_profile(
-    profile: AgentLaunchProfile, job_kinds: Iterable[str] = ALL_KINDS, *, reviews_plans: bool = False
+    profile: AgentLaunchProfile,
+    account: TokenAccount | None,
+    job_kinds: Iterable[str] = ALL_KINDS,
+    *,
+    reviews_plans: bool = False,
 ) -> OfferedProfile:
+    """Describe ``profile``. ``account`` is that of the runner's token for GitHub."""
     reviewer = profile.reviewer_profile if reviews_plans else None
     return OfferedProfile(
         name=profile.name,
@@ -28,6 +35,7 @@ def offer_profile(
         patterns=profile.list_test_patterns(),
         reviewer=OfferedReviewer(reviewer.name, read_limits(reviewer), reviewer.has_wrapper) if reviewer else None,
         is_script=profile.script,
+        works_for=describe_named_people(profile, account),
     )
 
 

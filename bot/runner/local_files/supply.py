@@ -10,24 +10,21 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.variables.gathering import list_secret_variables
 from bot.runner.git.author import DEFAULT_ADDRESS, UserCommitMaker
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
-from bot.runner.git.foreign_commits import is_clean_merge_of_base
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles
-from bot.runner.git.program import Git, split_nul_separated
-from bot.runner.github.pushes import CommitAccounts, fetch_branch_activity, fetch_commit_accounts, fetch_token_account
+from bot.runner.git.program import Git
+from bot.runner.github.pushes import CommitAccounts, fetch_commit_accounts
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.local_files.ownership import (
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.pushes.checking import check_unmerged_pushes
+from bot.runner.pushes.ownership import (
     Operator,
-    Push,
     UnmergedCommit,
     list_commits_of_others,
     list_commits_without_push,
 )
-from bot.runner.parts import RunnerEvent, RunnerParts
-
-_LISTING_PAUSES_SECONDS = (2, 5, 13)
-"""The pauses before the runner asks again for a push that GitHub does not list yet."""
+from bot.runner.pushes.unmerged import LISTING_PAUSES_SECONDS, RunHead, list_run_heads, read_unmerged_work
 
 
 async def supply_local_files(
@@ -36,8 +33,9 @@ async def supply_local_files(
     """Return ``base`` with the local files for a run of ``head`` beside ``siblings``. Raises Outage and OSError.
 
     Each run that builds on the result gets the same, also that of the base itself. What this machine has added to
-    ``head`` needs no new call.
+    ``head`` needs no new call. Every run of unmerged code begins here, so this also raises CommitsNotAllowed.
     """
+    await check_unmerged_pushes(parts, list_run_heads(base, head, siblings))
     paths = tuple(parts.profile.local_files_for(base.repository))
     variables = tuple(list_secret_variables(parts.profile, parts.environment, base.repository))
     if not (paths or variables):
@@ -65,52 +63,36 @@ async def withhold_secret_variables(
 async def _has_foreign_code(parts: RunnerParts, base: BaseCommit, head: str, siblings: Sequence[Sibling]) -> bool:
     if parts.profile.makes_copies:
         return True
-    # A pull request may be based on somebody's unmerged branch.
-    heads = [(base.repository, base.remote, commit) for commit in dict.fromkeys((head, base.commit)) if commit]
-    heads += ((sibling.repository, sibling.remote, sibling.commit) for sibling in siblings)
-    for repository, remote, commit in heads:
-        if await _has_commits_of_others(parts, repository, remote, commit):
+    for run_head in list_run_heads(base, head, siblings):
+        if await _has_commits_of_others(parts, run_head):
             return True
     return False
 
 
-async def _has_commits_of_others(parts: RunnerParts, repository: str, remote: RemoteRepository, head: str) -> bool:
-    clone = parts.workspaces.get_clone(remote)
-    refs = await clone.read_refs()
-    bases = [
-        BaseCommit(repository, remote, branch, refs[ORIGIN_REF_PREFIX + branch])
-        for branch in dict.fromkeys((remote.base_branch, remote.default_branch))
-        if ORIGIN_REF_PREFIX + branch in refs
-    ]
-    commits = await _read_unmerged_commits(clone.git, head, bases)
-    if not commits:
+async def _has_commits_of_others(parts: RunnerParts, run_head: RunHead) -> bool:
+    repository, remote, _ = run_head
+    work = await read_unmerged_work(parts, run_head)
+    if not (commits := work.commits):
         return False
-    repo = RepoName(*repository.split("/"))
-    operator = await _identify_operator(parts, repo, remote, commits)
-
-    async def adds_content(commit: UnmergedCommit) -> bool:
-        # "Update branch" adds nothing that anybody has written, and ecos's own App presses it too.
-        return not any(
-            [await is_clean_merge_of_base(parts.workspaces, base, commit.sha, commit.parents) for base in bases]
-        )
-
-    pauses = list(_LISTING_PAUSES_SECONDS)
+    if (operator := await _identify_operator(parts, work.repo, remote, commits)) is None:
+        return True
+    pauses = list(LISTING_PAUSES_SECONDS)
     while True:
-        pushes = await _fetch_pushes(parts, repo, clone.git, commits)
+        pushes = await work.fetch_pushes()
         for commit in list_commits_of_others(commits, pushes, operator):
-            if await adds_content(commit):
+            if await work.adds_content(commit):
                 return True
         unlisted = [
             commit
             for commit in list_commits_without_push(commits, pushes)
-            if await adds_content(commit) and await _was_pushed(parts, repo, clone.git, commit)
+            if await work.adds_content(commit) and await _was_pushed(parts, work.repo, work.clone.git, commit)
         ]
         if not unlisted:
             return False
         if not pauses:
             parts.report(RunnerEvent(event="notice", detail=_explain_unlisted_push(repository, unlisted[-1])))
             return True
-        if len(pauses) == len(_LISTING_PAUSES_SECONDS):
+        if len(pauses) == len(LISTING_PAUSES_SECONDS):
             parts.report(RunnerEvent(event="notice", detail=_announce_wait_for_push(repository, unlisted[-1])))
         await asyncio.sleep(pauses.pop(0))
 
@@ -125,7 +107,7 @@ def _announce_wait_for_push(repository: str, commit: UnmergedCommit) -> str:
     return (
         f"Local files and secret variables wait until GitHub lists who pushed the commit {commit.sha[:7]} of "
         f"{repository}. "
-        f"The runner asks again for up to {sum(_LISTING_PAUSES_SECONDS)} seconds."
+        f"The runner asks again for up to {sum(LISTING_PAUSES_SECONDS)} seconds."
     )
 
 
@@ -137,37 +119,13 @@ def _explain_unlisted_push(repository: str, commit: UnmergedCommit) -> str:
     )
 
 
-async def _read_unmerged_commits(git: Git, head: str, bases: Sequence[BaseCommit]) -> list[UnmergedCommit]:
-    options = ("--no-show-signature", "-z", "--format=%H %P%n%ae%n%ce%n%B")
-    output = await git("log", *options, head, *(f"^{base.commit}" for base in bases), "--")
-    commits = []
-    for entry in split_nul_separated(output):
-        ids, author, committer, message = entry.split("\n", 3)
-        sha, *parents = ids.split()
-        commits.append(UnmergedCommit(sha, tuple(parents), author.casefold(), committer.casefold(), message))
-    return commits
-
-
-async def _fetch_pushes(parts: RunnerParts, repo: RepoName, git: Git, commits: Sequence[UnmergedCommit]) -> list[Push]:
-    """Fetch the latest pushes, and those to the clone's branches that have any of ``commits``, the oldest first."""
-    shas = {commit.sha for commit in commits}
-    oldest = (f"--contains={commit.sha}" for commit in commits if shas.isdisjoint(commit.parents))
-    refs = await git("for-each-ref", "--format=%(refname)", *oldest, ORIGIN_REF_PREFIX)
-    moves = []
-    for ref in filter(None, refs.split("\n")):
-        moves += await fetch_branch_activity(parts.pulls.github, repo, ref.removeprefix(ORIGIN_REF_PREFIX))
-    # A branch may be gone, or the runner may have pushed it since its last fetch.
-    moves += await fetch_branch_activity(parts.pulls.github, repo, None)
-    moves.sort(key=lambda move: move.timestamp)
-    return [Push(move.before, move.after, move.actor.id if move.actor else None) for move in moves]
-
-
 async def _identify_operator(
     parts: RunnerParts, repo: RepoName, remote: RemoteRepository, commits: Sequence[UnmergedCommit]
-) -> Operator:
+) -> Operator | None:
     """Return the token's account with git's address, and with those in ``commits`` that GitHub knows to be its own."""
     github = parts.pulls.github
-    account = await fetch_token_account(github)
+    if (account := await parts.pulls.fetch_own_account()) is None:
+        return None
     maker = UserCommitMaker(parts.workspaces.git, parts.workspaces.get_clone(remote).path, remote.clone_url)
     hidden = f"{account.login}@users.noreply.github.com"
     known = (await maker.read_address(), DEFAULT_ADDRESS, hidden, f"{account.id}+{hidden}")

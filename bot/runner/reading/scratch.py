@@ -14,6 +14,7 @@ from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerParts
+from bot.runner.pushes.checking import check_unmerged_pushes
 from bot.system.files import allow_long_path, remove_file, remove_tree
 from bot.system.private_files import make_private_folder
 from bot.text.code_quotes import find_shared_phrases
@@ -94,6 +95,7 @@ class ScratchFolder:
         tip = self.base_tips[checkout.id] = await clone.fetch_tip(remote, "")
         if checkout.commit:
             await clone.fetch(remote)
+            await check_unmerged_pushes(self._parts, [(checkout.repository, remote, checkout.commit)])
         return Copy(checkout.folder, clone, checkout.commit or tip)
 
     async def _write_copy(self, copy: Copy, folder: Path) -> None:

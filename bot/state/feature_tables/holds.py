@@ -4,6 +4,7 @@ from typing import Any
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
@@ -19,6 +20,8 @@ class QuestionAnswer:
     comment: CommentId | None = None
     """The comment with the answer, or None if a release, a claim or a deletion ended the hold."""
     text: TextId | None = None
+    by: Actor | None = None
+    """Who has last written it. It is None after a request for a repair, which has a record of its own."""
 
 
 @dataclass(frozen=True, slots=True)

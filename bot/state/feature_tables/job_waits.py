@@ -20,6 +20,8 @@ class JobObstacle(StrEnum):
     REPOSITORIES = "repositories"
     WRAPPER = "wrapper"
     COMMANDS = "commands"
+    NOT_ALLOWED = "not-allowed"
+    """The runner does not work for somebody whose request or commits are behind the job."""
     FAULTS = "faults"
     """The runner may take the job, but each of its tries ends with a fault."""
 

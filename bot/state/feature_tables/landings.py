@@ -8,6 +8,7 @@ from types import MappingProxyType
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
+from bot.record.snapshots import Actor
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -74,6 +75,16 @@ class Landing:
         return health is BranchHealth.RED or (self.was_overtaken and health is not BranchHealth.FINE)
 
 
+@dataclass(frozen=True, slots=True)
+class OwnMerge:
+    """A merge that ecos has made, with the commit that it left on the base."""
+
+    commit: str
+    asked_by: Actor
+
+
+OWN_MERGES = FeatureTable("own-merges", IssueId, OwnMerge)
+"""The merge of each pull request that ecos has merged. It outlasts the request."""
 LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)
 """The landing of each pull request that was merged during a request, or that an open one was built on."""
 

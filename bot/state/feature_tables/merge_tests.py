@@ -10,6 +10,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.pins import PinRehearsal
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.branches import find_base, is_same_base
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -172,6 +173,8 @@ class HeadTestRequest:
     """The branch that it is for, as ``Branches`` has it. Earlier releases did not record it."""
     has_new_base: bool = False
     """Whether the pull request has got another base since ``head`` was pushed."""
+    by: Actor | None = None
+    """Who has asked for the test on GitHub."""
 
 
 HEAD_TEST_REQUESTS = FeatureTable("head-test-orders", IssueId, HeadTestRequest)

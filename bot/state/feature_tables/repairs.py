@@ -11,7 +11,7 @@ from typing import NamedTuple
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, Permission, TextId, UserId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
-from bot.record.snapshots import RunSnapshot
+from bot.record.snapshots import Actor, RunSnapshot
 from bot.record.text import Span
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.branches import BRANCHES
@@ -115,6 +115,14 @@ class Request:
     """A digest of the name by which the command has addressed it. It tells apart the remarks of ``comment``."""
     allows_push: bool = False
     """Whether it lets a runner push to a person's pull request. Only somebody with write rights makes such a one."""
+    by: Actor | None = None
+    """Who asked. A conflict has nobody, and earlier releases recorded only ``login``."""
+
+    @property
+    def asker(self) -> Actor | None:
+        if self.by is None and self.login and (self.reviewer or self.comment):
+            return Actor(self.reviewer or UserId(-1), self.login, bot=self.login.endswith("[bot]"))
+        return self.by
 
     @property
     def flaw(self) -> RepairReason:

@@ -10,7 +10,7 @@ from bot.runner.copies.rules import RegularFile, SourceFiles
 from bot.runner.copies.source import MAX_COPY_BYTES, MAX_COPY_FILES, load_source
 from bot.runner.copies.target import apply_copy, compare_copy, write_copy
 from bot.runner.git.program import Git
-from bot.runner.local_files.ownership import COPY_TRAILER
+from bot.runner.pushes.ownership import COPY_TRAILER
 from tests.runner.git.origin import (
     ISOLATED_GIT_ENVIRONMENT,
     FakeGitOrigin,

@@ -2,11 +2,13 @@
 
 import asyncio
 from contextlib import nullcontext
+from dataclasses import dataclass
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
-from bot.basics.errors import Outage, UnknownOperation, UserMistake
+from bot.basics.errors import Outage, UserMistake
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs import loop
@@ -38,25 +40,31 @@ class ScriptedBot(BotConnection):
         return answer
 
 
+@dataclass
+class Parts:
+    item: str = ""
+    pulls = SimpleNamespace(fetch_own_account=AsyncMock(return_value=None))
+
+    def gather_secrets(self):
+        return SimpleNamespace(mask=str)
+
+
 class NoProfiles:
     async def list_offered_profiles(self, waiting):
         return []
 
     def open_parts(self, profile):
-        return nullcontext(SimpleNamespace(gather_secrets=lambda: SimpleNamespace(mask=str)))
+        return nullcontext(Parts())
 
 
 def build_loop(bot, tell=print):
     return loop.JobLoop(bot, NoProfiles(), TakeJob(runner="laptop"), tell)
 
 
-@pytest.mark.parametrize(
-    ("refusal", "words"),
-    [(UserMistake("shop/api#7 has no method"), "shop/api#7 has no method"), (UnknownOperation("x"), "is older")],
-)
-async def test_refusal_of_the_bot_is_told_once(refusal, words):
+async def test_refusal_of_the_bot_is_told_once():
     told = []
-    jobs = build_loop(ScriptedBot(refusal), told.append)
+    words = "shop/api#7 has no method"
+    jobs = build_loop(ScriptedBot(UserMistake(words)), told.append)
 
     assert [await jobs.run_until_idle() for _ in range(2)] == [False, False]
 
@@ -135,7 +143,7 @@ async def test_profile_that_has_never_run_here_does_not_compete_with_a_connected
         environment={"HOME": str(tmp_path), "ECOS_BUBBLEWRAP": "no"},
         folder=Folder(tmp_path),
         bot=ScriptedBot(),
-        open_runner_parts=nullcontext,
+        open_runner_parts=NoProfiles().open_parts,
         tell=print,
         own_subjects=own_subjects,
     )

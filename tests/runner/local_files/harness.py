@@ -12,7 +12,9 @@ from tests.runner.git.origin import run_git_command, write_files
 async def read_verdict(morning, pull):
     """Have ``pull`` tested, and return its verdict with the words of each cause."""
     parts = morning.machine.parts
-    await parts.bot.call(TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile),)))
+    await parts.bot.call(
+        TAKE_JOB, TakeJob(runner="up", profiles=(offer_profile(parts.profile, await parts.pulls.fetch_own_account()),))
+    )
     await morning.run_command("plan", pull)
     await morning.do_jobs()
     (row,) = json.loads(await morning.run_command("plan", pull, "--json"))["review"]["verdicts"]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.runner.local_files.ownership import (
+from bot.runner.pushes.ownership import (
     COPY_TRAILER,
     Operator,
     Push,

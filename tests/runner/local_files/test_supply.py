@@ -12,7 +12,8 @@ from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles
 from bot.runner.github.pushes import CommitAccounts
 from bot.runner.local_files import supply
-from bot.runner.local_files.ownership import Operator, Push
+from bot.runner.pushes.ownership import Operator, Push
+from bot.runner.pushes.unmerged import UnmergedWork
 
 
 @pytest.mark.anyio
@@ -20,15 +21,15 @@ from bot.runner.local_files.ownership import Operator, Push
 async def test_files_and_secret_variables_are_withheld_for_anothers_commit_in_head_base_or_sibling_and_for_a_copy(
     tmp_path, monkeypatch, cause
 ):
-    async def ask_git_and_github(parts, repository, remote, head):
-        return head == cause
+    async def ask_git_and_github(parts, run_head):
+        return run_head[-1] == cause
 
     monkeypatch.setattr(supply, "_has_commits_of_others", ask_git_and_github)
     steps = RepositorySteps(local_files={".env": str(tmp_path / "shop.env")})
     profile = AgentLaunchProfile(
         COPY_PROFILE if cause == "copy" else "coder", repositories={"acme/api": steps}, variables=("A_KEY",)
     )
-    parts = SimpleNamespace(profile=profile, environment={"A_KEY": "madeup4471902356q"})
+    parts = SimpleNamespace(profile=profile, environment={"A_KEY": "madeup4471902356q"}, item="")
     siblings = [SimpleNamespace(repository="acme/core", remote=None, commit=commit) for commit in ("sibling", "own")]
 
     base = await supply.supply_local_files(parts, BaseCommit("acme/api", None, "main", "base"), "head", siblings)
@@ -60,19 +61,19 @@ async def test_commit_that_github_has_counts_as_anothers_until_it_lists_the_oper
 
     accounts = None if place == "this machine" else CommitAccounts()
     monkeypatch.setattr(supply, "fetch_commit_accounts", AsyncMock(return_value=accounts))
-    monkeypatch.setattr(supply, "_fetch_pushes", AsyncMock(side_effect=listings))
+    monkeypatch.setattr(UnmergedWork, "fetch_pushes", fetch_pushes := AsyncMock(side_effect=listings))
     monkeypatch.setattr(supply, "_identify_operator", AsyncMock(return_value=Operator(1, {"me@example.com"})))
-    monkeypatch.setattr(supply, "_LISTING_PAUSES_SECONDS", (0,))
+    monkeypatch.setattr(supply, "LISTING_PAUSES_SECONDS", (0,))
     clone = SimpleNamespace(git=run_git, read_refs=AsyncMock(return_value={}))
     workspaces = SimpleNamespace(get_clone=lambda _: clone)
     listings_before_wait = []
 
     def report(event):
         if "asks again for up to" in event.detail:
-            listings_before_wait.append(supply._fetch_pushes.await_count)
+            listings_before_wait.append(fetch_pushes.await_count)
 
     parts = SimpleNamespace(workspaces=workspaces, pulls=SimpleNamespace(github=None), report=report)
     remote = SimpleNamespace(base_branch="main", default_branch="main")
 
-    assert await supply._has_commits_of_others(parts, "acme/api", remote, "head") is is_withheld
+    assert await supply._has_commits_of_others(parts, ("acme/api", remote, "head")) is is_withheld
     assert listings_before_wait == ([1] if len(listings) > 1 else []), "it says once that it begins to wait"

@@ -18,7 +18,6 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
-from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import EDITS, MIN_TIME_FROM_EDIT_TO_APPROVAL, AgentWorkApproval, TextApproved
 from bot.state.model import State
 from bot.text.templates import MessageTemplates
@@ -58,11 +57,11 @@ def _handle_approve_text(command: ApproveText, speaker: Speaker, situation: Situ
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
     if build_claim_holder(speaker, situation.known).agent:
         return CommandAnswer(ApprovalRefused(by_agent=True))
-    approver = Actor(speaker.provenance.by, speaker.provenance.login)
-    outcome = decide_approval(speaker.origin.item, AgentWorkApproval(approver, speaker.at), situation.known)
+    item = speaker.origin.item
+    outcome = decide_approval(item, AgentWorkApproval(speaker.person, speaker.at), situation.known)
     if isinstance(outcome, ApprovalRefused):
         return CommandAnswer(outcome)
-    return CommandAnswer(ApprovalConfirmed(), (outcome,))
+    return CommandAnswer(ApprovalConfirmed(), (outcome, speaker.give_consent(item)))
 
 
 def _render_approval_confirmed(message: ApprovalConfirmed, audience: Audience) -> str:

@@ -57,7 +57,7 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
     For the labels that an issue's template sets, GitHub names the issue's author as the person who set them.
     """
     state = situation.known
-    if (label := _find_added_approval_label(inbound, state)) is None:
+    if (label := find_added_agent_label(inbound, state)) is None:
         return EMPTY_DECISION
     assert isinstance(inbound, ItemWritten)
     item = inbound.item
@@ -80,7 +80,7 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
     return EMPTY_DECISION
 
 
-def _find_added_approval_label(inbound: Inbound, state: State) -> str | None:
+def find_added_agent_label(inbound: Inbound, state: State) -> str | None:
     """Return the label for agents if ``inbound`` says that it was set on an issue, and otherwise ``None``."""
     label = state.policy.agent_rules.runner_label
     if label is None or not isinstance(inbound, ItemWritten):
@@ -91,7 +91,7 @@ def _find_added_approval_label(inbound: Inbound, state: State) -> str | None:
 
 def _list_people_to_check(inbound: Inbound, state: State) -> list[Actor]:
     """List the people whose rights decide an approval by label: the one who set it, and the issue's author."""
-    if _find_added_approval_label(inbound, state) is None:
+    if find_added_agent_label(inbound, state) is None:
         return []
     assert isinstance(inbound, ItemWritten)
     accounts = (inbound.source.sender, inbound.item.author)

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Permission, RepoId
@@ -21,6 +22,7 @@ from bot.record.link import Provenance
 from bot.record.looks import CopySource, LookQuestion
 from bot.record.text import Span
 from bot.runner_api.looks import LookFailure
+from bot.work.requests import list_split_requests
 
 
 def is_for_existing_copies(draft: Draft, audience: Audience) -> bool:
@@ -42,6 +44,7 @@ async def survey_for_draft(draft: Draft, task: str, repos: Sequence[RepoId], con
             draft.item.repo,
             context,
             adds_copies=not is_for_existing_copies(draft, audience),
+            list_requests=partial(list_split_requests, draft.item, draft.by, draft.at),
         )
     except LookFailed as failure:
         raise _refuse(failure.reason, str(failure)) from failure

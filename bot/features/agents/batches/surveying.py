@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from bot.basics.vocabulary import RepoId
 from bot.features.agents.batches.survey import Survey
 from bot.features.agents.looks.asking import look_at
+from bot.orchestrator.jobs.posted import ListRequests
 from bot.orchestrator.jobs.poster import JobPoster
 from bot.record.looks import CopySource, CopyState, Look, LookQuestion
 from bot.state.model import State
@@ -19,7 +20,13 @@ def may_survey(repo: RepoId, source: CopySource | None, plan_repo: RepoId, state
 
 
 async def make_survey(
-    repos: Sequence[RepoId], question: LookQuestion, plan_repo: RepoId, ports: JobPoster, *, adds_copies: bool
+    repos: Sequence[RepoId],
+    question: LookQuestion,
+    plan_repo: RepoId,
+    ports: JobPoster,
+    *,
+    adds_copies: bool,
+    list_requests: ListRequests = lambda _: (),
 ) -> Survey:
     """Look at ``repos`` for a plan in ``plan_repo``. Raises LookFailed.
 
@@ -28,7 +35,7 @@ async def make_survey(
     source = question.copy
     targets = [repo for repo in repos if source is None or repo != source.repo]
     readable = [repo for repo in targets if may_show_code(ports.state, repo, plan_repo)]
-    look = await look_at(readable, question, ports)
+    look = await look_at(readable, question, ports, list_requests)
     meant = [row for row in look.sightings if adds_copies or row.copy_state is not CopyState.MISSING]
     # A repository that may not get the source is named only if the copy would have been for it.
     sightings = tuple(row for row in meant if may_survey(row.repo, source, plan_repo, ports.state))

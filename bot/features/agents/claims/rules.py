@@ -34,6 +34,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import (
     CLAIMS,
@@ -273,7 +274,8 @@ def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Itera
     if _waits_for_release(call.item, state):
         yield StopLifted(call.item)
     if find_open_question(call.item, state):
-        yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
+        person = None if call.by.agent else Actor(call.by.user, call.by.login)  # The terminal acts as an agent.
+        yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now, by=person))
 
 
 def _find_claim_refusal_reason(call: WorkCalled, state: State, is_person: bool) -> WorkRefusalReason | None:

@@ -6,13 +6,14 @@ from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
-from bot.orchestrator.jobs.posted import PostedJob
+from bot.orchestrator.jobs.posted import ListRequests, PostedJob
 from bot.orchestrator.jobs.poster import JobPoster
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.draft import CrewFault
 from bot.record.looks import LOOK_KIND, Look, LookQuestion, Sighting
 from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
 from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.job_waits import JobObstacle
 
 
 class LookFailed(UserMistake):
@@ -23,17 +24,28 @@ class LookFailed(UserMistake):
         self.reason = reason
 
 
-async def look_at(repos: Sequence[RepoId], question: LookQuestion, ports: JobPoster) -> Look:
+async def look_at(
+    repos: Sequence[RepoId],
+    question: LookQuestion,
+    ports: JobPoster,
+    list_requests: ListRequests = lambda _: (),
+    *,
+    waits_for_consent: bool = True,
+) -> Look:
     """Have a runner answer ``question`` for each of ``repos``, and return the sightings in that order.
 
-    The caller decides who may ask this, and who may learn the answer. Raises LookFailed.
+    The caller decides who may ask this, and who may learn the answer. ``list_requests`` counts only for a script,
+    since a search and a copy run no command. Raises LookFailed.
     """
     if not (repos or question.copy):
         return Look(())
     if not ports.is_leading:
         advice = "ask at the leader, or open an issue and write `/ecos split` there"
         raise LookFailed(LookFailure.NO_RUNNER, f"only the group's leader can have repositories looked at: {advice}")
-    return await _Asking(repos, question, ports).wait_for_look()
+    asking = _Asking(repos, question, ports)
+    if question.script:
+        asking.require_consent(list_requests, waits=waits_for_consent)
+    return await asking.wait_for_look()
 
 
 def build_look_job(subject: str, repos: Sequence[RepoId], question: LookQuestion) -> Job:
@@ -71,6 +83,10 @@ class _Asking:
             uses_agent=bool(question.script),
             waits_for_runner=False,
         )
+
+    def require_consent(self, list_requests: ListRequests, *, waits: bool) -> None:
+        self._posted.list_requests = list_requests
+        self._posted.waits_for_consent = waits
 
     async def wait_for_look(self) -> Look:
         with self._board.post(self._posted):
@@ -128,6 +144,9 @@ class _Asking:
         assert failure
         script = self._question.script
         match failure.fault:
+            case CrewFault.NO_RUNNER if self._board.explain_wait(self._posted.job) is JobObstacle.NOT_ALLOWED:
+                explanation = f"{script} does not work for whoever approved this: comment `/ecos run` there to allow it"
+                return LookFailed(LookFailure.RUNNER_FAILED, explanation)
             case CrewFault.NO_RUNNER if runner := self._find_outdated_runner():
                 explanation = f"ecos is too old for copies on the runner {runner}: upgrade it there"
                 return LookFailed(LookFailure.OLD_RUNNER, explanation)

@@ -17,8 +17,11 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import Look, LookQuestion
 from bot.record.text import Place, Text, make_salted_text
+from bot.state.feature_tables.consent import WorkRequest
 from bot.state.feature_tables.orders import NewRound, OmissionReason, Order, RepoChange, RoundOutcome, RoundReport
+from bot.state.model import State
 from bot.state.visibility import may_readers_know
+from bot.work.requests import build_order_request
 
 
 class RoundAttempt:
@@ -58,11 +61,15 @@ class RoundAttempt:
         source = replace(order.copy, keeps_to_path=True) if order.copy else None
         question = LookQuestion(script=order.script, copy=source, task=str(words))
         try:
-            look = await look_at(repos, question, self._context)
+            # One order that waits for a person must not hold up the others.
+            look = await look_at(repos, question, self._context, self._list_requests, waits_for_consent=False)
         except LookFailed as failure:
             self._fault = self._keep_text(str(failure), Place(self._plan.repo, self._plan.number))
             return self._report(RoundOutcome.LOOK_FAILED)
         return await self._propose_changes(look, words)
+
+    def _list_requests(self, state: State) -> list[WorkRequest]:
+        return [build_order_request(self._plan, self._order, state)]
 
     def _list_essential_repos(self) -> list[RepoId]:
         """List the repositories of the plan and of the source. An archived plan lets nobody write."""

@@ -52,7 +52,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
-from bot.record.kind import kind
+from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
@@ -61,6 +61,7 @@ from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
+from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.merges import is_awaiting_merge
@@ -238,6 +239,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         by_agent=by_agent,
         issue=named_issue,
         login=speaker.provenance.login,
+        by=speaker.person,
         text=speaker.text if is_read_in_thread else None,
         thread=origin.item if origin else None,
         comment=origin.comment if origin else None,
@@ -263,6 +265,21 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     answer = admit_request(pull, repair, situation, login=speaker.provenance.login, readers=readers)
     issue = named_issue or find_issue_for_repair(pull, state)
     return replace(answer, message=answer.message or _announce_script(issue, speaker, state))
+
+
+def _handle_repair_with_consent(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Record a request to repair. With it, a person also allows the text and the commits that its agent gets."""
+    answer = _handle_repair(command, speaker, situation)
+    state = situation.known
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    is_refused = answer.failed or (answer.message is not None and answer.message.failed)
+    if isinstance(item, MistakeNoted) or is_refused or find_agent_by_bot_login(speaker.provenance.login, state):
+        return answer
+    pull = _choose_pull(item, state)
+    facts: list[Fact] = [speaker.give_consent(pull or item)]
+    if pull is None:  # Only a pull request keeps who has asked for its repair.
+        facts.append(RequestNoted(item, WorkRequest(RequestKind.FEEDBACK, speaker.person, speaker.at, item)))
+    return replace(answer, facts=(*answer.facts, *facts))
 
 
 def _give_revert_to_agents(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -491,7 +508,7 @@ def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
 
 COMMAND_HANDLER = CommandHandler(
     Repair,
-    _handle_repair,
+    _handle_repair_with_consent,
     _list_read_keys,
     lambda command, *place: find_other_repository(command.target, *place),
     in_sequence=True,

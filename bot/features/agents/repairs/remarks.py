@@ -20,6 +20,7 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.consent import ConsentGiven
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.repairs import (
     LinePlace,
@@ -74,6 +75,7 @@ def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
         facts += answer.facts
         messages += filter(None, [answer.message])
         situation = situation.with_facts_applied(answer.facts)
+    facts.append(ConsentGiven(pull, inbound.by))
     posts = tuple(
         PostRemark(remark.thread, inbound.by.login, remark.words, remark.place, remark.issue)
         for remark in inbound.remarks
@@ -107,6 +109,7 @@ def _build_requests(inbound: RemarksSubmitted, situation: Situation) -> list[Req
             written=situation.now,
             wish=RepairInstruction(ClaimHolder(login=inbound.by.login), remark.words, remark.place),
             issue=remark.issue if is_joint else None,
+            by=inbound.by,
             thread=remark.thread,
             allows_push=is_persons_pull(inbound.item, situation.known),
         )

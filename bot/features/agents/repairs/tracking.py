@@ -139,6 +139,7 @@ def _apply_inbound_to_repair(repair: RepairState, inbound: Inbound, situation: S
                 written=written_at,
                 by_agent=reviewer.bot,
                 login=reviewer.login,
+                by=reviewer,
                 text=review.body,
             )
             return replace(with_stance, requests=(*with_stance.requests, request))

@@ -21,6 +21,7 @@ from bot.features.agents.runs.push_watcher import PushWatcher
 from bot.features.agents.runs.released import facts as released_facts
 from bot.features.agents.runs.reviews import facts as review_facts
 from bot.features.agents.runs.reviews import rules as review_rules
+from bot.features.agents.runs.turns.request_watcher import RequestWatcher
 from bot.features.agents.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
@@ -104,5 +105,5 @@ AGENT_RUNS_FEATURE = Feature(
         review_rules.NEEDS,
         plan_review_rules.NEEDS,
     ),
-    workers=(LostAttemptWatcher, JobWatcher, PushWatcher),
+    workers=(LostAttemptWatcher, JobWatcher, PushWatcher, RequestWatcher),
 )

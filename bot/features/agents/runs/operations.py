@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 from bot.api.operation import CallerRight, Handler, HandlerParts, Operation, OperationEffect
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.workflows import arguments as workflows
-from bot.runner_api import drops
+from bot.runner_api import consent, drops
 from bot.runner_api import runs as types
 
 if TYPE_CHECKING:
@@ -48,6 +48,7 @@ INSPECT = Operation(
     slow=True,
 )
 REQUEST = Operation("runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT)
+ALLOW = Operation("runs.allow", consent.Allow, str, lambda bot: _get_run_service(bot).allow_work, IDEMPOTENT)
 TOGETHER = Operation(
     "runs.together", types.Together, str, lambda bot: _get_run_service(bot).set_run_together, IDEMPOTENT
 )

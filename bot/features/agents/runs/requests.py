@@ -19,6 +19,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.claims import GIVEN_BACK_BY
+from bot.state.feature_tables.consent import ConsentGiven
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.feature_tables.wishes import WishStage, list_wishes
 from bot.state.fold.facts import FactFold
@@ -61,7 +62,8 @@ def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     if not is_open_issue_in_served_repo(item, state):
         return Decision((TerminalCommandAnswered((WorkRefused(item, WorkRefusalReason.NO_WORK),)),))
-    facts: tuple[Fact, ...] = (RunRequested(item, inbound.request), TerminalCommandAnswered(()))
+    consent = ConsentGiven(item, inbound.request.by)
+    facts: tuple[Fact, ...] = (RunRequested(item, inbound.request), consent, TerminalCommandAnswered(()))
     if inbound.approved is None:
         return Decision(facts)
     issue = state.items[item]

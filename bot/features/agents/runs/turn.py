@@ -4,6 +4,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.consent import RequestWait
 
 
 class Mover(StrEnum):
@@ -87,6 +88,8 @@ class TurnCause(StrEnum):
     """An agent wrote the issue, or ecos filed it and has no record of its approval, as after a restore."""
     UNVOUCHED = "unvouched"
     """Somebody without triage rights wrote the issue."""
+    NOT_ALLOWED = "not-allowed"
+    """Somebody for whom the runner does not work has asked for it, or has changed it."""
     HIDDEN_RIGHTS = "hidden"
     NO_SKILL = "no-skill"
     DECLINED = "declined"
@@ -167,6 +170,8 @@ class Turn:
     """Whether a runner tries again within the night, even if the person does nothing."""
     refused_version: str | None = None
     """The version of a runner that would be there, had it not been refused for that. It is empty if none was sent."""
+    wait: RequestWait | None = None
+    """With ``NOT_ALLOWED``, the request and whom it waits for."""
 
     @property
     def mover(self) -> Mover:

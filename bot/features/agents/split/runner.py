@@ -104,7 +104,7 @@ class SplitRunner(DraftRunner):
             log_step=log_step,
         )
         is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR and not brief.issues_at_work
-        return await planning.make_proposal(is_from_terminal=is_from_terminal)
+        return await planning.make_proposal(draft, is_from_terminal=is_from_terminal)
 
     async def _fetch_files(self, brief: Brief, lookups: "SplitLookups") -> "FilesByRepo":
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""

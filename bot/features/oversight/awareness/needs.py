@@ -55,7 +55,8 @@ from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.job_waits import JOB_WAITS, find_untaken_job
+from bot.state.feature_tables.consent import list_request_waits
+from bot.state.feature_tables.job_waits import JOB_WAITS, JobObstacle, find_untaken_job
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request, find_request_to_show
@@ -180,6 +181,7 @@ def collect_needs(
             entries.append(_build_stopped_entry(item, state))
     entries += _find_refused_roll_ups(audience, within)
     entries += _list_due_manual_steps(issues, work)
+    entries += _find_waiting_requests(audience, within)
     entries += _find_untaken_jobs(pulls, audience)
     pulls -= {signal.item for signal in need_signals if signal.rule is AwarenessRuleId.DROPPED}
     pulls -= {*LANDINGS.of(state)}  # They are merged, although no poll may have shown that yet.
@@ -248,10 +250,20 @@ def _list_reviews(pulls: Sequence[IssueId], finder: TurnFinder, live: LiveFacts)
         )
 
 
+def _find_waiting_requests(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:
+    """Yield an entry for each item at which a request waits, since no runner works for whoever made it."""
+    for wait in list_request_waits(audience.state):
+        if audience.can_see_item(wait.item) and (within is None or wait.item in within):
+            turn = Turn(wait.item, TurnCause.NOT_ALLOWED, profile=wait.profile, wait=wait)
+            key = _build_entry_key(NeedKind.STALLED, turn.cause, wait.item, wait.at)
+            yield Entry(key, NeedKind.STALLED, wait.item, wait.at, turns=(turn,))
+
+
 def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterator[Entry]:
     """Yield an entry for each of ``pulls`` whose job no runner takes, also if it is no agent's work."""
     for pull in sorted(JOB_WAITS.of(audience.state)):
-        if pull in pulls and audience.can_see_item(pull) and (wait := find_untaken_job(pull, audience.state)):
+        wait = find_untaken_job(pull, audience.state) if pull in pulls and audience.can_see_item(pull) else None
+        if wait and wait.obstacle is not JobObstacle.NOT_ALLOWED:  # That has the entry of its request.
             turn = Turn(pull, TurnCause.UNTAKEN_JOB, pull, wait.profile)
             key = _build_entry_key(NeedKind.STALLED, turn.cause, pull)
             yield Entry(key, NeedKind.STALLED, pull, wait.since, turns=(turn,))

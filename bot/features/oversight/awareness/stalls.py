@@ -25,6 +25,7 @@ _CAUSES_WITH_OWN_ENTRY = frozenset(
         TurnCause.UNREPAIRED,
         TurnCause.PIN,
         TurnCause.UNTAKEN_JOB,
+        TurnCause.NOT_ALLOWED,
         TurnCause.LASTING_FAULT,
         TurnCause.PROPOSAL,
         TurnCause.MERGE_STOPPED,

@@ -29,5 +29,7 @@ class ServerReport:
     """None unless a runner is connected, or is meant to be always there."""
     missing_permissions: tuple[PreflightObstacle, ...]
     """What the App lacks although merging is on."""
+    requesters: tuple[tuple[str, tuple[str, ...]], ...] = ()
+    """The profiles that name nobody, each with the logins of the people whose requests wait for it."""
     refused_clients: tuple[Client, ...] = ()
     """The runners and workers that were refused for their version. An agent's token learns only of its own."""

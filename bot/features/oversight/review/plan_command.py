@@ -114,7 +114,11 @@ def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> Comma
     if isinstance(target, MistakeNoted):
         return CommandAnswer(target)
     foreseen = situation.observed.details.get(MergeForeseen)
-    return CommandAnswer(PlanShown(target, foreseen.prediction if foreseen and foreseen.item == target else None))
+    shown = PlanShown(target, foreseen.prediction if foreseen and foreseen.item == target else None)
+    is_pull_request = target in situation.known.items and situation.known.items[target].is_open_pull
+    if is_pull_request and speaker.provenance.right.is_at_least(Permission.TRIAGE):
+        return CommandAnswer(shown, (speaker.give_consent(target, is_for_tests=True),))
+    return CommandAnswer(shown)
 
 
 async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
@@ -136,7 +140,8 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
     with suppress(Outage):
         if await _may_request_test(written, item, asked, asking):
             get_text = await _read_proofs(item, asked, asking)
-            details += filter(None, [await fetch_head_to_test(item, state, get_text, reads)])
+            if seen := await fetch_head_to_test(item, state, get_text, reads):
+                details.append(replace(seen, by=written.comment.author))
         is_small = len(find_open_pulls(item, audience)) <= MAX_UNPACED_PULLS
         if state.policy.merge and is_small and await may_merge(written.comment.author, [written.item.id], state, reads):
             details.append(MergeForeseen(item, await fetch_thorough_prediction(item, audience, reads)))

@@ -10,14 +10,14 @@ from bot.features.pulls.merging.workers.landing_worker import LandingWatcher
 from bot.features.pulls.merging.workers.stop_worker import StopWatcher
 from bot.features.pulls.merging.workers.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.landings import LANDINGS, OWN_MERGES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
 MERGING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=(*FOLDS, *landing_facts.FOLDS),
-    tables=(MERGE_REQUESTS, LANDINGS),
+    tables=(MERGE_REQUESTS, LANDINGS, OWN_MERGES),
     message_renderers=MESSAGE_RENDERERS,
     log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS, plan_closing.LOG_DESCRIPTION),
     write_kinds=(write.WRITE, plan_closing.WRITE, branch_deletion.WRITE),

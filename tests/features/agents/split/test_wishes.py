@@ -336,7 +336,7 @@ def test_agent_that_split_the_plan_gets_the_wishes_of_those_who_may_start_it(pla
     world.answers += (answer(issues=(NEW_ISSUE,)), answer(world.issue))
     asked = []
 
-    async def make_proposal(planning, *, is_from_terminal):
+    async def make_proposal(planning, draft, *, is_from_terminal):
         asked.append((planning.profile, is_from_terminal))
         return Finished((), DraftAuthorKind.CREW, proposal=world.answers.pop(0), agent=planning.profile)
 

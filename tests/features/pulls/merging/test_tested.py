@@ -646,7 +646,7 @@ def test_runner_of_a_script_does_not_take_the_test_that_was_announced_for_an_age
     same_commands = (RepositoryPattern("*", has_tests=True, commands_digest="accepted"),)
     desk.offer(same_commands)
     desk.ask(Enroll("a-script"))
-    script = offer_profile(replace(load_script(COPY_PROFILE, {}), name="a-script"), ["merge_test"])
+    script = offer_profile(replace(load_script(COPY_PROFILE, {}), name="a-script"), None, ["merge_test"])
     script = msgspec.structs.replace(script, patterns=same_commands)
     desk.ask(TakeJob(runner="side", profiles=(script,)))
     assert f"where `{PROFILE}` runs" in desk.read_announcement()

@@ -86,7 +86,7 @@ def _decide_submitted_answer(form: AnswerSubmitted | NoChangeConfirmed, situatio
     if isinstance(form, NoChangeConfirmed):
         closing = Decision((TerminalCommandAnswered(()),), (CloseUnchanged(item, question.text),))
         return closing if question.unchanged_in else outdated
-    answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
+    answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text, by=form.by))
     posted = decide_reply(item, AnswerPosted(form.by.login, form.text, form.on_terminal), situation)
     return Decision((answered, LapsesCleared(item), TerminalCommandAnswered(()))) + posted
 
@@ -133,7 +133,7 @@ def _replay_earlier_release(written: CommentWritten, situation: Situation) -> It
         return
     texts = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
     if any(_is_claim_or_release_of_thread(key) for text in texts for key in text.keys):
-        yield QuestionAnswered(item, QuestionAnswer(comment.author.login, comment.created_at))
+        yield QuestionAnswered(item, QuestionAnswer(comment.author.login, comment.created_at, by=comment.author))
 
 
 def _is_claim_or_release_of_thread(command: str) -> bool:
@@ -185,7 +185,7 @@ def _evaluate_comment_as_answer(
     if question.unchanged_in and any(key.partition(" ")[0] == "close" for text in texts for key in text.keys):
         return  # "Agreed" beside `/ecos close` must not give the issue back to an agent.
     command_line_count = sum(len({command.start for command in text.commands}) for text in texts)
-    answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body)
+    answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body, comment.author)
     if not (_may_writers_answer(written, situation) and line_count and line_count.lines > command_line_count):
         yield from _withdraw_answer(written, question)
     elif question.answer is None:
@@ -211,7 +211,7 @@ def _evaluate_deleted_comment(deleted: CommentDeleted, question: AgentQuestion, 
         if question.answer.comment == deleted.comment:
             yield from _withdraw_answer(deleted, question)
     elif question.comment == deleted.comment and sender.id != situation.own_user and not question.settled:
-        yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now))
+        yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now, by=sender))
 
 
 def _withdraw_answer(inbound: CommentWritten | CommentDeleted, question: AgentQuestion) -> Iterator[Fact]:

@@ -1,5 +1,6 @@
 """Finds out whether a pull request about which a person asks, or presses Re-run, is to be tested."""
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.requests import TrustedHeadSeen, find_new_branches
 from bot.features.pulls.checks.reruns import find_pulls_at_commit
@@ -49,7 +50,7 @@ async def _gather_reruns(asked: GatherRequest, asking: GatherSources) -> Gathere
         shown = await _fetch_own_open_pull(pull, state, reads)
         if shown and shown.head_commit == rerun.commit and await may_merge(source.sender, [pull], state, reads):
             heads.append(await _vouch_for_head(pull, shown, state, reads))
-    return tuple(filter(None, heads)), ()
+    return tuple(replace(head, by=source.sender) for head in heads if head), ()
 
 
 async def _fetch_own_open_pull(pull: IssueId, state: State, send: Send) -> MergeablePull | None:

@@ -20,6 +20,7 @@ from bot.record.detail import CheckKept, Details, FeatureDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.branches import BRANCHES, find_base, is_same_base
+from bot.state.feature_tables.consent import REQUEST_WAITS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merge_tests import (
     HEAD_TEST_REQUESTS,
@@ -40,7 +41,13 @@ from bot.text.templates import MessageTemplates
 TEXTS = MessageTemplates(__file__)
 MAX_NAMES_IN_TITLE = 3
 MAX_SUMMARY_CHARS = 8_000
-_UNTESTED_OUTCOMES = (HeadOutcome.CONFLICT, HeadOutcome.FAULT, HeadOutcome.NO_RUNNER, HeadOutcome.ABANDONED)
+_UNTESTED_OUTCOMES = (
+    HeadOutcome.CONFLICT,
+    HeadOutcome.FAULT,
+    HeadOutcome.NO_RUNNER,
+    HeadOutcome.NOT_ALLOWED,
+    HeadOutcome.ABANDONED,
+)
 _CONCLUSIONS = {
     HeadOutcome.PASSED: Conclusion.SUCCESS,
     HeadOutcome.OLD_FAILURES: Conclusion.SUCCESS,
@@ -127,7 +134,7 @@ def list_check_refreshes(inbound: Inbound, situation: Situation, changes: Decisi
     """Yield a refresh for each pull request that has or gets the check, and whose result a decision may change."""
     before, after = changes.before, changes.after
     pulls = {*changes.again, *find_changed_keys(before.head_commits, after.head_commits)}
-    for table in (HEAD_TEST_REQUESTS, MERGE_TESTS, PULL_TESTS):
+    for table in (HEAD_TEST_REQUESTS, MERGE_TESTS, PULL_TESTS, REQUEST_WAITS):
         pulls.update(table.find_changed_keys(before, after))
     pulls.update(_list_pulls_with_changed_base_or_conflict(before, after))
     for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.commands import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.findings.foreign_commits import is_head_test_due
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
@@ -15,8 +16,9 @@ from bot.record.detail import FeatureDetail
 from bot.record.fact import PullHeadObserved, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, ItemWritten
 from bot.record.kind import Fact, kind
-from bot.record.snapshots import Branches
+from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.branches import BranchesObserved, find_base, is_same_base
+from bot.state.feature_tables.consent import ConsentGiven, move_to_end_of_second
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest, has_changed_base
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -36,6 +38,8 @@ class TrustedHeadSeen(FeatureDetail):
     """If a person has asked for its test, GitHub's time of the pull request's last change."""
     new_branches: Branches | None = None
     """The branches that GitHub has shown, if the base among them is new to ecos or to the last request."""
+    by: Actor | None = None
+    """Who has asked for its test on GitHub."""
 
 
 @kind("head-test-asked")
@@ -89,7 +93,10 @@ async def _gather_trust(asked: GatherRequest, asking: GatherSources) -> Gathered
 
 def request_head_test(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, HeadTestAsked):
-        return Decision((*_list_request_facts(inbound.seen, situation), TerminalCommandAnswered(())))
+        # The operator allows the head that GitHub has just shown, of which ecos may not have read the push yet.
+        shown_at = move_to_end_of_second(inbound.seen.asked_at or Instant(0))
+        consent = ConsentGiven(inbound.item, DASHBOARD_OPERATOR, shown_at, is_for_tests=True)
+        return Decision((*_list_request_facts(inbound.seen, situation), consent, TerminalCommandAnswered(())))
     heads = situation.observed.details.get_all(TrustedHeadSeen)
     facts = tuple(fact for seen in heads for fact in _list_request_facts(seen, situation))
     return Decision(facts) if facts else EMPTY_DECISION
@@ -125,6 +132,7 @@ def _list_request_facts(seen: TrustedHeadSeen, situation: Situation) -> Iterator
         follows_push=not is_asked and earlier is not None and situation.now - earlier.at < QUIET_TIME,
         entry=earlier.entry if earlier and is_hurried else Index(0),  # The test that is running for it still counts.
         base=base,
+        by=seen.by,
         has_new_base=is_base_new or has_changed_base(pull, head, state),
     )
     yield HeadTestRequested(pull, test_request)

@@ -13,6 +13,7 @@ from bot.findings.stored import list_pull_findings
 from bot.record.proof import BrokenFile, FileFault, NewFailures
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branches import find_base, is_same_base
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.merge_tests import (
     MergeTest,
     MergeTestOutcome,
@@ -57,6 +58,7 @@ class HeadOutcome(StrEnum):
     CONFLICT = "conflict"
     FAULT = "fault"
     NO_RUNNER = "no-runner"
+    NOT_ALLOWED = "not-allowed"
     ABANDONED = "abandoned"
 
 
@@ -75,6 +77,8 @@ def judge_head(pull: IssueId, head: str, state: State, get_text: TextLookup) -> 
     is_due = test_request is not None and test_request.head == head and is_head_test_due(pull, state)
     fault = find_fault_since(pull, test_request.entry if test_request and is_due else Index(0), state)
     fault = fault if fault and fault.head == head else None
+    if is_due and find_request_wait(pull, state):
+        return HeadResult(HeadOutcome.NOT_ALLOWED)
     if is_due and not fault:
         return HeadResult(HeadOutcome.PENDING)
     test = next(iter(list_tests_of_head(pull, head, state)), None)

@@ -18,7 +18,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS, JobWait
+from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS, JobObstacle, JobWait
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -83,6 +83,8 @@ def decide_job_wait(inbound: Inbound, situation: Situation) -> Decision:
     changed = Decision((JobWaitChanged(pull, wait),))
     stored = JOB_WAITS.of(situation.known).get(pull)
     if wait is None or (stored and stored.is_for_same_job(wait)) or situation.now - wait.since > MAX_AGE_FOR_COMMENT:
+        return changed
+    if wait.obstacle is JobObstacle.NOT_ALLOWED:  # The request that waits has a comment of its own.
         return changed
     if asked := _find_untold_request(pull, wait, situation.known):
         changed += decide_reply(asked, JobWaitAnnounced(pull, wait, has_mention=True), situation)

@@ -15,11 +15,12 @@ from bot.basics.vocabulary import Index, IssueId
 from bot.features.agents.claims.inbounds import AgentChanged
 from bot.features.agents.runs import rules
 from bot.features.agents.runs.branches import is_runner_branch
+from bot.features.agents.runs.consent.facts import build_consent_call
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.pin_facts import PushAnnounced
 from bot.features.agents.runs.push_facts import PushCalled
-from bot.features.agents.runs.service import drops, listing, requesting, reviews, workflows
+from bot.features.agents.runs.service import consent, drops, listing, requesting, reviews, workflows
 from bot.features.agents.runs.service.activities import list_running_programs, select_cut_off_items
 from bot.features.agents.runs.service.agent_callers import (
     build_agent_caller,
@@ -65,6 +66,7 @@ from bot.runner_api import drops as drop_types
 from bot.runner_api import pins as pin_arguments
 from bot.runner_api import runs as types
 from bot.runner_api.agent_tools import Context
+from bot.runner_api.consent import Allow, CheckPushes
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.runner_api.pins import PassedTests
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
@@ -194,6 +196,17 @@ class RunService:
         request = RunRequest(DASHBOARD_OPERATOR, params.profile and require_registered_profile(caller, params.profile))
         await requesting.request_run(self._calls, caller, item, request, params.approved)
         return str(caller.format_item_name(item))
+
+    async def allow_work(self, caller: Caller, params: Allow) -> str:
+        """Record that the operator allows work on an item, and return its name. Only the terminal may call this."""
+        item = caller.resolve_item(params.item)
+        await self._calls.submit_and_await_decision(
+            build_consent_call(item, DASHBOARD_OPERATOR, caller.build_work_model())
+        )
+        return str(caller.format_item_name(item))
+
+    async def check_pushes(self, caller: Caller, params: CheckPushes) -> str:
+        return await consent.check_pushes(self._calls, await build_agent_caller(caller, params.profile), params)
 
     async def set_run_together(self, caller: Caller, params: types.Together) -> str:
         """Record whether the issues of a plan run together, and return the plan's name. Only the terminal may

@@ -47,6 +47,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.UNVOUCHED: "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
     TurnCause.NO_LABEL: "without the label {label}",
     TurnCause.UNAPPROVED: "filed by ecos or an agent, and not approved (read it, then comment `/ecos approve-text`)",
+    TurnCause.NOT_ALLOWED: "asked for by somebody for whom this runner does not work (see `ecos brief`)",
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
@@ -116,6 +117,8 @@ class IssueSelector:
         runner = describe_runner(caller, params)
         if is_preview:
             runner = replace(runner, can_join=True, can_repair_persons_pulls=True, respects_bases_and_deletions=True)
+            if caller.for_terminal and (runner.plan or runner.issue):  # The real run would allow what it names.
+                runner = replace(runner, people=None)
         self.plan = runner.plan
         self.issue = runner.issue
         work = backlog.get_work_view(caller)
@@ -228,7 +231,7 @@ class IssueSelector:
         author = self._state.items[item].author
         if reason is None:
             self.passed_over.append(item)
-        elif reason is TurnCause.UNVOUCHED and author.login and not author.bot:
+        elif reason in (TurnCause.UNVOUCHED, TurnCause.NOT_ALLOWED) and author.login and not author.bot:
             self.presumed_outsiders[item.repo] = author
         return reason
 

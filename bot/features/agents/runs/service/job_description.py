@@ -37,6 +37,7 @@ from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.text.consent import agrees_to_overwrite
 from bot.work.joint import list_unmerged_prerequisites
+from bot.work.requests import find_order_of_round
 
 MAX_DEPENDENCIES_PER_JOB = 20
 
@@ -147,7 +148,11 @@ def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopyJo
     task = find_copy_task(issue, state)
     if task is None or task.source.repo not in caller.sees or not may_show_code(state, task.source.repo, issue.repo):
         return None
-    return types.CopyJob(repository=str(state.repositories[task.source.repo].snapshot.name), task=task)
+    repeated = find_order_of_round(issue, state)
+    # Only a repetition keeps to the path. One whose order has ended has no approval to go by.
+    approved_at = repeated[1].given_at if repeated else (0 if task.source.keeps_to_path else None)
+    name = str(state.repositories[task.source.repo].snapshot.name)
+    return types.CopyJob(repository=name, task=task, approved_at=approved_at)
 
 
 def _describe_hand_over(run: Run) -> tuple[str, str] | None:

@@ -7,6 +7,7 @@ from bot.api.rpc.versions import Client
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
+from bot.features.agents.runs.service.consent import read_named_people
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.record.looks import COPY_PROFILE
@@ -46,6 +47,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         respects_bases_and_deletions=request.respects_bases_and_deletions,
         lacks_disk_space=request.lacks_disk_space,
         is_script=request.is_script,
+        people=read_named_people(request.works_for),
     )
 
 

@@ -25,6 +25,12 @@ from bot.features.agents.runs.joint_rules import find_open_pull
 from bot.features.agents.runs.limits import build_budget, is_requested_despite_failing_base
 from bot.features.agents.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim
 from bot.features.agents.runs.service.batch_pacing import wait_for_room
+from bot.features.agents.runs.service.consent import (
+    fetch_unallowed,
+    list_requesters,
+    read_named_people,
+    read_unseen_changes,
+)
 from bot.features.agents.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.agents.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.agents.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
@@ -160,7 +166,7 @@ class AttemptStarter:
             # A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
             if self._may_slot_start(caller, params) and self._must_wait_to_resume(member, params):
                 return None
-            if job := await self._resume_attempt(member):
+            if job := await self._resume_attempt(member, params):
                 return job
         chain = _list_chain(caller, params, fallbacks)
         for member, request in members:
@@ -200,6 +206,7 @@ class AttemptStarter:
         """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
         slots = self._count_allowed_slots(caller, params)
         profile = caller.holder.agent
+        requesters = list_requesters(caller, profile)
         waiting_repositories = _list_waiting_repositories(caller, params.runner)
         for slot in fallbacks:
             waiting_repositories += _list_waiting_repositories(slot.caller, params.runner, slot.request.profile)
@@ -209,6 +216,7 @@ class AttemptStarter:
                 slots=slots,
                 job=job,
                 waiting=waiting_repositories,
+                requesters=requesters,
                 takes_can_join=True,
                 takes_disk_space=True,
                 takes_persons_pulls=True,
@@ -247,6 +255,7 @@ class AttemptStarter:
             takes_persons_pulls=True,
             takes_bases_and_deletions=True,
             waiting=waiting_repositories,
+            requesters=requesters,
         )
 
     def _is_looking_for_work(self, caller: Caller, params: types.Next, reason: str) -> bool:
@@ -287,12 +296,12 @@ class AttemptStarter:
         running = get_profile_account(caller.holder.agent, caller.state).running
         return next((booking for booking in running if booking.slot == caller.holder.instance), None)
 
-    async def _resume_attempt(self, caller: Caller) -> types.RunnerJob | None:
+    async def _resume_attempt(self, caller: Caller, params: types.Next) -> types.RunnerJob | None:
         """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
 
         The attempt is handed back because its runner may know more than the log: the work may be finished.
-        The attempt is ended instead if nobody vouches for the issue's text any more, unless its pull request
-        is already open.
+        The attempt is ended instead if its text or a request since is not allowed, unless its pull request is
+        already open.
         """
         if (booking := self._find_slot_booking(caller)) is None:
             return None
@@ -304,7 +313,7 @@ class AttemptStarter:
         )
         is_held = find_booking_claim(booking, caller.state) and item.repo in caller.works
         is_held = is_held and not is_standing_back(caller.state)
-        if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):
+        if is_held and ((pull and not booking.turn) or await self._may_read_and_run(caller, params, item)):
             branch = await fetch_pull_branch(caller, pull.id) if pull else None
             job = await describe_job(caller, item, pull.id if pull else None, branch)
             if booking.turn or pull is None or is_runner_branch(job.branch or "", item, caller.state):
@@ -367,6 +376,24 @@ class AttemptStarter:
         await self._backlog.screening.cache_author_rights(caller, author, item.repo)
         return False
 
+    async def _may_read_and_run(self, caller: Caller, params: types.Next, item: IssueId) -> bool:
+        """Return whether an agent may read ``item``, and the runner works for all whose words it would act on."""
+        if not await self._is_text_trusted(caller, item):
+            return False
+        if people := read_named_people(params.works_for):
+            await read_unseen_changes(self._calls, caller, people, item)
+        return await self._is_allowed(caller, params, item)
+
+    async def _is_allowed(self, caller: Caller, params: types.Next, item: IssueId) -> bool:
+        """Return whether the runner accepts all requests behind ``item``. If not, the people's rights are cached."""
+        if (people := read_named_people(params.works_for)) is None:
+            return True
+        unallowed = await fetch_unallowed(caller, people, item, find_repairable_pull(caller, item))
+        for request in unallowed:
+            for person in people.list_possible_writers(request):
+                await self._backlog.screening.cache_author_rights(caller, person, request.item.repo)
+        return not unallowed
+
     async def _try_start_attempt(
         self, caller: Caller, params: types.Next, item: IssueId, chain: Sequence[Runner]
     ) -> types.RunnerJob | None:
@@ -374,7 +401,7 @@ class AttemptStarter:
 
         A start that the current state already refuses is not written to the log.
         """
-        if not await self._is_text_trusted(caller, item):
+        if not await self._may_read_and_run(caller, params, item):
             return None
         pull = find_repairable_pull(caller, item)
         secret = generate_token()
@@ -386,6 +413,8 @@ class AttemptStarter:
             item, find_repairable_pull(caller, item)
         ):
             return None  # That has changed while GitHub was asked.
+        if not await self._is_allowed(caller, params, item):
+            return None  # So has this.
         call, texts = self._build_start_call(caller, params, item, pull, chain)
         if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
             return None

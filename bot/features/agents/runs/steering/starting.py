@@ -1,6 +1,7 @@
 """Carries out ``/ecos run``, which records the same requests as the dashboard's button Run.
 
-A request stands in for the label that runners need. It approves no text, and names no profile.
+A request stands in for the label that runners need. It approves no outsider's text, and names no profile.
+The command also allows what other people have asked for at the item, which may be a pull request.
 """
 
 from bot.basics.frozen import replace
@@ -31,6 +32,8 @@ from bot.record.kind import kind
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -55,6 +58,10 @@ class StartListed(FeatureDetail):
     """The repositories of a plan's issues in which the person may write."""
     despite_base: bool = False
     """Whether the base branch of a single issue fails, so that the issue may be its fix."""
+    parts: tuple[IssueId, ...] = ()
+    """The open issues of a plan. The person allows work on them too."""
+    has_waiting_request: bool = False
+    """Whether another person's request waits at ``item`` or at its work, so that allowing it is reason enough."""
 
 
 def list_start(item: IssueId, state: State) -> StartListed:
@@ -88,11 +95,23 @@ def _find_refusal(item: IssueId, work: WorkModel) -> SteeringRefused | None:
     return None if is_free else SteeringRefused(item, RefusalReason.TAKEN)
 
 
+def _add_work_to_allow(start: StartListed, state: State) -> StartListed:
+    item = start.item
+    if item not in state.items:
+        return start
+    parts = tuple(
+        issue for issue in list_issues_to_run(item, build_work_for_readers(state, item.repo)) if issue != item
+    )
+    pulls = (pull for issue in (item, *parts) for pull in find_closing_items(issue, state))
+    is_waiting = any(find_request_wait(other, state) for other in (item, *parts, *pulls))
+    return replace(start, parts=parts, has_waiting_request=is_waiting)
+
+
 async def _gather_starts(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """List what each ``/ecos run`` of a comment would start, with its writer's rights. Raises Outage."""
     starts = []
     for item in await list_targets_of_person(RunCommand, asked, asking):
-        start = list_start(item, asked.state)
+        start = _add_work_to_allow(list_start(item, asked.state), asked.state)
         if start.run_options:
             writable = (await fetch_write_rights([*start.run_options.repos], asked, asking)).writable
             start = replace(start, writable=writable)
@@ -107,14 +126,19 @@ def _handle_run(command: RunCommand, speaker: Speaker, situation: Situation) -> 
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.WRITE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "run", "write"))
-    if not can_work_go_on(item, situation.known):
-        return CommandAnswer(SteeringRefused(item, RefusalReason.NO_OPEN_ISSUE))
     starts = situation.observed.details.get_all(StartListed)
     start = next((start for start in starts if start.item == item), None)
+    if not can_work_go_on(item, situation.known):
+        answer = CommandAnswer(SteeringRefused(item, RefusalReason.NO_OPEN_ISSUE))
+    elif start is None:
+        answer = CommandAnswer(SteeringRefused(item, RefusalReason.NO_NEW_COMMENT))
+    else:
+        answer = decide_start(start, speaker.person, situation.known, together=command.together)
     if start is None:
-        return CommandAnswer(SteeringRefused(item, RefusalReason.NO_NEW_COMMENT))
-    person = Actor(speaker.provenance.by, speaker.provenance.login)
-    return decide_start(start, person, situation.known, together=command.together)
+        return answer
+    consents = tuple(speaker.give_consent(allowed) for allowed in (item, *start.parts))
+    is_only_consent = start.has_waiting_request and command.together is None and answer.message is not None
+    return CommandAnswer(None, consents) if is_only_consent else replace(answer, facts=(*answer.facts, *consents))
 
 
 def decide_start(start: StartListed, person: Actor, state: State, *, together: bool | None) -> CommandAnswer:

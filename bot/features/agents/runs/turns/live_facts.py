@@ -8,6 +8,7 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.state.feature_tables.attempts import LimitSettings
+from bot.work.named_people import NamedPeople
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +40,8 @@ class Runner:
     is_script: bool = False
     visible_repos: frozenset[RepoId] | None = None
     """The repositories that its agent may see, or None for all."""
+    people: NamedPeople | None = None
+    """For whom it works, if it has said so."""
 
     @property
     def chain(self) -> tuple["Runner", ...]:

@@ -46,11 +46,14 @@ class StartTurnFinder:
     def find_later_obstacle(self, issue: IssueId) -> Turn | None:
         """Return the person's turn if no runner would take the blocked ``issue`` even once it is ready, or None."""
         runners = self._list_runners_for(issue) or [self._imagine_runner(issue)]
-        checkers = map(self._get_checker, runners)
+        checkers = [*map(self._get_checker, runners)]
         first, *others = (checker.eligibility.find_obstacle(issue) for checker in checkers)
         if first is TurnCause.NO_LABEL and self._is_open_to_agent_without_runner(issue):
             return None
-        return Turn(issue, first, profile=runners[0].profile) if first and all(others) else None
+        if first and all(others):
+            return Turn(issue, first, profile=runners[0].profile)
+        waits = [checker.find_request_wait(issue, None) for checker in checkers]
+        return Turn(issue, TurnCause.NOT_ALLOWED, profile=runners[0].profile, wait=waits[0]) if all(waits) else None
 
     def find_turn(self, issue: IssueId, pull: IssueId | None) -> Turn:
         """Return the turn at an issue on which an agent could begin. ``pull`` is the pull request to repair."""
@@ -103,6 +106,8 @@ class StartTurnFinder:
         """Return the turn at ``issue`` for a connected ``runner``, which tries again by itself after some causes."""
         runner = choose_in_chain([*map(self._get_checker, runner.chain)], issue, pull)
         turn = Turn(issue, self._find_start_cause(issue, pull, runner), pull, runner.profile)
+        if turn.cause is TurnCause.NOT_ALLOWED:
+            return replace(turn, wait=self._get_checker(runner).find_request_wait(issue, pull))
         if turn.cause in (TurnCause.BACKOFF, TurnCause.BASE):
             budget = self._get_checker(runner).budget
             waits = (budget.pause, budget.find_backoff(runner.name, None), budget.find_backoff(runner.name, issue.repo))

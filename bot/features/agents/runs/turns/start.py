@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from functools import partial
 
-from bot.basics.vocabulary import Instant, IssueId, RepoId
+from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, UserId
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.push_guard import would_push_to_pull_awaiting_merge
 from bot.features.agents.runs.turn import TurnCause
@@ -13,9 +13,11 @@ from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.record.looks import COPY_PROFILE
 from bot.state.base_branches import find_configured_base
+from bot.state.feature_tables.consent import RequestWait
 from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.feature_tables.run_requests import find_script
 from bot.work.joint import list_unmerged_prerequisites
+from bot.work.requests import list_attempt_requests
 from bot.work.status import WorkModel
 
 
@@ -45,6 +47,7 @@ class StartChecker:
     ) -> None:
         state = work.state
         self._work = work
+        self._rights = rights
         self.runner = runner
         self.budget = build_budget(runner.profile, state, now, runner.declared_limits)
         self.closed_pull_count = count_closed_pulls(self.budget)
@@ -61,6 +64,8 @@ class StartChecker:
         """Return why the runner does not start ``issue``, or None. ``pull`` is the pull request to repair."""
         if obstacle := self.eligibility.find_obstacle(issue):
             return obstacle
+        if self.find_request_wait(issue, pull):
+            return TurnCause.NOT_ALLOWED
         if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
             return TurnCause.OLD_RUNNER
         if not self.runner.respects_bases_and_deletions and self._needs_newer_runner(issue):
@@ -71,6 +76,18 @@ class StartChecker:
         if would_push_to_pull_awaiting_merge(issue, self._work):
             return TurnCause.MERGING
         return TurnCause.ELSEWHERE if pull and pull.repo != issue.repo else None
+
+    def find_request_wait(self, issue: IssueId, pull: IssueId | None) -> RequestWait | None:
+        """Return the request that keeps the runner from ``issue``, as far as the known rights tell."""
+        people = self.runner.people
+        if people is None:
+            return None
+        unallowed = people.list_unallowed(list_attempt_requests(issue, pull, self._work), self._may_have_write_access)
+        return people.describe_wait(unallowed, self.runner.profile) if unallowed else None
+
+    def _may_have_write_access(self, person: UserId, repo: RepoId) -> bool:
+        right = self._rights[repo].get_permission(person) if repo in self._rights else None
+        return right is None or right.is_at_least(Permission.WRITE)
 
     def _needs_newer_runner(self, issue: IssueId) -> bool:
         """Return whether a runner that knows no bases would do ``issue`` wrongly. It knows no reverts either."""

@@ -6,6 +6,7 @@ from typing import TypedDict
 from bot import __version__
 from bot.api.rpc.versions import is_newer
 from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.consent.texts import explain_request_wait
 from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
@@ -67,6 +68,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         is_plan_dropped=[reason.why for reason in reasons] == [ReasonKind.PARENT_DROPPED],
         is_built_in=turn.profile in (COPY_PROFILE, REVERT_PROFILE),
         has_token=is_run_with_token(turn.profile, audience.state),
+        request_wait=explain_request_wait(turn.item, turn.wait, audience, language) if turn.wait else "",
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),
         is_all_dropped=turn.cause is TurnCause.NOT_CLOSED and _is_all_work_dropped(turn.item, audience),

@@ -20,7 +20,7 @@ from bot.features.agents.split.by_agent.planning_job import build_planning_job
 from bot.features.agents.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
-from bot.features.plans.drafts.table import DraftStage
+from bot.features.plans.drafts.table import Draft, DraftStage
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.jobs.job import Readiness
 from bot.orchestrator.runtime.context import WorkerContext
@@ -31,6 +31,7 @@ from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
 from bot.work.checkouts import name_checkouts
+from bot.work.requests import list_split_requests
 from bot.work.wishes import map_commits_for_planner
 
 _CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
@@ -54,7 +55,7 @@ class AgentPlanning:
     def _audience(self) -> Audience:
         return build_item_audience(self.brief.target, self.context)
 
-    async def make_proposal(self, *, is_from_terminal: bool) -> Finished:
+    async def make_proposal(self, draft: Draft, *, is_from_terminal: bool) -> Finished:
         """Return the agent's proposal, which is not verified yet, or why there is none."""
         wanted = material.list_wanted_repositories(self.brief, self._audience)
         repos_at_work = [issue.id.repo for issue in self.brief.issues_at_work]
@@ -77,7 +78,8 @@ class AgentPlanning:
             repos=frozenset([self.brief.target.repo, *repos, *repos_at_work]),
             readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
         )
-        steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken)
+        list_requests = partial(list_split_requests, draft.item, draft.by, draft.at)
+        steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken, list_requests)
         with steps.post():
             proposal, result = await self._ask_and_correct(steps, render_prompt)
         missing = [repo for repo in repos if repo in result.missing_checkouts]

@@ -1,6 +1,6 @@
 """Posts the planning of one split as a job, and gives its runner one input after the other."""
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterable, Iterator
 from contextlib import contextmanager
 
 from bot.basics.vocabulary import RepoId
@@ -10,6 +10,8 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.draft import CrewFault
 from bot.record.readings import PlanningInput, ReadingInput, ReadingJob, ReadingResult
+from bot.state.feature_tables.consent import WorkRequest
+from bot.state.model import State
 
 CoveredRepos = frozenset[RepoId]
 """The repositories of the runner that gets an input. The input must tell it nothing of the others."""
@@ -24,6 +26,7 @@ class PlanningSteps:
         build_reading: Callable[[CoveredRepos], ReadingJob],
         context: WorkerContext,
         on_taken: Callable[[], Awaitable[None]],
+        list_requests: Callable[[State], Iterable[WorkRequest]],
     ) -> None:
         self._build_reading = build_reading
         self._board = context.job_board
@@ -36,6 +39,7 @@ class PlanningSteps:
             result_type=ReadingResult,
             on_change=self._signal.set,
             uses_agent=True,
+            list_requests=list_requests,
         )
         self._lost_runners_at_answer = 0
 

@@ -124,6 +124,7 @@ def _request_repair(plan: IssueId, wish: Wish, handover: Handover, situation: Si
         written=wish.written,
         wish=RepairInstruction(ClaimHolder(login=wish.by.login), wish.words),
         issue=handover.recipient if is_joint else None,
+        by=wish.by,
         thread=plan,
     )
     repair = get_repair_state(pull, situation.known)

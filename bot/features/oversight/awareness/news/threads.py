@@ -29,6 +29,7 @@ _KINDS_WITH_OWN_COMMENT = (
     NeedKind.PROPOSAL,
     TurnCause.WORKFLOWS,
     TurnCause.UNTAKEN_JOB,
+    TurnCause.NOT_ALLOWED,
 )
 _KINDS_IN_MERGE_REPORT = (AwarenessRuleId.OLD_PIN, NeedKind.BRANCH_UNTESTED, NeedKind.PIN)
 

@@ -28,6 +28,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import DraftPurpose
 from bot.record.link import Origin
 from bot.record.payload import Received
+from bot.record.snapshots import Actor
 from bot.record.text import Place, make_salted_text
 from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -102,8 +103,7 @@ class ProposalPreflights(FeatureWorker):
                     is_repeat = repeats < MAX_REPEATED_CHECKS and _has_few_gaps(preflight)
                     if (is_repeat or conditions not in checked[-1:]) and len(checked) < MAX_CHECKS:
                         repeats += is_repeat
-                        # Tests run a repository's code, so only somebody who could approve starts them.
-                        test_bases = bool(conditions.profiles) and draft.by.right.is_at_least(APPROVAL_PERMISSION)
+                        test_bases = bool(conditions.profiles) and _may_have_tests_run(draft, context)
                         preflight = await checker.check_plan(draft.item, test_bases=test_bases)
                         checked.append(conditions)
                     preflight = checker.add_later_results(preflight)
@@ -139,6 +139,14 @@ class ProposalPreflights(FeatureWorker):
             await context.propose(Received(due), cause, (stored,))
             await context.wait_for_decision(cause)
         return False
+
+
+def _may_have_tests_run(draft: Draft, context: WorkerContext) -> bool:
+    """Return whether whoever asked for ``draft`` could approve it, and every runner works for them."""
+    asker = Actor(draft.by.by, draft.by.login)
+    named = filter(None, (runner.people for runner in get_live_facts(context).runners))
+    is_named = all(people.includes_writers or people.names(asker) for people in named)
+    return is_named and draft.by.right.is_at_least(APPROVAL_PERMISSION)
 
 
 def _has_few_gaps(preflight: Preflight) -> bool:

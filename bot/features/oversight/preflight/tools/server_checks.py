@@ -5,6 +5,7 @@ from itertools import chain
 
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
+from bot.features.agents.runs.service.consent import list_requesters
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.split.by_agent.planning_job import build_planning_job
 from bot.features.agents.split.planner_choice import choose_planning_profile
@@ -15,6 +16,7 @@ from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
 from bot.preflight.rights import check_app_permissions
 from bot.preflight.time_limit import run_quick_check
 from bot.runner_api.preflight import PreflightObstacle
+from bot.state.feature_tables.consent import list_request_waits
 from bot.state.imports import is_token_installation
 
 
@@ -35,7 +37,12 @@ class ServerChecks:
             for client in self._runs.known_runners.list_refused_clients()
             if client.name and (caller.grant == OPERATOR_GRANT or client.name == caller.grant.name)
         )
-        return ServerReport(self._describe_runners(caller), await _find_missing_permissions(caller), refused)
+        return ServerReport(
+            runners=self._describe_runners(caller),
+            missing_permissions=await _find_missing_permissions(caller),
+            requesters=_list_requesters_by_profile(caller),
+            refused_clients=refused,
+        )
 
     def _describe_runners(self, caller: Caller) -> RunnerSetup | None:
         if self._preflight.editor:  # `ecos up` starts its own runner and planner when it needs them.
@@ -58,6 +65,13 @@ class ServerChecks:
             planner_obstacle=ports.job_board.explain_wait(build_planning_job(planner)) if planner else None,
             may_have_model=ports.may_have_model,
         )
+
+
+def _list_requesters_by_profile(caller: Caller) -> tuple[tuple[str, tuple[str, ...]], ...]:
+    profiles = {wait.profile for wait in list_request_waits(caller.state) if not wait.names_others}
+    if caller.grant != OPERATOR_GRANT:
+        profiles &= {caller.grant.name}
+    return tuple((profile, logins) for profile in sorted(profiles) if (logins := list_requesters(caller, profile)))
 
 
 async def _find_missing_permissions(caller: Caller) -> tuple[PreflightObstacle, ...]:

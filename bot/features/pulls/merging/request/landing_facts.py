@@ -7,7 +7,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landing
+from bot.state.feature_tables.landings import LANDINGS, OWN_MERGES, BranchObservation, Landing, OwnMerge
 from bot.state.feature_tables.merges import MERGE_REQUESTS, PinnedPull
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -37,7 +37,9 @@ def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Index, now: Instant) -> None:
-    """Begin to watch the base branch, if ``pinned`` of the request for ``asked`` was just merged into it."""
+    """Record the merge and begin to watch the base, if ``pinned`` of the request for ``asked`` was just merged."""
+    if pinned.merge_commit:
+        OWN_MERGES.put(branch, pinned.pull, OwnMerge(pinned.merge_commit, MERGE_REQUESTS.of(branch)[asked].by), index)
     known = LANDINGS.of(branch).get(pinned.pull)
     if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
         return

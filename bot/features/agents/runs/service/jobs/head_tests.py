@@ -6,6 +6,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.consent.facts import ConsentCalled
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
 from bot.features.agents.runs.head_tests.requests import HeadTestAsked
@@ -18,14 +19,17 @@ from bot.features.agents.runs.head_tests.scheduling import (
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
 from bot.features.pulls.merging.testing.testers import plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.runner_api.merge_tests import MergeTestJob
 from bot.state.feature_tables.branches import find_base
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, MergeTest, find_head_test_request
 from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import list_tried_heads
 from bot.state.feature_tables.standing_back import is_standing_back
+from bot.work.requests import list_test_requests
 
 
 class HeadTestJobs(MergeTestJobs):
@@ -39,7 +43,8 @@ class HeadTestJobs(MergeTestJobs):
             test_request = HEAD_TEST_REQUESTS.of(state)[pull]
             readiness = find_readiness(pull, test_request, state, view.now)
             if readiness and (job := describe_head_job(pull, test_request.head, state)):
-                yield replace(job, readiness=readiness)
+                asked = (test_request.by, test_request.at) if test_request.by else None
+                yield replace(job, requests=tuple(list_test_requests(pull, state, asked)), readiness=readiness)
 
     async def build_input(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
         state = caller.state
@@ -76,4 +81,6 @@ async def ask_for_head_test(calls: Calls, caller: Caller, arguments: AskForHeadT
         return False
     if seen := await fetch_head_to_test(pull, caller.state, ports.history.get_text, ports.github.send):
         await calls.submit_and_await_decision(HeadTestAsked(pull, seen))
+    if is_head_test_due(pull, calls.replica.state) or find_request_wait(pull, calls.replica.state):
+        await calls.submit_and_await_decision(ConsentCalled(pull, DASHBOARD_OPERATOR, is_for_tests=True))
     return is_head_test_due(pull, calls.replica.state)

@@ -16,7 +16,12 @@ from bot.features.agents.runs.reviews.rules import is_worth_logging
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
 from bot.features.agents.runs.service.jobs.posted import PostedJobs
 from bot.features.agents.runs.service.jobs.table import JOB_KINDS
-from bot.features.agents.runs.service.jobs.takers import build_taker_caller, describe_takers, renew_registrations
+from bot.features.agents.runs.service.jobs.takers import (
+    add_writers,
+    build_taker_caller,
+    describe_takers,
+    renew_registrations,
+)
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.service.units import compute_remaining, convert_dollars_to_cost
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -50,6 +55,9 @@ class JobService:
     async def take_job(self, caller: Caller, request: types.TakeJob) -> types.TakeResult:
         """Note which runner is there, and lease it the first job whose turn it is."""
         takers = await describe_takers(caller, request)
+        if any(taker.people and taker.people.includes_writers for taker in takers):
+            listed = self.list_jobs(caller)
+            takers = [await add_writers(caller, taker, listed) for taker in takers]
         self._note_runner(caller, request, takers)
         if request.stays:
             await renew_registrations(self.calls, caller, request.runner, takers)
@@ -156,6 +164,7 @@ class JobService:
             subject=lease.job.subject,
             profile=lease.taker.profile,
             order=types.JobInput(_get_input_number(lease), to_plain(job_input)),
+            item=str(caller.format_item_name(lease.job.item)) if lease.job.item else "",
             seconds=booking.use.most_time / 1000 if booking else 0,
             dollars=compute_remaining(booking.use.most_cost, 0, MICROS_PER_DOLLAR) if booking else None,
             takes_activity=True,

@@ -19,6 +19,7 @@ from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_rehearsal_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
+from bot.work.requests import list_test_requests
 from bot.work.status import WorkModel
 
 
@@ -44,6 +45,7 @@ class PinRehearsalJobs(MergeTestJobs):
                 yield replace(
                     describe_test_job(pull, pinned.test_plan.profile, state, libraries),
                     kind=self.name,
+                    requests=tuple(list_test_requests(pull, state)),
                     version=repr((heads, find_last_test_entry(pull, state))),
                 )
 

@@ -36,6 +36,7 @@ from bot.state.feature_tables.pull_tests import (
     is_pinning_finished,
 )
 from bot.state.model import State
+from bot.work.requests import list_test_requests
 
 _STAGES_WITH_JOB = (PinStage.DUE, PinStage.RELEASE, PinStage.FAULT)
 AWAITED_RELEASE_PAUSE = Duration(5_000)
@@ -65,6 +66,7 @@ class PinJobs(JobKind[types.ReportPins]):
                         are_old_pins_accepted(pull, state),
                     )
                 ),
+                requests=tuple(list_test_requests(pull, state)),
                 is_retry=stage is not PinStage.DUE,
                 pause=pause if stage is PinStage.RELEASE else None,
                 awaited_since=_find_start_of_wait(pull, result, state),

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemState
+from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.jobs.booking import PLAN_REVIEW_KIND
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.plan_review import completion, rules
@@ -20,12 +21,16 @@ from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.orchestrator.jobs.pull_jobs import find_code_origin
 from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
+from bot.record.snapshots import Actor
 from bot.runner_api.plan_reviews import PlanReviewJob
 from bot.state.feature_tables.attempts import AGENT_RUNS, ProfilePause, find_job_booking, get_profile_account
 from bot.state.feature_tables.branch_inspections import is_head_unread
+from bot.state.feature_tables.consent import Consent
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
+from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.work.requests import list_plan_requests
 from bot.work.status import WorkModel, can_work_go_on
 
 _STAGE_BY_FAILURE = {
@@ -59,6 +64,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
                     repos=frozenset([plan.repo, *(pull.repo for pull, _ in heads)]),
                     is_review=True,
                     code=tuple(find_code_origin(author, dict(heads), state) for author in authors),
+                    requests=tuple(list_plan_requests(plan, state, _find_approval_of_split(plan, state))),
                     readiness=readiness,
                     version=repr((heads, PLAN_REVIEWS.of(state).get(plan))),
                 )
@@ -151,6 +157,11 @@ def _lacks_review(plan: IssueId, heads: PullHeads, view: JobView) -> bool:
     if not is_outdated(plan, earlier, view.state, view.get_stored_text):
         return False
     return not completion.stands_despite_repairs(plan, earlier, view.state, view.get_stored_text)
+
+
+def _find_approval_of_split(plan: IssueId, state: State) -> Consent | None:
+    split = SPLITS.of(state).get(plan)
+    return Consent(Actor(split.by.by, split.by.login), split.at, split.at) if split else None
 
 
 def _was_reviewer_asked(heads: PullHeads, view: JobView) -> bool:

@@ -3,6 +3,7 @@
 from typing import Any
 
 from bot.api.caller import Caller
+from bot.basics.frozen import replace
 from bot.features.agents.runs.jobs.booking import JobStartCalled
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.jobs.kind import JobKind
@@ -11,6 +12,7 @@ from bot.orchestrator.jobs.board import Lease
 from bot.record.draft import CrewFault
 from bot.record.readings import PLANNING_KIND
 from bot.state.feature_tables.attempts import find_job_booking
+from bot.state.feature_tables.consent import RequestKind
 
 
 class PostedJobs(JobKind[Any]):
@@ -21,6 +23,9 @@ class PostedJobs(JobKind[Any]):
         posted = lease.posted
         assert posted
         taker = lease.taker
+        if not posted.agent and _was_edited_since_asked(lease):
+            posted.end(CrewFault.AGENT_FAILED, "somebody else has edited the issue since this was asked for: ask again")
+            return None
         if posted.uses_agent:
             plan = lease.job.item if lease.job.kind == PLANNING_KIND else None
             await self.runner_calls.submit(JobStartCalled(taker.agent, lease.token, taker.limits, split_plan=plan))
@@ -42,3 +47,11 @@ class PostedJobs(JobKind[Any]):
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:
         return lease.posted in caller.ports.job_board.posted and not (lease.posted and lease.posted.failure)
+
+
+def _was_edited_since_asked(lease: Lease) -> bool:
+    """Return whether the job may have another text than the one that a person has allowed since."""
+    requests = lease.job.requests
+    asked_at = next((request.at for request in requests if request.kind is RequestKind.SPLIT), None)
+    edits = (request for request in requests if request.kind is RequestKind.EDIT and asked_at and request.at > asked_at)
+    return bool(lease.taker.list_unallowed(replace(edit, allowed_by=()) for edit in edits))

@@ -18,6 +18,7 @@ from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_
 from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repairs import list_repair_causes
 from bot.state.model import State
+from bot.work.requests import list_test_requests
 
 
 class RevertJobs(JobKind[ReportRevert]):
@@ -29,7 +30,8 @@ class RevertJobs(JobKind[ReportRevert]):
         for pull, (issue, drop) in _map_next_reverts(state).items():
             version = repr((issue, drop.at, list_pull_members(pull, state), get_branch_inspection(pull, state).head))
             job = describe_pull_job(self.name, pull, drop.profile, state)
-            yield replace(job, version=version, awaited_since=drop.at)
+            requests = tuple(list_test_requests(pull, state, (drop.by, drop.at)))
+            yield replace(job, requests=requests, version=version, awaited_since=drop.at)
 
     async def build_input(self, caller: Caller, lease: Lease) -> RevertJob | None:
         state = caller.state

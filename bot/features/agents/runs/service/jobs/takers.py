@@ -6,13 +6,15 @@ from dataclasses import replace
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.errors import UserMistake
+from bot.basics import frozen
+from bot.basics.errors import Outage, UserMistake
 from bot.features.agents.runs.merge_test_facts import MergeTestRegistrationCalled
 from bot.features.agents.runs.service.agent_callers import build_agent_caller, validate_profile_name
+from bot.features.agents.runs.service.consent import fetch_writers, read_named_people
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.jobs.job import Taker, TakerReviewer
+from bot.orchestrator.jobs.job import Job, Taker, TakerReviewer
 from bot.record.merge_tests import MergeTestRegistration
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, TakeJob
 from bot.state.base_branches import map_configured_bases
@@ -29,6 +31,16 @@ async def describe_takers(caller: Caller, request: TakeJob) -> list[Taker]:
         with suppress(UserMistake):  # It may have run for another bot, or its agent may not be confirmed yet.
             takers.append(await _describe_taker(caller, request, profile))
     return takers
+
+
+async def add_writers(caller: Caller, taker: Taker, jobs: Sequence[Job]) -> Taker:
+    """Return ``taker`` with those who have write access among the people behind ``jobs``. In an outage, none has."""
+    if taker.people is None or not taker.people.includes_writers:
+        return taker
+    requests = (request for job in jobs for request in job.requests)
+    with suppress(Outage):
+        return frozen.replace(taker, writers=await fetch_writers(caller, taker.people, requests))
+    return taker
 
 
 async def build_taker_caller(caller: Caller, profile: str) -> Caller:
@@ -60,6 +72,7 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         only=frozenset(request.only),
         stays=request.stays,
         is_script=profile.is_script,
+        people=read_named_people(profile.works_for),
         unknown_bases=frozenset(() if profile.respects_bases_and_deletions else map_configured_bases(caller.state)),
         restores_deleted_copies=not profile.respects_bases_and_deletions,
     )

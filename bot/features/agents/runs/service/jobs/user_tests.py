@@ -26,6 +26,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, UserTe
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.visibility import may_show_code
+from bot.work.requests import list_test_requests
 
 
 class UserTestJobs(JobKind[ReportUserTest]):
@@ -39,7 +40,12 @@ class UserTestJobs(JobKind[ReportUserTest]):
             job = describe_user_job(
                 pull, test_request.user, test_request.tester, (other for other, _ in test_request.heads), state
             )
-            yield replace(job, version=_format_version(request, test_request), awaited_since=request.at)
+            yield replace(
+                job,
+                requests=tuple(list_test_requests(pull, state, (request.by, request.at))),
+                version=_format_version(request, test_request),
+                awaited_since=request.at,
+            )
         for request, pinned in list_moving_pulls(state, view.now):
             user = next(
                 (user for user in pinned.outside_users if user.tester and user.repo in state.repositories), None

@@ -29,6 +29,9 @@ class Push:
     before: str
     after: str
     account: int | None
+    login: str = ""
+    at: int = 0
+    """When it was made, in milliseconds."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,25 +50,25 @@ def list_commits_of_others(
     ``pushes`` has the oldest first. Anybody can write any address into a commit, but not push as another account.
     So a commit that is not listed here is the operator's only if :func:`list_commits_without_push` lacks it too.
     """
-    first_pushers = _map_first_pushers(commits, pushes)
+    first_pushes = map_first_pushes(commits, pushes)
     return [
         commit
         for commit in commits
         if commit.author not in operator.addresses
         or commit.committer not in (*operator.addresses, GITHUB_COMMITTER)
-        or first_pushers.get(commit.sha, operator.account) != operator.account
+        or (commit.sha in first_pushes and first_pushes[commit.sha].account != operator.account)
         or COPY_TRAILER in commit.message.splitlines()
     ]
 
 
 def list_commits_without_push(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> list[UnmergedCommit]:
     """List the ``commits`` that none of ``pushes`` has brought to GitHub."""
-    first_pushers = _map_first_pushers(commits, pushes)
-    return [commit for commit in commits if commit.sha not in first_pushers]
+    first_pushes = map_first_pushes(commits, pushes)
+    return [commit for commit in commits if commit.sha not in first_pushes]
 
 
-def _map_first_pushers(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> dict[str, int | None]:
-    """Map each of ``commits`` that one of ``pushes`` has brought to GitHub to the account of that push."""
+def map_first_pushes(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> dict[str, Push]:
+    """Map each of ``commits`` that one of ``pushes`` has brought to GitHub to that push."""
     unseen_parents = {commit.sha: commit.parents for commit in commits}
 
     def take_unseen_history(tip: str) -> list[str]:
@@ -78,8 +81,8 @@ def _map_first_pushers(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]
                 pending += unseen_parents.pop(sha)
         return history
 
-    first_pushers: dict[str, int | None] = {}
+    first_pushes: dict[str, Push] = {}
     for push in pushes:
         take_unseen_history(push.before)  # A push that is not listed has brought these.
-        first_pushers |= dict.fromkeys(take_unseen_history(push.after), push.account)
-    return first_pushers
+        first_pushes |= dict.fromkeys(take_unseen_history(push.after), push)
+    return first_pushes

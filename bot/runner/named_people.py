@@ -1,0 +1,28 @@
+"""Tells the bot for whom a profile works."""
+
+from msgspec import structs
+
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.github.pushes import TokenAccount
+from bot.runner.parts import RunnerParts
+from bot.runner_api import runs
+from bot.runner_api.consent import WRITE_ACCESS, Account, WorksFor
+
+
+def describe_named_people(profile: AgentLaunchProfile, account: TokenAccount | None) -> WorksFor:
+    """Describe the people of ``profile``, on a runner whose token has this ``account``."""
+    return WorksFor(
+        account=Account(account.id, account.login) if account else None,
+        logins=tuple(name for name in profile.works_for if name != WRITE_ACCESS),
+        includes_writers=WRITE_ACCESS in profile.works_for,
+    )
+
+
+async def fetch_named_people(parts: RunnerParts) -> WorksFor:
+    """Describe the people for whom the runner works. Raises Outage."""
+    return describe_named_people(parts.profile, await parts.pulls.fetch_own_account())
+
+
+async def add_named_people(request: runs.Next, parts: RunnerParts) -> runs.Next:
+    """Return ``request`` with the people for whom the runner works. Raises Outage."""
+    return structs.replace(request, works_for=await fetch_named_people(parts))

@@ -1,0 +1,1 @@
+"""Finds out who has pushed the commits that a run would have."""

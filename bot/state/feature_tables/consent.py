@@ -1,0 +1,138 @@
+"""The tables of what people have asked of runners, who has allowed that, and what waits for such a word.
+
+``features/agents/runs/consent`` writes them, and ``bot/work/requests.py`` reads them.
+"""
+
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant, IssueId
+from bot.record.kind import Fact, kind
+from bot.record.snapshots import Actor
+from bot.state.model import State
+from bot.state.tables import FeatureTable
+
+
+class RequestKind(StrEnum):
+    """What a person has done that would have something run on a runner's machine."""
+
+    TEXT = "text"
+    """They wrote the issue, or approved one that ecos filed."""
+    EDIT = "edit"
+    START = "start"
+    """They set the label for agents, or commented ``/ecos run``."""
+    FEEDBACK = "feedback"
+    ANSWER = "answer"
+    SPLIT = "split"
+    TEST = "test"
+    """They opened the pull request, or gave a command that has it tested."""
+    PUSH = "push"
+    SOURCE = "source"
+    """They changed the source of a repeated copy."""
+
+
+@dataclass(frozen=True, slots=True)
+class WorkRequest:
+    """Something that ``by`` has done at ``item``. A runner acts on it only for a person whom its user has named."""
+
+    kind: RequestKind
+    by: Actor
+    at: Instant
+    item: IssueId
+    head: str = ""
+    """For a push to a pull request, the newest commit that ecos knew. The request ends when that changes."""
+    allowed_by: tuple[Actor, ...] = ()
+    """Who else has allowed it. This is found anew each time, and is not stored."""
+
+    @property
+    def people(self) -> tuple[Actor, ...]:
+        return self.by, *self.allowed_by
+
+
+@dataclass(frozen=True, slots=True)
+class Consent:
+    """A person's word that runners may work on an item as it stood then."""
+
+    by: Actor
+    at: Instant
+    content_at: Instant
+    """The time of the last edit or push that it covers. The terminal and the dashboard show an item with a delay."""
+    is_for_tests: bool = False
+    """Whether it allows only the tests of the commits, and starts no agent on anybody's words."""
+
+
+@dataclass(frozen=True, slots=True)
+class RequestWait:
+    """Says that the runner of ``profile`` would act on a request, but does not work for whoever made it."""
+
+    item: IssueId
+    kind: RequestKind
+    by: Actor
+    at: Instant
+    profile: str
+    logins: tuple[str, ...]
+    """The people who can allow it, besides the operator."""
+    includes_writers: bool = False
+    """Whether everybody with write access can too."""
+    names_others: bool = False
+    """Whether the profile names anybody at all."""
+    is_over: bool = False
+    """Whether no runner is held up by it now. It is kept so that its thread is told only once."""
+
+    def names(self, person: Actor) -> bool:
+        """Return whether ``person`` is known to be one of those whom it waits for."""
+        return person.is_operator or person.login.casefold() in map(str.casefold, self.logins)
+
+    def is_for_same_request(self, other: "RequestWait") -> bool:
+        return (self.kind, self.by.id, self.at) == (other.kind, other.by.id, other.at)
+
+
+@kind("consent-given")
+class ConsentGiven(Fact):
+    """``by`` allows runners to work on ``item`` as it stands."""
+
+    item: IssueId
+    by: Actor
+    written_at: Instant | None = None
+    """When they said so on GitHub. On the terminal and the dashboard, they allow what ecos has read."""
+    is_for_tests: bool = False
+
+
+@kind("request-noted")
+class RequestNoted(Fact):
+    """Work on ``item`` involves ``request``, of which no other table tells."""
+
+    item: IssueId
+    request: WorkRequest
+
+
+NOTED_REQUESTS = FeatureTable("noted-requests", IssueId, tuple[WorkRequest, ...])
+"""For each item, each person's last label, edit and push that its work involves."""
+WORK_CONSENTS = FeatureTable("work-consents", IssueId, tuple[Consent, ...])
+"""Each person's last consents to an item. Like an approval, they do not move with a transferred issue."""
+REQUEST_WAITS = FeatureTable("request-waits", IssueId, RequestWait)
+"""The newest request at each item that has held up a runner."""
+
+
+def find_request_wait(item: IssueId, state: State) -> RequestWait | None:
+    wait = REQUEST_WAITS.of(state).get(item)
+    return wait if wait and not wait.is_over else None
+
+
+def find_time_of_last_request(item: IssueId, state: State) -> Instant:
+    """Return the time of the newest request that is known at ``item``. It identifies what a page has shown."""
+    wait = find_request_wait(item, state)
+    times = (request.at for request in NOTED_REQUESTS.of(state).get(item, ()))
+    return max((wait.at if wait else Instant(0), *times))
+
+
+def list_request_waits(state: State) -> list[RequestWait]:
+    return [wait for item, wait in sorted(REQUEST_WAITS.of(state).items()) if not wait.is_over and item in state.items]
+
+
+def move_to_end_of_second(time: Instant) -> Instant:
+    """Return the last millisecond of the second of ``time``.
+
+    GitHub's times are whole seconds. An edit in the second of a comment may have come after it, so it counts as later.
+    """
+    return Instant(time // 1_000 * 1_000 + 999)

@@ -1,0 +1,191 @@
+"""Lists what people have done that a piece of work would act on, each with those who have allowed it. Pure.
+
+``named_people.py`` says which of these requests a runner accepts.
+"""
+
+from collections.abc import Iterable, Iterator
+
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import Instant, IssueId
+from bot.record.link import Provenance
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.approvals import PLAN_APPROVERS, find_current_approval
+from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.consent import NOTED_REQUESTS, WORK_CONSENTS, Consent, RequestKind, WorkRequest
+from bot.state.feature_tables.holds import find_unsettled_question
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.orders import ORDERS, Order
+from bot.state.feature_tables.repairs import is_agent_pull, list_open_repair_requests
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.wishes import WISHES
+from bot.state.model import State
+from bot.work.status import WorkModel
+
+_KINDS_OF_CONTENT = (RequestKind.EDIT, RequestKind.PUSH, RequestKind.SOURCE)
+_KINDS_OF_COMMITS = (RequestKind.TEST, RequestKind.PUSH, RequestKind.SOURCE)
+
+
+def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel) -> list[WorkRequest]:
+    """List the requests behind an attempt at ``issue``. ``pull`` is the pull request that it would repair."""
+    state = work.state
+    if issue not in state.items:
+        return []
+    requests = [
+        *_list_task_requests(issue, work),
+        *_list_noted(issue, state, RequestKind.EDIT, RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.SOURCE),
+        *_list_plan_feedback(issue, state),
+    ]
+    question = find_unsettled_question(issue, state)
+    if question and question.answer and question.answer.by:
+        requests.append(_build_request(RequestKind.ANSWER, question.answer.by, question.answer.at, issue, state))
+    if pull:
+        requests += (
+            _build_request(RequestKind.FEEDBACK, asker, repair.written, pull, state)
+            for repair in list_open_repair_requests(pull, state)
+            if (asker := repair.asker)
+        )
+        requests += _list_noted(pull, state, RequestKind.FEEDBACK)
+    return requests
+
+
+def list_test_requests(pull: IssueId, state: State, asked: tuple[Actor, Instant] | None = None) -> list[WorkRequest]:
+    """List the requests behind a job that runs the code of ``pull``. ``asked`` is who has asked for it, and when."""
+    requests = _list_noted(pull, state, RequestKind.PUSH)
+    snapshot = state.items.get(pull)
+    # An agent's pull request may have any author. The runner looks who has pushed its commits.
+    if snapshot and not is_agent_pull(pull, state):
+        requests.append(_build_request(RequestKind.TEST, snapshot.author, snapshot.created_at, pull, state))
+    if asked:
+        requests.append(_build_request(RequestKind.TEST, *asked, pull, state))
+    return requests
+
+
+def list_split_requests(plan: IssueId, asker: Provenance, asked_at: Instant, state: State) -> list[WorkRequest]:
+    """List the requests behind a job that plans ``plan``, or tries a script for it. Asking allows its text for that."""
+    person = Actor(asker.by, asker.login)
+    own_request = _build_request(RequestKind.SPLIT, person, asked_at, plan, state)
+    return [own_request, *list_plan_requests(plan, state, Consent(person, asked_at, asked_at))]
+
+
+def list_plan_requests(plan: IssueId, state: State, consent: Consent | None) -> list[WorkRequest]:
+    """List the requests behind a job whose agent reads ``plan``. ``consent`` holds for this job alone."""
+    if (snapshot := state.items.get(plan)) is None:
+        return []
+    requests = [
+        _build_request(RequestKind.TEXT, snapshot.author, snapshot.created_at, plan, state),
+        *_list_noted(plan, state, RequestKind.EDIT, RequestKind.PUSH),
+    ]
+    consents = [consent] if consent else []
+    return [request if request.kind is RequestKind.PUSH else _add_consents(request, consents) for request in requests]
+
+
+def build_order_request(plan: IssueId, order: Order, state: State) -> WorkRequest:
+    """Return the request behind each repetition of the script or copy that was approved in ``plan``."""
+    return _build_request(RequestKind.TEXT, Actor(order.by.by, order.by.login), order.given_at, plan, state)
+
+
+def find_order_of_round(item: IssueId, state: State) -> tuple[IssueId, Order] | None:
+    """Return the order of which ``item`` is a repetition or an issue of one, with the plan that approved it."""
+    batch = BATCH_ISSUES.of(state).get(item)
+    master = batch.plan if batch else item
+    return next((row for row in ORDERS.of(state).items() if row[1].last_round == master != row[0]), None)
+
+
+def attach_consents(request: WorkRequest, state: State) -> WorkRequest:
+    """Return ``request`` with the people who have allowed it at its item."""
+    request = _add_consents(request, _list_consents(request.item, state))
+    if request.kind is RequestKind.SOURCE and (repeated := find_order_of_round(request.item, state)):
+        plan, order = repeated
+        approval = Consent(Actor(order.by.by, order.by.login), order.given_at, order.given_at)
+        request = _add_consents(request, (approval, *WORK_CONSENTS.of(state).get(plan, ())))
+    if request.kind in (RequestKind.TEXT, RequestKind.EDIT) and (text := find_current_approval(request.item, state)):
+        request = replace(request, allowed_by=(*request.allowed_by, text.by))  # A later edit would have ended it.
+    return request
+
+
+def _list_task_requests(issue: IssueId, work: WorkModel) -> Iterator[WorkRequest]:
+    """Yield the requests of whoever has written ``issue``, and of whoever has given it to agents."""
+    state = work.state
+    snapshot = state.items[issue]
+    approval = find_current_approval(issue, state)
+    writer = approval.by if approval and snapshot.author.bot else snapshot.author
+    text = _build_request(RequestKind.TEXT, writer, snapshot.created_at, issue, state)
+    for request in (text, *_list_start_requests(issue, state)):
+        yield _trace_to_plan(request, work) if snapshot.author.bot and request.by.id == writer.id else request
+
+
+def _list_start_requests(issue: IssueId, state: State) -> list[WorkRequest]:
+    """List who has given ``issue`` to agents. Either the label or a command does that, so one named person will do."""
+    if not state.policy.agent_rules.runner_label:
+        return []
+    starts = []
+    if not lacks_required_label(issue, state):
+        starts = _list_noted(issue, state, RequestKind.START)
+        if not starts:
+            return []  # ecos has set it, or has imported it. GitHub is asked about that before an attempt.
+    if run := RUN_REQUESTS.of(state).get(issue):
+        starts.append(_build_request(RequestKind.START, run.by, run.at, issue, state))
+    people = tuple(person for start in starts for person in start.people)
+    return [replace(start, allowed_by=people) for start in starts[:1]]
+
+
+def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
+    """Move ``request`` to the plan for which ecos has filed its issue, so that one word there allows all of them."""
+    state = work.state
+    if repeated := find_order_of_round(request.item, state):
+        plan, order = repeated
+        if order.by.by != request.by.id:
+            return request
+        allowed_by = (*request.allowed_by, *build_order_request(plan, order, state).allowed_by)
+        return attach_consents(replace(request, item=order.last_round, allowed_by=allowed_by), state)
+    for plan in sorted(work.list_open_containing_items(request.item)):
+        if (approver := PLAN_APPROVERS.of(state).get(plan)) and approver.id == request.by.id:
+            return _add_consents(replace(request, item=plan), WORK_CONSENTS.of(state).get(plan, ()))
+    return request
+
+
+def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:
+    """Yield the feedback on plans that the next agent of ``issue`` reads with its task."""
+    for plan, wishes in WISHES.of(state).items():
+        for wish in wishes:
+            if issue in (*wish.pending, *wish.unbegun):
+                request = _build_request(RequestKind.FEEDBACK, wish.by, wish.written, plan, state)
+                yield _add_consents(request, WORK_CONSENTS.of(state).get(issue, ()))
+
+
+def _list_noted(item: IssueId, state: State, *kinds: RequestKind) -> list[WorkRequest]:
+    return [
+        attach_consents(request, state)
+        for request in NOTED_REQUESTS.of(state).get(item, ())
+        if request.kind in kinds and not _is_outdated(request, state)
+    ]
+
+
+def _is_outdated(request: WorkRequest, state: State) -> bool:
+    """Return whether the pull request of a push has ended or changed, so that a runner must look again."""
+    if not request.head:
+        return False
+    pull = state.items.get(request.item)
+    return pull is None or not pull.is_open_pull or state.head_commits.get(request.item) != request.head
+
+
+def _build_request(kind: RequestKind, by: Actor, at: Instant, item: IssueId, state: State) -> WorkRequest:
+    return attach_consents(WorkRequest(kind, by, at, item), state)
+
+
+def _list_consents(item: IssueId, state: State) -> Iterator[Consent]:
+    yield from WORK_CONSENTS.of(state).get(item, ())
+    if merge := find_merge_request(item, state):
+        request, _ = merge
+        yield Consent(request.by, request.at, request.informed_at, is_for_tests=True)
+
+
+def _add_consents(request: WorkRequest, consents: Iterable[Consent]) -> WorkRequest:
+    people = (consent.by for consent in consents if _covers(consent, request))
+    return replace(request, allowed_by=tuple(dict.fromkeys((*request.allowed_by, *people))))
+
+
+def _covers(consent: Consent, request: WorkRequest) -> bool:
+    if consent.is_for_tests and request.kind not in _KINDS_OF_COMMITS:
+        return False
+    return request.at <= (consent.content_at if request.kind in _KINDS_OF_CONTENT else consent.at)
