@@ -143,3 +143,27 @@ def test_profile_manual_has_valid_examples_and_covers_every_profile_key_and_plac
     names = (*load_profiles(None, {}), *profile_keys.PARSERS_BY_KEY, *placeholders)
 
     assert [name for name in names if f"`{name}`" not in MANUAL] == []
+
+
+@pytest.mark.parametrize(
+    ("written", "people"),
+    [
+        ("sam", ("sam",)),
+        ('["@sam", "renovate[bot]"]', ("sam", "renovate[bot]")),
+        ("Write-Access", ("write-access",)),
+        ("[]", ()),
+    ],
+)
+def test_works_for_takes_one_login_or_a_list_and_holds_for_the_fallback(tmp_path: Path, written, people) -> None:
+    text = f"kilo: {{works_for: {written}, fallback: codex}}\ncodex: {{works_for: [eve]}}"
+    (tmp_path / "p.yml").write_text(text, "utf-8")
+
+    profile = load_profile("kilo", tmp_path / "p.yml", {})
+
+    assert [profile.works_for, *(fallback.works_for for fallback in profile.fallback_profiles)] == [people, people]
+
+
+@pytest.mark.parametrize("written", ["sam, rita", "[acme/team]", '"*"', "{sam: true}"])
+def test_works_for_refuses_what_is_no_login(tmp_path: Path, written) -> None:
+    with pytest.raises(Misconfigured, match=r"works_for.*\[sam"):
+        read(tmp_path, f"kilo:\n  works_for: {written}")
