@@ -35,6 +35,11 @@ class Actor:
         """Whether this is the person who runs ecos. A deleted account has the same id, but no login."""
         return self.id == 0 and bool(self.login)
 
+    @classmethod
+    def from_login(cls, login: str) -> "Actor":
+        """Return the account of which an earlier release has recorded only the login."""
+        return cls(UserId(-1), login, bot=login.endswith("[bot]"))
+
 
 @dataclass(frozen=True, slots=True)
 class RepositorySnapshot:

@@ -22,7 +22,8 @@ class NamedPeople:
 
     def names(self, person: Actor) -> bool:
         """Return whether ``person`` is named, whatever their access is."""
-        if person.is_operator or (self.account is not None and person.id == self.account.id):
+        own = self.account
+        if person.is_operator or (own and (person.id == own.id or person == Actor.from_login(own.login))):
             return True
         return person.login.casefold() in map(str.casefold, self.logins)
 

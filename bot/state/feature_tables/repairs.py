@@ -121,7 +121,8 @@ class Request:
     @property
     def asker(self) -> Actor | None:
         if self.by is None and self.login and (self.reviewer or self.comment):
-            return Actor(self.reviewer or UserId(-1), self.login, bot=self.login.endswith("[bot]"))
+            person = Actor.from_login(self.login)
+            return replace(person, id=self.reviewer or person.id)
         return self.by
 
     @property
