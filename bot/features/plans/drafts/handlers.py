@@ -48,6 +48,7 @@ from bot.record.link import LinkAddedByCommand, Provenance
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
 
@@ -128,9 +129,12 @@ def handle_docs(
     open_ids = [*list_open_drafts(item, situation.known, command.purpose)]
     if speaker.was_answered:
         return _end_superseded_drafts(open_ids, speaker, situation)
-    open_drafts = (OPEN_DRAFTS.of(situation.known)[open_id] for open_id in open_ids)
-    if any(open_draft.body is None and not open_draft.is_master_issue_update for open_draft in open_drafts):
+    drafts = OPEN_DRAFTS.of(situation.known)
+    unwritten_ids = [name for name in open_ids if drafts[name].body is None and not drafts[name].is_master_issue_update]
+    # One that waits for somebody to allow it may wait for ever, so it is replaced.
+    if unwritten_ids and not find_request_wait(item, situation.known):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
+    open_ids = [open_id for open_id in open_ids if open_id not in unwritten_ids]
     new_id = make_draft_id(situation.cause, item)
     if new_id in OPEN_DRAFTS.of(situation.known):  # the same text asked for another purpose
         new_id = make_draft_id(f"{situation.cause}/{command.purpose}", item)
@@ -145,7 +149,7 @@ def handle_docs(
     revised_id = None
     if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
         revised_id = open_ids.pop()
-    ended: list[Fact] = [DraftEnded(open_id, DraftEndReason.REPLACED, by) for open_id in open_ids]
+    ended: list[Fact] = [DraftEnded(open_id, DraftEndReason.REPLACED, by) for open_id in (*open_ids, *unwritten_ids)]
     request = DraftAsked(
         draft=new_id,
         item=item,

@@ -10,6 +10,7 @@ from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.pulls.merging.guards.check_guard import CHECK_OVERDUE_AFTER
 from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate, UpdateBranch
 from bot.features.pulls.merging.request.dependencies import select_prerequisites
+from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import find_last_test_entry
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
@@ -62,7 +63,8 @@ def _is_advancing(request: MergeRequest, other: PinnedPull, candidate: MergeCand
         return find_pin_stage(other.pull, other.head, state) is None
     match other.note.cause:
         case MergeCause.TEST_DUE:  # The runner of another profile may be away.
-            return other.test_plan.profile == candidate.pinned.test_plan.profile
+            is_same_profile = other.test_plan.profile == candidate.pinned.test_plan.profile
+            return is_same_profile and find_request_wait(other.pull, state) is None
         case MergeCause.CHECKS_MISSING | MergeCause.REQUIRED_CHECKS_OPEN:
             return bool(other.note.running_checks) or candidate.now < began + CHECK_OVERDUE_AFTER
         case cause:
