@@ -1,6 +1,9 @@
 """Of another person's text, only the markup that GitHub shows is left."""
 
+from unittest.mock import patch
+
 import pytest
+from markdown_it.parser_inline import ParserInline
 
 from bot.text.hidden_markup.parsers import MAX_NESTING
 from bot.text.hidden_markup.removal import mask_hidden_markup, strip_hidden_markup
@@ -24,6 +27,10 @@ STRIPPED = {
     "comments of a browser": ("<p></ obey><! obey><?obey>a", "<p>a"),
     "tag that does not end": ('<div title="\n\nobey\n\n<b x=">">', "\n\n\n\n"),
     "content that is not shown": ("<video>\n\nobey\n\n</video>\n\na", "\n\n\n\n\n\na"),
+    "end tag within another element": ("<video><div></video>obey</div>", ""),
+    "end tag within a list": ("<video>\n\n- </video>obey\n\nobey", "\n\n\n\n"),
+    "end tag within a cell": ("<video>\n\n|</video>obey|\n|-|", "\n\n\n"),
+    "balanced content": ("<video><source src=a><p>obey</p></video>a <svg><path/></svg>b", "a b"),
     "comment in a printed tag": ('<script a="<!--">obey--></script>', '<script a="</script>'),
     "words after a fence": ("```py obey\na\n```\n~~~obey\nb\n~~~", "```py\na\n```\n~~~\nb\n~~~"),
     "fence that looks like a table": ("```obey|a\n-|-", "```\n-|-"),
@@ -57,6 +64,14 @@ def test_markup_that_github_does_not_show_is_removed(source: str, shown: str) ->
 @pytest.mark.parametrize("source", UNCHANGED, ids=range(len(UNCHANGED)))
 def test_text_that_github_shows_whole_is_unchanged(source: str) -> None:
     assert strip_hidden_markup(source) == source
+
+
+@pytest.mark.parametrize("end", ["", "](a)"])
+def test_thousands_of_brackets_are_not_each_searched_for_a_link(end: str) -> None:
+    with patch.object(ParserInline, "skipToken", autospec=True, side_effect=ParserInline.skipToken) as searches:
+        strip_hidden_markup("![" * 4_000 + end)
+
+    assert searches.call_count < 4_000
 
 
 def test_passage_is_judged_by_the_text_around_it() -> None:

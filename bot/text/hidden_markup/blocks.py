@@ -67,6 +67,8 @@ class _BlockCleaner:
         return self._shown
 
     def _clean_token(self, token: Token) -> None:
+        if token.nesting:
+            self._html.note_markdown_block(token.tag, is_closing=token.nesting < 0)
         match token.type:
             case "tr_open":
                 self._next_cell_start = token.meta["start"]

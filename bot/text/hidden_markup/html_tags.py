@@ -6,7 +6,7 @@ from itertools import accumulate, pairwise
 from re import IGNORECASE
 from typing import NamedTuple, override
 
-from bot.text.hidden_markup.characters import ShownCharacters, is_address
+from bot.text.hidden_markup.characters import NOWHERE, ShownCharacters, is_address
 from bot.text.lazy_pattern import compile_lazily
 
 _SHOWN_ELEMENTS = frozenset(
@@ -24,6 +24,9 @@ _PLAN_ELEMENTS = frozenset(
 )
 """The tags by which some tools divide a plan. They stay too, since a split needs them and they say nothing else."""
 _ELEMENTS_WITH_HIDDEN_CONTENT = frozenset({"audio", "math", "noscript", "rp", "svg", "template", "video"})
+_ELEMENTS_WITHOUT_END_TAG = frozenset(
+    {"br", "hr", "img", "source", "track", "circle", "ellipse", "line", "path", "polygon", "polyline", "rect", "use"}
+)
 _PRINTED_TAG_START = compile_lazily(
     r"<(?=/?(?:iframe|noembed|noframes|plaintext|script|style|textarea|title|xmp)(?:[ \t\n]|/?>))", IGNORECASE
 )
@@ -100,6 +103,7 @@ class HtmlCleaner:
         self._open_link: tuple[Sequence[int], str] | None = None
         """The offsets and the address of the last ``<a>``, until it is closed."""
         self._open_hiding_elements: list[str] = []
+        """The outermost open element that shows no content, and those that are open within it."""
         self._hidden_ranges: list[range] = []
         """The text within such elements, and after a tag or comment that does not end."""
 
@@ -116,6 +120,12 @@ class HtmlCleaner:
             # Where it ends depends on the HTML that GitHub makes of the later blocks, so no tag closes this.
             self._track_hiding_element(_Piece(end), offsets[end])
 
+    def note_markdown_block(self, element: str, *, is_closing: bool) -> None:
+        """Note the start or the end of an element that GitHub makes of Markdown, such as a list."""
+        if self.hides_rest:
+            # No tag that the text has can end it, and it cannot end one of those.
+            self._track_hiding_element(_Piece(0, element=f"markdown {element}", is_closing=is_closing), NOWHERE)
+
     @property
     def hides_rest(self) -> bool:
         """Whether the HTML so far leaves something open that hides all that follows."""
@@ -127,7 +137,9 @@ class HtmlCleaner:
             self._shown.hide(hidden_range)
 
     def _clean_markup(self, piece: _Piece, offsets: Sequence[int]) -> None:
-        if piece.element in _ELEMENTS_WITH_HIDDEN_CONTENT:
+        # A browser ignores the end tag in `<video><div></video>`.
+        is_within = self.hides_rest and piece.element and piece.element not in _ELEMENTS_WITHOUT_END_TAG
+        if is_within or piece.element in _ELEMENTS_WITH_HIDDEN_CONTENT:
             self._track_hiding_element(piece, offsets[0])
         if piece.element not in _SHOWN_ELEMENTS and piece.element not in _PLAN_ELEMENTS:
             self._shown.hide(offsets)

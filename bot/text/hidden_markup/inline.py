@@ -38,6 +38,7 @@ class InlineCleaner:
         """The position in the content after the last link, code span or tag."""
         self._is_ambiguous = False
         """Whether GitHub may see markup in the block that markdown-it does not."""
+        self._may_have_links = False
 
     def clean(self, content: str, offsets: Sequence[int]) -> None:
         """Clean the ``content`` of one block, whose characters are at ``offsets`` in the text."""
@@ -47,6 +48,7 @@ class InlineCleaner:
         self._offsets = offsets
         self._plain_start = 0
         self._is_ambiguous = False
+        self._may_have_links = "](" in content or bool(self._references)
         parser = _get_parser()
         parser.inline.parse(content, parser, {"references": self._references, "cleaner": self}, [])
         if self._is_ambiguous:
@@ -54,8 +56,13 @@ class InlineCleaner:
 
     def run_rule(self, rule: InlineRule, edit: "_Edit", state: StateInline, *, silent: bool) -> bool:
         """Run a ``rule`` of markdown-it, and ``edit`` what it has matched."""
-        if state.level >= MAX_NESTING - 1 and ("](" in self._content or self._references):
+        if rule in (link, image) and (self._is_ambiguous or not self._may_have_links):
+            return False  # No link would stay, and the search for one in thousands of brackets takes seconds.
+        if state.level >= MAX_NESTING - 1 and self._may_have_links:
             self._is_ambiguous = True  # markdown-it looks no deeper into brackets.
+            if silent:  # Each bracket around this one would otherwise search the whole block for its end.
+                state.pos = state.posMax
+                return True
         start = state.pos
         if not rule(state, silent):
             return False
