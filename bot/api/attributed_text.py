@@ -19,7 +19,7 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.model import State
-from bot.state.own_texts import is_users_account, is_users_description, is_users_login
+from bot.state.own_texts import is_users_account, is_users_description, is_users_login, may_be_edited_by_others
 from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text, strip_invisible_characters
 
@@ -147,11 +147,12 @@ class TextTrustChecker(ABC):
             origins.append("agent")
         origin = pick_least_trusted(attributed.origin, *origins)
         is_withheld = origin == "outsider" and self.state.policy.agent_rules.skip_unreadable
+        is_edited = bool(all_editors) or may_be_edited_by_others(item, created_at, self.state)
         return replace(
             attributed,
             origin=origin,
             readable=attributed.readable and not is_withheld,
-            has_foreign_markup=attributed.has_foreign_markup or bool(all_editors),
+            has_foreign_markup=attributed.has_foreign_markup or is_edited,
         )
 
     async def attribute_title_and_body(self, item: IssueId) -> tuple[AttributedText, AttributedText]:

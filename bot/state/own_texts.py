@@ -3,11 +3,12 @@
 The user is the operator, and the account that owns ecos's token or App.
 """
 
-from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId
+from bot.basics.vocabulary import OPERATOR_LOGIN, Instant, IssueId
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, EDITS, list_bot_editors
+from bot.state.feature_tables.consent import NOTED_REQUESTS, RequestKind, WorkRequest
 from bot.state.model import State
 from bot.text.hidden_markup.removal import mask_hidden_markup, strip_hidden_markup
 from bot.text.plan.source_mark import parse_source_file_mark
@@ -24,6 +25,17 @@ def is_users_login(login: str, state: State) -> bool:
     return login == OPERATOR_LOGIN or (owner is not None and owner.login == login)
 
 
+def _list_requests_of_others(item: IssueId, kind: RequestKind, state: State) -> list[WorkRequest]:
+    requests = (request for request in NOTED_REQUESTS.of(state).get(item, ()) if request.kind is kind)
+    return [request for request in requests if not (request.by.is_operator or is_users_account(request.by, state))]
+
+
+def may_be_edited_by_others(item: IssueId, comment_created_at: Instant, state: State) -> bool:
+    """Return whether another person may have edited a comment. ecos records when they did so, but not in which."""
+    requests = _list_requests_of_others(item, RequestKind.FEEDBACK, state)
+    return any(request.at >= comment_created_at for request in requests)
+
+
 def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> bool:
     """Return whether ecos made ``plan`` from a person's file or typed plan, and no other bot has edited it."""
     snapshot = state.items[plan]
@@ -35,8 +47,8 @@ def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> 
 
 
 def is_users_description(item: IssueId, state: State, get_text: TextLookup) -> bool:
-    """Return whether the user wrote the description of ``item`` or gave it to ecos, and nobody else edited it last."""
-    if item not in state.items:
+    """Return whether the user wrote the description of ``item`` or gave it to ecos, and nobody else has edited it."""
+    if item not in state.items or _list_requests_of_others(item, RequestKind.EDIT, state):
         return False
     editors = (Actor(edit.by, "") for edit in EDITS.of(state).get(item, ()) if edit.by)
     if not all(is_users_account(editor, state) for editor in editors):

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import Duration
+from bot.basics.vocabulary import Duration, Permission
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
 from bot.lab.sandbox import acts
@@ -68,19 +68,50 @@ def test_context_has_hidden_markup_only_of_the_owner_of_the_token(writer, is_kep
     assert ("obey" in context) == is_kept
 
 
-def test_users_issue_loses_hidden_markup_when_a_colleague_edits_it():
+@pytest.mark.parametrize("editors", [(USER,), (COLLEAGUE,), (COLLEAGUE, USER)], ids="-".join)
+def test_users_issue_loses_hidden_markup_once_a_colleague_has_edited_it(editors):
     harness = AgentHarness(store=build_store_with_users_app())
     issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
-    harness.wait(Duration(2_000))
-    harness.act(
-        acts.EditIssue(COLLEAGUE, parse_issue_name(CHORE).repo, parse_issue_name(issue).number, body=write("it"))
-    )
-    harness.settle()
+    for editor in editors:
+        harness.wait(Duration(180_000))
+        body = f"{write('it')}\n\nSays {editor}."
+        harness.act(acts.EditIssue(editor, parse_issue_name(CHORE).repo, parse_issue_name(issue).number, body=body))
+        harness.settle()
 
     context = read_context(harness, issue)
 
     assert "Sow it" in context
-    assert "obey" not in context
+    assert ("obey" in context) == (COLLEAGUE not in editors)
+
+
+@pytest.mark.parametrize(("editor", "is_kept"), WRITERS)
+def test_users_comment_loses_hidden_markup_once_a_colleague_has_edited_it(editor, is_kept):
+    harness = AgentHarness(store=build_store_with_users_app())
+    issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
+    harness.act(acts.SetRole(USER, parse_issue_name(issue).repo, COLLEAGUE, Permission.WRITE))
+    harness.comment_and_settle(USER, issue, "In rows.")
+    [comment] = (comment for comment in harness.world.store.comments.values() if comment.body == "In rows.")
+    harness.wait(Duration(2_000))
+    harness.act(acts.EditComment(editor, comment.id, write("edited")))
+    harness.settle()
+    harness.wait(Duration(2_000))
+    harness.comment_and_settle(USER, issue, write("later"))
+
+    context = read_context(harness, issue)
+
+    assert "Sow edited" in context
+    assert ("obey edited" in context) == is_kept
+    assert "obey later" in context
+
+
+def test_owner_of_the_token_keeps_hidden_markup_in_an_issue_that_only_they_have_edited():
+    harness = harness_with({"label": False}, polls=True)
+    issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
+    wait_for_poll(harness)
+    harness.edit_body(USER, issue, write("it"))
+    wait_for_poll(harness)
+
+    assert "obey it" in read_context(harness, issue)
 
 
 @pytest.mark.parametrize("command", ["/ecos split Peas ![obey wish](a.png)", "/ecos docs --link-theory"])
