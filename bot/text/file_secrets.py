@@ -24,11 +24,19 @@ _SETTING = compile_lazily(
     re.VERBOSE | re.MULTILINE | re.IGNORECASE,
 )
 """Matches a line of INI, YAML or a shell's script, and a variable that is commented out or set again later."""
+_SETTING_WITHOUT_SIGN = compile_lazily(
+    r"^[ \t#]*+(?:setx|setenv|set(?:[ \t]++-\w+)++)[ \t]++(\w+)[ \t]++(.*)", re.MULTILINE | re.IGNORECASE
+)
+"""Matches how Windows, csh and fish set a variable."""
+_XML_SETTING = compile_lazily(r'''\b(?:key|name)="([^"<]+)"\s+value="([^"<]+)"''')
+_ENTRY_WITH_CHOSEN_NAME = compile_lazily(r"^(?:provider|model_providers|mcp|mcpServers|mcp_servers)\.[^.]+\.")
+"""Matches where an agent's settings have the name of a server, which says nothing of the values below it."""
 _QUOTED_VALUE = compile_lazily(r"""["'`“”„«‘’](.*)["'`“”»‘’]""")
 _COMMENT_STARTS = (compile_lazily(r"(?:^|\s)[#;]"), compile_lazily("#"))
 """Where a comment begins in INI, and for Node's ``dotenv``."""
 _REFERENCE = compile_lazily(r"\$\{(\w+)(?::?[-=]([^}]*))?\}")
-_NETRC_PASSWORD = compile_lazily(r"\bpassword[ \t]+(\S+)[ \t]*$", re.MULTILINE)
+_NETRC_PASSWORD = compile_lazily(r"\bpassword[ \t]+(\S+)(?:[ \t]+(?:login|account)[ \t]+\S+)*[ \t]*$", re.MULTILINE)
+_PGPASS_PASSWORD = compile_lazily(r"^[\w.*-]+:(?:\d+|\*):[\w*-]+:[\w.@*-]+:(.+)", re.MULTILINE)
 _FURTHER_SECRET_NAME = compile_lazily(r"(?:^|_)(?:SALT|PEPPER|PW|PWD|PAT|MDP|PSK)$", re.IGNORECASE)
 _WORD_BORDER = compile_lazily(r"(?<=[a-z0-9])(?=[A-Z])|[.-]")
 _PUBLIC_BLOCK = compile_lazily(r"-----BEGIN ((?:CERTIFICATE|(?:RSA )?PUBLIC KEY)-----)[^-]*+-----END \1")
@@ -52,8 +60,9 @@ def extract_secrets_from_file(text: str) -> dict[str, str]:
     """
     text = _PUBLIC_BLOCK.sub("", text)
     variables = read_variables(text)
-    settings = [*_read_lines(text), *list_assigned_values(text), *_read_document(text)]
-    unnamed = [*extract_secrets_from_variables({"": text}), *_NETRC_PASSWORD.findall(text), *_list_random_words(text)]
+    settings = [*_read_lines(text), *list_assigned_values(text), *_XML_SETTING.findall(text), *_read_document(text)]
+    passwords = [*_NETRC_PASSWORD.findall(text), *_PGPASS_PASSWORD.findall(text)]
+    unnamed = [*extract_secrets_from_variables({"": text}), *passwords, *_list_random_words(text)]
     if len(text.split()) == 1 and (not settings or _is_random_as_a_whole(text.strip())):  # The file is the secret.
         unnamed.append(text.strip())
     secrets = dict.fromkeys(unnamed, "")
@@ -82,7 +91,7 @@ def is_plain_word(value: str) -> bool:
 
 
 def _extract_secrets_from_setting(name: str, value: str) -> Iterator[str]:
-    spelled_name = _WORD_BORDER.sub("_", name)
+    spelled_name = _WORD_BORDER.sub("_", _ENTRY_WITH_CHOSEN_NAME.sub("", name))
     yield from extract_secrets_from_variables({spelled_name: value})
     yield from _list_random_words(value)
     if _FURTHER_SECRET_NAME.search(spelled_name) or _is_random_as_a_whole(value):
@@ -93,12 +102,13 @@ def _extract_secrets_from_setting(name: str, value: str) -> Iterator[str]:
 
 def _read_lines(text: str) -> Iterator[tuple[str, str]]:
     """Yield each name with its value. Programs differ on quotes, escapes and comments, so each reading is yielded."""
-    for name, rest in _SETTING.findall(text):
+    for name, rest in (*_SETTING.findall(text), *_SETTING_WITHOUT_SIGN.findall(text)):
         yield name, read_variables(f"VALUE= {rest}").get("VALUE", "")
         for line in (rest, *(comment_start.split(rest)[0] for comment_start in _COMMENT_STARTS)):
             if quoted := _QUOTED_VALUE.match(line):
                 yield name, quoted[1]
-            elif line != rest or not re.search(r"#\s|\s#", rest):
+            is_quoted_whole = quoted and not re.match(r"[^\s,;#]", line[quoted.end() :])
+            if not is_quoted_whole and (line != rest or not re.search(r"#\s|\s#", rest)):
                 yield name, line.strip()
 
 

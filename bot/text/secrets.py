@@ -233,10 +233,13 @@ def _split_secret_into_parts(value: str) -> Iterator[str]:
     """Yield the value and its secret parts: each line of a key, each key of a list, and what follows
     ``Bearer`` or ``user:``.
     """
-    value = value.strip().strip("\"'")
+    written = value.strip()
+    value = written.strip("\"'")
     if _is_harmless_value(value):
         return
     yield value
+    if written[0] != written[-1]:  # A quote at only one end is a sign of the key.
+        yield written
     for line in map(str.strip, value.replace("\\n", "\n").splitlines()):
         if _KEY_HEADER_LINE.match(line):
             continue

@@ -67,6 +67,12 @@ def scan(content):
         f'set "API_KEY={WORDS}"',
         f'$env:API_KEY = "{WORDS}"',
         f"password:\N{NO-BREAK SPACE}{WORDS}",
+        f'setx API_KEY "{WORDS}"',
+        f"set -gx API_KEY {WORDS}",
+        f"setenv API_KEY '{WORDS}'",
+        f'<add key="ClearTextPassword" value="{WORDS}" />',
+        f"machine db password {WORDS} login shop",
+        f"# of the shop\ndb:5432:*:shop:{WORDS}",
         f"HASH_SALT={WORDS}",
         f"DATABASE_URL=postgres://shop:{WORDS}@db:5432/shop",
         f"CACHE=redis://:{WORDS}@localhost",
@@ -108,6 +114,8 @@ def test_value_that_its_name_or_place_calls_a_secret_is_masked(text, encoding, l
         ("PASSWORD=plum#orchard&lantern", "plum#orchard&lantern"),
         (r'PASSWORD="plum\"orchard # lantern"', 'plum"orchard # lantern'),
         (r'PASSWORD="plum\torchard\\lantern"', r"plum\torchard\\lantern"),
+        ("PASSWORD='\"plum!orchard'", '"plum!orchard'),
+        ('PASSWORD="p"lum!orchard', '"p"lum!orchard'),
         ("PASSWORD=plum$$orchard", "plum$orchard"),
         ("PASSWORD=plum$$orchard", "plum$$orchard"),
         ("PASSWORD=#plum-orchard", "#plum-orchard"),
@@ -170,3 +178,13 @@ def test_names_are_plain_words_and_tokens_are_not():
     ]
 
     assert [*filter(is_plain_word, names + tokens)] == names
+
+
+@pytest.mark.parametrize("gateway", ["own", "portkey", "acme-auth"])
+def test_name_of_an_agents_gateway_makes_no_secret_of_its_other_settings(gateway):
+    package, model = "@ai-sdk/openai-compatible", "qwen3-coder-480b"
+    provider = {"npm": package, "options": {"apiKey": WORDS}, "models": {"coder": {"id": model}}}
+
+    scanner = scan(json.dumps({"provider": {gateway: provider}}))
+
+    assert scanner.mask(f"{package} {model} {WORDS}") == f"{package} {model} ***"
