@@ -285,7 +285,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     issue_token: str = ""
     """The token that the agent gets as ``ECOS_TOKEN``."""
     takes_fingerprints: bool = False
-    """Whether the bot accepts fingerprints in a heartbeat. An older bot refuses a heartbeat that has them."""
+    """True in a job that has started. No runner reads it, but it is among the public names, which never vanish."""
     resumed: bool = False
     """Whether the slot already had this attempt. The runner then goes on counting from ``seconds`` and ``dollars``."""
     seconds: float = 0

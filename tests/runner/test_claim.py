@@ -15,11 +15,13 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import claim as claim_module
 from bot.runner.attempt.claim import AttemptClaim
+from bot.runner.attempt.fingerprint_pages import HEARTBEATS_PER_REPETITION, FingerprintPages
 from bot.runner.folder import Folder, SavedAttempt
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api.runs import BeatResult, EndResult, PushedWork, RunnerJob
 from bot.text.fingerprints import MAX_FINGERPRINTS
+from bot.text.secrets import SecretScanner
 
 pytestmark = pytest.mark.anyio
 ITEM = "acme/api#1"
@@ -184,7 +186,7 @@ async def test_push_waits_until_the_bot_has_caught_up_and_checked_the_text_that_
 
 async def test_tokens_are_masked_in_events_and_reach_the_bot_only_as_fingerprints(harness):
     harness.answers.append(BeatResult())
-    claim = harness.claim(issue_token="of-the-issue-7c41d", takes_fingerprints=True)
+    claim = harness.claim(issue_token="of-the-issue-7c41d")
 
     claim.report_event(RunnerEvent(event="notice", detail=f"{USERS_TOKEN} of-the-issue-7c41d"))
     await claim.ensure_still_valid()
@@ -205,6 +207,14 @@ async def test_fingerprints_beyond_one_heartbeat_are_sent_once_and_again_after_t
 
     assert [request.fingerprint_offset for request in harness.requests] == [0, 300, 600, 0, 0, 300, 600]
     assert len({fingerprint for request in harness.requests[:3] for fingerprint in request.fingerprints}) == 600
+
+
+def test_further_fingerprints_are_repeated_for_a_restarted_member_that_is_not_the_one_that_answers():
+    pages = FingerprintPages(SecretScanner(f"madeup-447190235-{number}" for number in range(310)))
+
+    offsets = [[offset for offset, _ in pages.iter_due_pages(310)] for _ in range(HEARTBEATS_PER_REPETITION + 1)]
+
+    assert offsets == [[300], *[[]] * (HEARTBEATS_PER_REPETITION - 1), [300]]
 
 
 @pytest.mark.parametrize("takes_pushes", [True, False])
