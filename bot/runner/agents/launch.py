@@ -356,9 +356,12 @@ class LaunchJob:
         profile = self.profile
         grant = self.grant_variables(agent=agent)
         if names := ", ".join(grant.unlisted_sources):
+            place = f"the profile {profile.name}"
+            if not (profile.command or profile.is_built_in):  # No file has it: it stands in where no runner has run.
+                place = "your agent's profile and run `ecos run --agent NAME` once"
             raise CannotStart(
                 f"nothing runs without the package source in {names}, which holds a password: "
-                f"add it to `variables` of the profile {profile.name}, or unset it"
+                f"add it to `variables` of {place}, or unset it"
             )
         wrapper = " ".join(profile.wrapper)
         is_container = wrapper and Path(profile.wrapper[0]).stem.casefold() in _CONTAINER_PROGRAMS
@@ -381,16 +384,18 @@ class LaunchJob:
         """Raise CannotStart if ``command`` starts an installer whose source is in a file that bubblewrap hides."""
         if not self.profile.bubblewrap:
             return
-        granted = {name.upper() for name in self.grant_variables(agent=False).variables}
+        granted = self.grant_variables(agent=False).variables
         for file in iter_source_files(bubblewrap.build_base_request(self.environment)):
             installer = file.installer
-            if file.has_credential and installer.is_started_by(command) and granted.isdisjoint(installer.variables):
+            if file.has_credential and installer.is_started_by(command) and not file.is_replaced_by(granted):
                 fence = plan_fence(self.build_fence_request(agent=False), LocalDisk())
                 if fence.find_hidden_stop(file.path, LocalDisk()):
+                    advice = f"give the profile {self.profile.name} `bubblewrap: {{read: [{file.path}]}}`"
+                    if installer.usual_variable:
+                        advice = f"set {installer.usual_variable} and list it under `variables`, or {advice}"
                     raise CannotStart(
                         f"no installer runs without the package source in {file.path}, which bubblewrap hides since "
-                        f"it has a password: set {installer.variables[0]}, and add that to `variables` of the "
-                        f"profile {self.profile.name}"
+                        f"it has a password: {advice}"
                     )
 
     def _list_source_paths(self, *, agent: bool) -> list[Path]:

@@ -8,8 +8,9 @@ import pytest
 from bot.cli.checkup.profiles import check_variables
 from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import load_profile, load_profiles
+from bot.runner.agents.profiles import build_plain_profile, load_profile, load_profiles
 from bot.runner.agents.supervise import run_commands
+from bot.runner.agents.variables import gathering
 from bot.runner.agents.variables.gathering import list_missing_variables, list_secret_variables
 from bot.runner_api.preflight import Problem
 from bot.toolchains.project_command import ProjectCommand
@@ -80,6 +81,20 @@ def test_key_that_the_settings_name_is_missed_until_listed_and_then_the_agents_a
     assert list_missing(unlisted) == [(Problem.UNLISTED_VARIABLE, "GATE")]
     assert (list_holders(listed, "GATE"), list_missing(listed)) == ((True, False), [])
     assert listed.secrets.mask(KEY) == "***"
+
+
+@pytest.mark.parametrize(("in_settings", "in_profile"), [("Gate", "Gate"), ("gate", "GATE"), ("GATE", "gate")])
+def test_on_windows_a_variable_is_the_same_in_any_case(tmp_path, monkeypatch, in_settings, in_profile):
+    monkeypatch.setattr(gathering, "WINDOWS", True)
+    files = {KILO_FILE: KILO_SETTINGS.replace("GATE", in_settings)}
+    job = build_job(tmp_path, "kilo", {"variables": [in_profile, "Region"]}, {"GATE": KEY, "REGION": "north"}, files)
+
+    agent, command = (job.build_environment(agent=is_agent) for is_agent in (True, False))
+
+    assert (agent[in_profile], agent["Region"], command["Region"]) == (KEY, "north", "north")
+    assert KEY not in command.values()
+    assert list_missing(job) == []
+    assert job.secrets.mask(KEY) == "***"
 
 
 def test_unset_key_and_credential_for_github_are_missed_but_no_variable_of_a_hook(tmp_path):
@@ -192,6 +207,13 @@ def test_isolation_that_would_lose_a_source_is_refused(tmp_path, settings, varia
         (".npmrc", f"# registry={INDEX}\nfund=false", False),
         (".yarnrc", f'registry "{INDEX}"', True),
         (".config/go/env", "GOPRIVATE=acme.test", True),
+        (".condarc", "channels:\n  - acme", True),
+        (".config/pdm/config.toml", f'[pypi]\nurl = "{INDEX}"', True),
+        (".m2/settings.xml", f"<mirror>\n  <url>{INDEX}</url>\n</mirror>", True),
+        (".gemrc", f":sources:\n- {INDEX}", True),
+        (".m2/settings.xml", f"<url>{INDEX}</url>\n<gpg.passphrase>{KEY}</gpg.passphrase>", False),
+        (".pip/pip.conf", f"[global]\nextra-index-url =\n    {INDEX}", True),
+        (".nuget/NuGet/NuGet.Config", f'<packageSources>\n<add key="acme" value="{INDEX}" />', True),
         (".cargo/config.toml", '[source.crates-io]\nreplace-with = "mirror"', True),
     ],
 )
@@ -219,6 +241,42 @@ async def test_installer_whose_source_is_in_a_hidden_file_does_not_start_but_oth
     build_job(tmp_path, "kilo", {"bubblewrap": {"read": ["~/.config/pip"]}}, {}).refuse_hidden_installer_settings(
         install
     )
+
+
+@pytest.mark.parametrize(
+    ("program", "path", "text", "other", "same"),
+    [
+        ("pip", ".pip/pip.conf", f"index-url = {PRIVATE_INDEX}", "PIP_EXTRA_INDEX_URL", "PIP_INDEX_URL"),
+        ("pip", ".pip/pip.conf", f"extra-index-url = {PRIVATE_INDEX}", "PIP_INDEX_URL", "PIP_EXTRA_INDEX_URL"),
+        ("npm", ".npmrc", f"@acme:registry={PRIVATE_INDEX}", "npm_config_registry", "npm_config_@acme:registry"),
+        ("go", ".config/go/env", f"GOPROXY={PRIVATE_INDEX}", "GOPRIVATE", "GOPROXY"),
+    ],
+)
+def test_variable_for_another_source_does_not_stand_in_for_a_hidden_file(tmp_path, *, program, path, text, other, same):
+    def start(shell):
+        job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, shell, {path: text})
+        job.refuse_hidden_installer_settings((program, "install"))
+
+    with pytest.raises(CannotStart, match="which bubblewrap hides since it has a password"):
+        start({other: "https://mirror.test"})
+    start({same: "https://mirror.test"})
+
+
+def test_hidden_file_is_not_needed_once_a_variable_names_its_server(tmp_path):
+    files = {".config/uv/uv.toml": f'[[index]]\nurl = "{PRIVATE_INDEX}"'}
+    job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {"UV_INDEX": "https://mirror.test"}, files)
+
+    with pytest.raises(CannotStart, match="set UV_DEFAULT_INDEX"):
+        job.refuse_hidden_installer_settings(("uv", "sync"))
+    replace(job, environment=job.environment | {"UV_INDEX": INDEX}).refuse_hidden_installer_settings(("uv", "sync"))
+
+
+def test_profile_that_ecos_has_made_up_is_not_named_as_the_place_to_list_a_password(tmp_path):
+    job = build_job(tmp_path, "kilo", {"silence": "1m"}, {"PIP_INDEX_URL": PRIVATE_INDEX})
+    job = replace(job, profile=build_plain_profile("checkout", {}))
+
+    with pytest.raises(CannotStart, match=r"PIP_INDEX_URL.* of your agent's profile and run `ecos run --agent NAME`"):
+        job.refuse_lost_sources(agent=False)
 
 
 def test_link_adds_its_private_modules_to_the_shells(tmp_path):

@@ -21,6 +21,18 @@ SOURCES = {
 }
 
 
+OTHER_SOURCES = (
+    *("MAMBA_CHANNEL_ALIAS", "MAMBARC", "PIXI_CONFIG_FILE", "PDM_CONFIG_FILE", "JSR_URL", "RUSTUP_DIST_SERVER"),
+    *("MVNW_REPOURL", "MAVEN_MIRROR_URL", "COURSIER_REPOSITORIES", "RestoreSources", "GEMRC", "PUB_HOSTED_URL"),
+    *("HEX_MIRROR", "JULIA_PKG_SERVER", "RENV_CONFIG_REPOS_OVERRIDE"),
+)
+
+
+@pytest.mark.parametrize("name", OTHER_SOURCES)
+def test_source_of_an_installer_without_a_toolchain_is_known_too(name):
+    assert is_source_variable(name)
+
+
 def test_each_toolchain_has_its_sources_here():
     assert {type(toolchain).__name__.lower() for toolchain in ALL_TOOLCHAINS} == SOURCES.keys()
 

@@ -1,7 +1,7 @@
 """Gathers what the rule must know of this machine, and says what a profile's programs will lack."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from bot.config.variables import is_credential
@@ -13,6 +13,7 @@ from bot.runner.agents.variables.rule import Recipient, UserVariables, grant_var
 from bot.runner.agents.variables.settings import read_agent_settings
 from bot.runner.agents.variables.source_paths import list_password_files
 from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.system.terminal import WINDOWS
 from bot.text.secrets import extract_secrets_from_variables
 
 _VARIABLES_WITH_SETTINGS = ("KILO_CONFIG_CONTENT", "OPENCODE_CONFIG_CONTENT")
@@ -21,11 +22,14 @@ _VARIABLES_OF_EACH_SHELL = ("PWD", "OLDPWD", "SHLVL", "TERM", "_")
 
 def gather_user_variables(profile: AgentLaunchProfile, shell: Mapping[str, str], repository: str = "") -> UserVariables:
     """Return the input of the rule for the programs of ``profile`` in ``repository``."""
-    values = {**shell, **profile.environment}
     references = _read_references(profile, shell)
+    shell = _add_spellings(shell, (*profile.variables, *(reference.name for reference in references)))
+    values = {**shell, **profile.environment}
     names = (*profile.agent_variables, *_VARIABLES_WITH_SETTINGS, *(reference.name for reference in references))
     keys = {name for name in names if has_secret(name, values.get(name) or "value")}
     keys |= {reference.name for reference in references if reference.is_key}
+    folded_keys = {*map(_fold_name, keys)}
+    keys |= {name for name in values if _fold_name(name) in folded_keys}
     own = profile.with_accepted({})
     own_commands = (*own.setup_commands_for(repository), *own.test_commands_for(repository))
     return UserVariables(
@@ -57,7 +61,7 @@ def list_granted_secrets(profile: AgentLaunchProfile, shell: Mapping[str, str]) 
     granted = grant_variables(replace(user, written={}), Recipient(is_agent=True)).variables
     sources = {name: value for name, value in granted.items() if is_source_variable(name)}
     others = {name: value for name, value in granted.items() if name not in sources}
-    values = {**shell, **profile.environment}
+    values = {**user.shell, **profile.environment}
     keys = {name: values[name] for name in user.agent_keys if name in values}
     passwords = {name: value for name, value in sources.items() if has_password(name, value)}
     # A key or a password may have any name. An address or a list of settings is a secret only in part.
@@ -79,21 +83,35 @@ def list_missing_variables(profile: AgentLaunchProfile, shell: Mapping[str, str]
 
 
 def _iter_missing_variables(profile: AgentLaunchProfile, shell: Mapping[str, str]) -> Iterator[PreflightObstacle]:
-    granted = grant_variables(gather_user_variables(profile, shell), Recipient(is_agent=True)).variables
+    user = gather_user_variables(profile, shell)
+    shell = user.shell
+    granted = grant_variables(user, Recipient(is_agent=True)).variables
     references = _read_references(profile, shell)
     defined = (reference.name for reference in references if reference.is_defined)
-    present = {*granted, *select_base_variables(shell), *FIXED_VARIABLES, *_VARIABLES_OF_EACH_SHELL, *defined}
+    given = (*granted, *select_base_variables(shell), *FIXED_VARIABLES, *_VARIABLES_OF_EACH_SHELL, *defined)
+    present = {*map(_fold_name, given)}
+    listed = {*map(_fold_name, (*profile.variables, *profile.agent_variables))}
     for reference in references:
         name = reference.name
         # The runner sets the variables of ecos for each issue.
-        if name in present or name.startswith("ECOS_") or not (name in shell or reference.is_needed):
+        if _fold_name(name) in present or name.startswith("ECOS_") or not (name in shell or reference.is_needed):
             continue
         if is_credential(name, shell.get(name, "")):
             yield PreflightObstacle(Problem.REFUSED_VARIABLE, profile.name, name)
-        elif name in shell or name not in (*profile.variables, *profile.agent_variables):
+        elif name in shell or _fold_name(name) not in listed:
             yield PreflightObstacle(Problem.UNLISTED_VARIABLE, profile.name, name)
         else:
             yield PreflightObstacle(Problem.UNSET_VARIABLE, profile.name, name)
+
+
+def _fold_name(name: str) -> str:
+    """Return the name under which Python lists a variable. On Windows, its case does not count."""
+    return name.upper() if WINDOWS else name
+
+
+def _add_spellings(shell: Mapping[str, str], names: Iterable[str]) -> dict[str, str]:
+    """Return the variables of ``shell``, each also under those of ``names`` that mean it."""
+    return {**shell, **{name: shell[_fold_name(name)] for name in names if _fold_name(name) in shell}}
 
 
 def _read_references(profile: AgentLaunchProfile, shell: Mapping[str, str]) -> list[Reference]:
