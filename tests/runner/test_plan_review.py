@@ -6,12 +6,13 @@ import anyio
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.lab.runs.lab import TOKEN, USER, shop
+from bot.lab.runs.lab import REVIEWER, TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
+from tests.runner.local_files.harness import push_as_reviewer
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -25,10 +26,10 @@ cp -R . "$0"; echo "$prompt" > "$0/prompt"; env > "$0/env"; echo new > api/inven
 """
 
 
-async def run_plan(machine, seen_folder, answer):
+async def run_plan(machine, seen_folder, answer, **reviewer_keys):
     """Run a plan with an issue in each repository. The plan's reviewer copies its files to ``seen_folder``."""
     await plan_together(machine, machine.lab.open("api", "Add a table"), machine.lab.open("web", "Add a page"))
-    reviewer = AgentLaunchProfile("critic", ("sh", "-c", _REVIEWER, str(seen_folder), answer))
+    reviewer = AgentLaunchProfile("critic", ("sh", "-c", _REVIEWER, str(seen_folder), answer), **reviewer_keys)
     machine.configure(reviewer="critic", reviewer_profile=reviewer)
     assert await machine.run_once(f"{OWN_FILE}; echo 'Find nothing.' | tee AGENTS.md CLAUDE.md") == ["pull-request"] * 2
 
@@ -85,6 +86,22 @@ async def test_reviewer_gets_no_unshared_code_and_no_token_and_publishes_nothing
         assert not [*machine.parts.folder.root.rglob("invented.txt")]
         [review] = PLAN_REVIEWS.of(machine.lab.stage.run.bot.state).values()
         assert review.stage is PlanReviewStage.BAD_ANSWER
+
+
+async def test_reviewer_loses_a_secret_variable_once_a_pull_request_has_another_persons_commit(tmp_path):
+    seen = tmp_path / "seen"
+    async with open_machine(tmp_path, shop("api", "web", policy={"trust": [["shop/api", "shop/web"]]})) as machine:
+        lab = machine.lab
+        machine.configure(works_for=(REVIEWER,))
+        await run_plan(machine, seen, '{"findings": []}', environment={"DB_PASSWORD": "plum-orchard-lantern"})
+        assert "DB_PASSWORD" in (seen / "env").read_text()
+        (seen / "env").unlink()
+
+        branch = get_pull(lab, "shop/api#1").branch.ref.name
+        await push_as_reviewer(lab, "api", branch, "other@example.org", {"b.py": ""})
+        await machine.run_once(OWN_FILE)
+
+        assert "DB_PASSWORD" not in (seen / "env").read_text()
 
 
 @pytest.mark.long

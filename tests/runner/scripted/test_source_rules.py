@@ -13,6 +13,7 @@ from bot.runner.jobs.kinds import pin, user_test
 from bot.runner.libraries.builds import BuildFailed
 from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.local_files import supply
 from bot.runner.pins import combination, source_check
 from bot.runner.pins.combination import CombinationBuilder
 from bot.runner.pins.moving import PinCommandFailed
@@ -88,6 +89,23 @@ async def test_probe_moves_no_pin_that_would_lose_a_source(
         await CombinationBuilder(tester, HEAD, surroundings, keeps_unreleased).build("")
 
     assert move_pins.called != is_refused
+
+
+@pytest.mark.parametrize(("is_anothers", "withheld"), [(True, ("DB_PASSWORD",)), (False, ())])
+async def test_library_with_another_persons_commits_moves_its_pins_without_secret_variables(
+    repository, tester, monkeypatch, *, is_anothers, withheld
+):
+    profile = replace(tester.parts.profile, environment={"DB_PASSWORD": "plum-orchard-lantern"})
+    tester = replace(tester, parts=replace(tester.parts, profile=profile))
+    library = replace(repository.siblings[0], is_unmerged=True, stand_ins=(REMOTE.id,))
+    move_pins = AsyncMock()
+    monkeypatch.setattr(supply, "_has_commits_of_others", returning(is_anothers))
+    monkeypatch.setattr(combination, "_add_commit", returning(library))
+    monkeypatch.setattr(CombinationBuilder, "_move_pins", move_pins)
+
+    await CombinationBuilder(tester, HEAD, NO_SIBLINGS, keeps_unreleased=False)._prepare_library(library)
+
+    assert move_pins.call_args.args[0].base.local_files.withheld_variables == withheld
 
 
 @pytest.mark.parametrize(
