@@ -26,6 +26,8 @@ from bot.state.model import State
 
 MAX_AGE_FOR_COMMENT = DAY
 """An older request gets no comment, so that an upgrade does not write on all that was left lying."""
+_KINDS_FOUND_BY_RUNNERS = (RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.SOURCE)
+"""These get a comment at any age. The source of a weekly copy may have changed six days before its round."""
 
 
 def record_label_or_edit(inbound: Inbound, situation: Situation) -> Decision:
@@ -78,7 +80,8 @@ def decide_request_wait(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     changed = Decision((RequestWaitChanged(inbound.item, wait),))
     was_told = stored is not None and stored.is_for_same_request(wait)
-    if wait.is_over or was_told or situation.now - wait.at > MAX_AGE_FOR_COMMENT:
+    is_left_lying = situation.now - wait.at > MAX_AGE_FOR_COMMENT and wait.kind not in _KINDS_FOUND_BY_RUNNERS
+    if wait.is_over or was_told or is_left_lying:
         return changed
     return changed + decide_reply(inbound.item, RequestWaitAnnounced(wait), situation)
 

@@ -21,6 +21,7 @@ from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.consent import REQUEST_WAITS, RequestWait, list_request_waits
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.repairs import REPAIRS, find_pull_to_repair, is_push_allowed
+from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.named_people import NamedPeople
 from bot.work.requests import list_attempt_requests
@@ -96,13 +97,13 @@ class RequestWatcher(FeatureWorker):
         """
         state = self._context.state
         item = state.items.get(wait.item)
-        if item is None or wait in self._of_outsiders:
+        if item is None:
             return True
         is_by_other_person = wait.by.id != item.author.id and not wait.by.bot
         if is_by_other_person or item.author.bot or find_current_approval(item.id, state):
             return False
         repository = state.repositories[item.id.repo]
-        if repository.installation is None:
+        if repository.installation is None or wait in self._of_outsiders:
             return True
         call = reader.build_permission_call(repository.installation, repository.snapshot.name, item.author.login)
         with suppress(Outage):
@@ -122,7 +123,9 @@ def _list_items_with_requests(named: Sequence[NamedPeople], work: WorkModel) -> 
     """Yield the issues and the people's pull requests for agents, unless all of ``named`` clearly accept them."""
     state = work.state
     pulls = sorted(pull for pull in REPAIRS.of(state) if is_push_allowed(pull, state))
-    for item in (*list_agent_issues(state), *pulls):
+    # An issue of a script, or one that was requested for one profile, has no label.
+    requested = sorted(filter(work.is_open, RUN_REQUESTS.of(state)))
+    for item in dict.fromkeys((*list_agent_issues(state), *requested, *pulls)):
         requests = list_attempt_requests(item, find_pull_to_repair(item, state), work)
         if any(people.list_unallowed(requests, lambda *_: False) for people in named):
             yield item
