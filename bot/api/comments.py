@@ -40,6 +40,7 @@ class ListedComment:
     editors: tuple[Actor, ...]
     """The bot that edited the comment last, if any. The log lacks the edits before the import, and the newest ones."""
     reader: ThreadReader | None = None
+    edited_at: Instant | None = None
 
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
         """Return the comment's text with its origin, and without the remarks for other items."""
@@ -112,6 +113,11 @@ def has_words_of_person(
     )
 
 
+def find_edit_time(text: AnyComment) -> Instant | None:
+    """Return when ``text`` was last edited. GitHub does not list that for a review."""
+    return None if isinstance(text, Review) or text.updated_at == text.created_at else to_instant(text.updated_at)
+
+
 def get_comment_id(text: Comment | Review) -> CommentId:
     if isinstance(text, Review):
         return make_comment_id(CommentKind.REVIEW, text.id)
@@ -139,6 +145,7 @@ async def fetch_thread(item: IssueId, state: State, send: Send, reader: ThreadRe
             to_instant(comment.created_at),
             editors.get(comment.node_id, ()),
             reader,
+            find_edit_time(comment),
         )
         for comment in reversed(comments)
     )

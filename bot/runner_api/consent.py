@@ -1,4 +1,4 @@
-"""Defines how a runner tells the bot for whom it works, and asks about the pushes of other people."""
+"""Defines how a runner tells the bot for whom it works, and asks about the pushes and words of other people."""
 
 from collections.abc import Sequence
 from typing import Annotated
@@ -56,6 +56,19 @@ class CheckPushes(Arguments, frozen=True):
     works_for: WorksFor
     item: Item
     pushes: Annotated[tuple[ReportedPush, ...], Meta(max_length=MAX_REPORTED_PUSHES)]
+
+
+class CheckWords(Arguments, frozen=True):
+    """Ask whether the attempt at ``item`` may use the context that it has just fetched. It answers as ``CheckPushes``.
+
+    That context has comments, and may have an edit that came after the attempt began.
+    """
+
+    profile: ProfileName
+    works_for: WorksFor
+    item: Item
+    text_digest: Annotated[str, Meta(max_length=64)]
+    """The digest of the issue's text when the attempt began."""
 
 
 class Allow(Arguments, frozen=True):

@@ -37,6 +37,7 @@ BEGIN_REVIEW = Operation(
 )
 REPORT_REVIEW = Operation("runs.report_review", reviews.ReportReview, bool, effect=IDEMPOTENT, right=RUNNER)
 CHECK_PUSHES = Operation("runs.check_pushes", consent.CheckPushes, str, effect=IDEMPOTENT, right=RUNNER)
+CHECK_WORDS = Operation("runs.check_words", consent.CheckWords, str, effect=IDEMPOTENT, right=RUNNER)
 TAKE_JOB = Operation("runs.take_job", jobs.TakeJob, jobs.TakeResult, effect=IDEMPOTENT, right=RUNNER)
 REPORT_JOB = Operation("runs.report_job", jobs.ReportJob, jobs.ReportResult, effect=IDEMPOTENT, right=RUNNER)
 

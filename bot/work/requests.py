@@ -16,10 +16,11 @@ from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.orders import ORDERS, Order
 from bot.state.feature_tables.repairs import is_agent_pull, list_open_repair_requests
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State
 from bot.work.status import WorkModel
+from bot.work.surrounding_plans import list_nearest_plans
 
 _KINDS_OF_CONTENT = (RequestKind.EDIT, RequestKind.PUSH, RequestKind.SOURCE)
 _KINDS_OF_COMMITS = (RequestKind.TEST, RequestKind.PUSH, RequestKind.SOURCE)
@@ -32,7 +33,8 @@ def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel)
         return []
     requests = [
         *_list_task_requests(issue, work),
-        *_list_noted(issue, state, RequestKind.EDIT, RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.SOURCE),
+        *_list_noted(issue, state, RequestKind.EDIT, RequestKind.PUSH, RequestKind.SOURCE),
+        *_list_words_beside_task(issue, work),
         *_list_plan_feedback(issue, state),
     ]
     question = find_unsettled_question(issue, state)
@@ -142,6 +144,24 @@ def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
         if (approver := PLAN_APPROVERS.of(state).get(plan)) and approver.id == request.by.id:
             return _add_consents(replace(request, item=plan), WORK_CONSENTS.of(state).get(plan, ()))
     return request
+
+
+def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest]:
+    """List the comments, and the edits of plans, that the agent of ``issue`` reads with its task.
+
+    Whoever has written, approved or allowed the issue since has allowed them for it.
+    """
+    state = work.state
+    requests = _list_noted(issue, state, RequestKind.FEEDBACK)
+    for plan in () if find_script(issue, state) else list_nearest_plans(issue, work):
+        requests += _list_noted(plan, state, RequestKind.EDIT, RequestKind.FEEDBACK)
+    snapshot = state.items[issue]
+    consents = [*WORK_CONSENTS.of(state).get(issue, ())]
+    if not snapshot.author.bot:
+        consents.append(Consent(snapshot.author, snapshot.created_at, snapshot.created_at))
+    if approval := find_current_approval(issue, state):
+        consents.append(Consent(approval.by, approval.at, approval.at))
+    return [request if request.item == issue else _add_consents(request, consents) for request in requests]
 
 
 def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:

@@ -41,6 +41,7 @@ from bot.runner.git.push_errors import (
 )
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.siblings import SiblingBaseMissing, SiblingsUnavailable
+from bot.runner.named_people import WordsNotAllowed, check_words
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
@@ -67,6 +68,7 @@ _REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-change
 _ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
     launch.CannotStart: AgentAttemptEnding.NO_PROGRAM,
     CommitsNotAllowed: AgentAttemptEnding.STOPPED,
+    WordsNotAllowed: AgentAttemptEnding.STOPPED,
     ForeignCommitsConflict: AgentAttemptEnding.FOREIGN_COMMITS,
     PlanBranchConflict: AgentAttemptEnding.STOPPED,
     SiblingsUnavailable: AgentAttemptEnding.CLONE_FAILED,
@@ -216,7 +218,7 @@ class AttemptExecutor:
             self._files.update_attempt(reply="")
         if job.taken_over and not job.resumed:
             self._note_hand_over(*job.taken_over)
-        context_task = asyncio.create_task(self._fetch_issue_context())
+        context_task = asyncio.create_task(self._fetch_issue_context(is_pushing=was_judging and saved.stage == "push"))
         try:
             workspace = await self._parts.get_workspace(job)
             await supervise.end_leftover_processes(self._build_launch_job(workspace))
@@ -381,17 +383,20 @@ class AttemptExecutor:
         if number and await self._parts.pulls.was_closed_unmerged(IssueRef(workspace.ref.repo, number)):
             raise PullClosed("the pull request of its plan was closed meanwhile")
 
-    async def _fetch_issue_context(self) -> ContextReport:
+    async def _fetch_issue_context(self, *, is_pushing: bool) -> ContextReport:
         """Fetch the issue's context for the prompt from the bot, using the agent's own token.
 
         That token sees only what the issue's readers may see, and it expires with the claim.
         """
         request = Context(self.job.item, runs.MAX_CONTEXT_CHARS)
         try:
-            return await self._parts.bot.call_with_retry(CONTEXT, request, self.job.issue_token)
+            context = await self._parts.bot.call_with_retry(CONTEXT, request, self.job.issue_token)
+            if not is_pushing:  # By then no model reads it any more.
+                await check_words(self._parts, self.job.text_digest)
         except (Misconfigured, UserMistake) as refusal:
             await self.claim.ensure_still_valid()
             raise Outage(f"cannot read {self.job.item}: {refusal}") from None
+        return context
 
     def _build_launch_job(self, workspace: Workspace) -> launch.LaunchJob:
         return self._parts.build_launch_job(self.job, workspace)

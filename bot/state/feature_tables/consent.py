@@ -3,6 +3,7 @@
 ``features/agents/runs/consent`` writes them, and ``bot/work/requests.py`` reads them.
 """
 
+from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
@@ -107,7 +108,7 @@ class RequestNoted(Fact):
 
 
 NOTED_REQUESTS = FeatureTable("noted-requests", IssueId, tuple[WorkRequest, ...])
-"""For each item, each person's last label, edit and push that its work involves."""
+"""For each item, each person's last label, edit, comment and push that its work involves."""
 WORK_CONSENTS = FeatureTable("work-consents", IssueId, tuple[Consent, ...])
 """Each person's last consents to an item. Like an approval, they do not move with a transferred issue."""
 REQUEST_WAITS = FeatureTable("request-waits", IssueId, RequestWait)
@@ -117,6 +118,16 @@ REQUEST_WAITS = FeatureTable("request-waits", IssueId, RequestWait)
 def find_request_wait(item: IssueId, state: State) -> RequestWait | None:
     wait = REQUEST_WAITS.of(state).get(item)
     return wait if wait and not wait.is_over else None
+
+
+def list_unnoted_requests(item: IssueId, requests: Iterable[WorkRequest], state: State) -> tuple[WorkRequest, ...]:
+    """List the ``requests`` that are newer than what is noted of their people at ``item``."""
+    noted = {(row.kind, row.by.id, row.item, row.head): row.at for row in NOTED_REQUESTS.of(state).get(item, ())}
+    return tuple(
+        request
+        for request in requests
+        if request.at > noted.get((request.kind, request.by.id, request.item, request.head), -1)
+    )
 
 
 def find_time_of_last_request(item: IssueId, state: State) -> Instant:

@@ -5,10 +5,12 @@ from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
+from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.comment_receipts import COMMENT_RECEIPTS, CommentReceipt
+from bot.state.feature_tables.consent import RequestNoted, WorkRequest
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -19,6 +21,8 @@ class CommentsFetched(FeatureInbound):
 
     item: IssueId
     receipt: CommentReceipt
+    requests: tuple[WorkRequest, ...] = ()
+    """Who has written the comments, as far as that is new."""
 
 
 @kind("comments-handed")
@@ -32,7 +36,11 @@ class CommentsHanded(Fact):
 def _decide_receipt(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, CommentsFetched):
         return EMPTY_DECISION
-    return Decision((CommentsHanded(inbound.item, inbound.receipt),))
+    facts: list[Fact] = [CommentsHanded(inbound.item, inbound.receipt)]
+    if inbound.requests:
+        facts += (RequestNoted(inbound.item, request) for request in inbound.requests)
+        facts.append(TerminalCommandAnswered(()))
+    return Decision(tuple(facts))
 
 
 def _fold_comments_handed(branch: State, fact: CommentsHanded, index: Index, now: Instant) -> None:

@@ -2,14 +2,16 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import Literal, NamedTuple, cast
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.comments import has_words_of_person
-from bot.api.remarks import ThreadReader
-from bot.basics.vocabulary import CommentId, IssueId
+from bot.api.remarks import ThreadReader, has_words_for_thread
+from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.agents.claims.comment_receipts import CommentsFetched
+from bot.record.snapshots import Actor
 from bot.runner_api.agent_tools import ContextEntry, ContextReport
 from bot.runner_api.pull_rows import ReviewRow
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_booking
@@ -21,6 +23,7 @@ from bot.state.feature_tables.comment_receipts import (
     name_comment_version,
     name_wish_version,
 )
+from bot.state.feature_tables.consent import RequestKind, WorkRequest, list_unnoted_requests, move_to_end_of_second
 from bot.state.feature_tables.wishes import Wish
 
 MAX_UNANSWERED_CHARS = 30_000
@@ -46,11 +49,24 @@ class CommentHandover:
         self._run = AGENT_RUNS.of(self._state).get(item) if caller.grant.only == item else None
         self._offered_comments: dict[int, _OfferedComment] = {}
         """By the identity of the entry, since two comments can be alike."""
+        self._requests: list[WorkRequest] = []
 
     def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
         """Note that ``entry`` stands for ``comment`` in ``thread``."""
         if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
             self._offered_comments[id(entry)] = _OfferedComment(entry, name_comment_version(comment, body))
+
+    def note_author(
+        self, text: str | None, thread: IssueId, author: Actor, written_at: Instant, edited_at: Instant | None
+    ) -> None:
+        """Note that the agent gets ``text`` from ``author``, since its runner may not work for them."""
+        if self._run is None or self._run.is_scripted or not text or not text.strip():
+            return
+        has_words = partial(has_words_for_thread, text, thread, self._state, self.reader, counts_remarks=True)
+        is_only_thanks = has_words(counts_thanks=True) and not has_words(counts_thanks=False)
+        if not is_only_thanks:
+            at = move_to_end_of_second(edited_at) if edited_at else written_at
+            self._requests.append(WorkRequest(RequestKind.FEEDBACK, author, at, thread))
 
     def offer_wish(self, entry: _Entry, wish: Wish) -> None:
         """Note that ``entry`` stands for ``wish``."""
@@ -75,19 +91,25 @@ class CommentHandover:
             _get_entries(report, name)[:0] = spared[name]
 
     async def record_receipt(self, report: ContextReport, calls: Calls) -> None:
-        """Write into the log which comments ``report`` has in full. Raises Outage."""
+        """Write into the log which comments ``report`` has in full, and who wrote them. Raises Outage."""
         if not (self._run and self._run.is_running):
             return
         attempt = self._run.attempts[-1]
         booking = find_booking(attempt.profile, attempt.token, self._state)
-        if booking is None or booking.time:  # Its prompt is made. A runner that resumes the tests asks too.
+        if booking is None:
             return
         offered_comments = (offered for name in _LIST_NAMES for offered in self._list_offered_comments(report, name))
         versions = {offered.version for offered in offered_comments if not offered.entry.get("cut")}
         shortened = {offered.version for offered in self._offered_comments.values()} - versions
         earlier = get_receipt(self._item, attempt.token, self._state)
-        if not (versions.issubset(earlier.versions) and shortened.issubset((*earlier.versions, *earlier.shortened))):
-            receipt = CommentReceipt(attempt.token, tuple(sorted(versions)), tuple(sorted(shortened)))
+        is_known = versions.issubset(earlier.versions) and shortened.issubset((*earlier.versions, *earlier.shortened))
+        receipt = CommentReceipt(attempt.token, tuple(sorted(versions)), tuple(sorted(shortened)))
+        if booking.time:  # Its prompt is made. A runner that resumes the tests asks too.
+            receipt = earlier
+        if requests := list_unnoted_requests(self._item, self._requests, self._state):
+            # The runner asks next whether these are allowed.
+            await calls.submit_and_await_decision(CommentsFetched(self._item, receipt, requests))
+        elif not (booking.time or is_known):
             await calls.submit(f"call:{calls.salt().hex()}", CommentsFetched(self._item, receipt), ())
 
     def _list_offered_comments(self, report: ContextReport, name: _ListName) -> list[_OfferedComment]:

@@ -149,6 +149,7 @@ class _ContextCollector:
                 destination = readable if passage.readable else self.untrusted
                 destination.append(entry)
                 self.handover.offer(entry, comment.id, comment.body, comment.item)
+                self.handover.note_author(row["text"], item, comment.author, comment.at, comment.edited_at)
         return readable
 
     async def list_plan_comments(self, plans: Iterable[IssueId]) -> list[tools.PlanComment]:
@@ -171,6 +172,7 @@ class _ContextCollector:
                     "at": format_timestamp(comment.at),
                 }
                 self.handover.offer(entry, comment.id, comment.body, comment.item, is_plan=True)
+                self.handover.note_author(text, comment.item, comment.author, comment.at, comment.edited_at)
                 entries.append(entry)
         return entries
 

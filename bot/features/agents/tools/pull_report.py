@@ -10,7 +10,7 @@ from typing import TypedDict
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
-from bot.api.comments import get_comment_id, is_worth_reading
+from bot.api.comments import find_edit_time, get_comment_id, is_worth_reading
 from bot.api.remarks import ThreadReader, strip_remarks_for_others
 from bot.api.result_truncation import truncate_result
 from bot.basics.frozen import dataclass, field
@@ -24,6 +24,7 @@ from bot.github.ci import CheckAnnotation
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, to_actor, to_instant
+from bot.github.own.agent_mark import has_agent_mark
 from bot.messaging.events.formats import format_timestamp
 from bot.record.snapshots import RunKind
 from bot.runner_api.agent_tools import ContextReport, PullEntry
@@ -393,6 +394,12 @@ async def add_pull_report_to_context(
     for row, source, pull in pull_report.sources:
         handover.offer(row, get_comment_id(source), source.body or "", pull)
     result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)
+    for row, source, pull in pull_report.sources:
+        author = to_actor(source.user, GHOST)
+        # A runner with an App's token has no account by which its own reports could be known.
+        if not (author.bot and has_agent_mark(source.body or "")):
+            thread = pull if caller.state.items[pull].is_open_pull else item
+            handover.note_author(row.get("text"), thread, author, _get_submission_time(source), find_edit_time(source))
     shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}
     detailed_entries: list[PullEntry] = [

@@ -1,6 +1,6 @@
 """Asks GitHub what decides whether a runner may act on a request, and records the operator's consent."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import partial
 
 from bot.api.caller import Caller
@@ -9,6 +9,8 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, Permission, RepoId, UserId
 from bot.features.agents.runs.consent.facts import RequestsSeen
 from bot.features.agents.runs.consent.texts import explain_request_wait
+from bot.features.agents.runs.service.issue_text import hash_stored_issue_text
+from bot.features.agents.tools.repairs import find_repairable_pull
 from bot.github import changes, listing, reader
 from bot.github.objects import NOBODY, GitHubAccount, parse_shape, to_actor, to_instant
 from bot.orchestrator.say.audience import Audience
@@ -24,6 +26,7 @@ from bot.state.feature_tables.consent import (
     RequestKind,
     WorkRequest,
     list_request_waits,
+    list_unnoted_requests,
     move_to_end_of_second,
 )
 from bot.state.feature_tables.landings import OWN_MERGES
@@ -116,14 +119,7 @@ async def _fetch_changes(caller: Caller, issue: IssueId) -> list[WorkRequest]:
 
 
 async def _record_requests(calls: Calls, item: IssueId, requests: Iterable[WorkRequest]) -> None:
-    noted = NOTED_REQUESTS.of(calls.replica.state).get(item, ())
-    known = [(row.kind, row.by.id, row.item, row.head, row.at) for row in noted]
-
-    def is_new(request: WorkRequest) -> bool:
-        same = (request.kind, request.by.id, request.item, request.head)
-        return not any(row[:-1] == same and row[-1] >= request.at for row in known)
-
-    if news := tuple(filter(is_new, requests)):
+    if news := list_unnoted_requests(item, requests, calls.replica.state):
         await calls.submit_and_await_decision(RequestsSeen(item, news))
 
 
@@ -141,6 +137,21 @@ async def check_pushes(calls: Calls, caller: Caller, params: types.CheckPushes) 
     if not (unallowed := people.list_unallowed(requests, lambda *writer: writer in writers)):
         return ""
     await _record_requests(calls, item, [replace(request, allowed_by=()) for request in unallowed])
+    return _explain_wait(caller, people, item, unallowed)
+
+
+async def check_words(calls: Calls, caller: Caller, params: types.CheckWords) -> str:
+    """Say whom an attempt waits for, if its context has words that are not allowed. Raises Outage and UserMistake."""
+    item = caller.resolve_workable_item(params.item)
+    people = read_named_people(params.works_for)
+    assert people
+    if hash_stored_issue_text(caller, item) != params.text_digest:
+        await read_unseen_changes(calls, caller, people, item)
+    unallowed = await fetch_unallowed(caller, people, item, find_repairable_pull(caller, item))
+    return _explain_wait(caller, people, item, unallowed) if unallowed else ""
+
+
+def _explain_wait(caller: Caller, people: NamedPeople, item: IssueId, unallowed: Sequence[WorkRequest]) -> str:
     audience = Audience(caller.state, caller.get_stored_text, caller.ports.pages)
     wait = people.describe_wait(unallowed, caller.holder.agent)
     return f"it {explain_request_wait(item, wait, audience, Language.ENGLISH)}".rstrip(".")

@@ -66,7 +66,7 @@ from bot.runner_api import drops as drop_types
 from bot.runner_api import pins as pin_arguments
 from bot.runner_api import runs as types
 from bot.runner_api.agent_tools import Context
-from bot.runner_api.consent import Allow, CheckPushes
+from bot.runner_api.consent import Allow, CheckPushes, CheckWords
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.runner_api.pins import PassedTests
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
@@ -207,6 +207,9 @@ class RunService:
 
     async def check_pushes(self, caller: Caller, params: CheckPushes) -> str:
         return await consent.check_pushes(self._calls, await build_agent_caller(caller, params.profile), params)
+
+    async def check_words(self, caller: Caller, params: CheckWords) -> str:
+        return await consent.check_words(self._calls, await build_agent_caller(caller, params.profile), params)
 
     async def set_run_together(self, caller: Caller, params: types.Together) -> str:
         """Record whether the issues of a plan run together, and return the plan's name. Only the terminal may
