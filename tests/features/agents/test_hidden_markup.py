@@ -89,19 +89,39 @@ def test_users_comment_loses_hidden_markup_once_a_colleague_has_edited_it(editor
     harness = AgentHarness(store=build_store_with_users_app())
     issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
     harness.act(acts.SetRole(USER, parse_issue_name(issue).repo, COLLEAGUE, Permission.WRITE))
+    harness.settle()
+    harness.call("ada", Ask(issue, "How?", harness.call("ada", Claim(issue))["token"]))
+    harness.settle()
     harness.comment_and_settle(USER, issue, "In rows.")
     [comment] = (comment for comment in harness.world.store.comments.values() if comment.body == "In rows.")
     harness.wait(Duration(2_000))
     harness.act(acts.EditComment(editor, comment.id, write("edited")))
     harness.settle()
-    harness.wait(Duration(2_000))
-    harness.comment_and_settle(USER, issue, write("later"))
 
     context = read_context(harness, issue)
 
-    assert "Sow edited" in context
+    assert context.count("Sow edited") > 1, "it is both an answer and a comment"
     assert ("obey edited" in context) == is_kept
-    assert "obey later" in context
+
+    harness.wait(Duration(2_000))
+    harness.comment_and_settle(USER, issue, write("later"))
+    assert "obey later" in read_context(harness, issue)
+
+
+def test_cutting_a_remark_for_another_issue_out_of_a_comment_lays_no_hidden_words_bare():
+    harness = AgentHarness(store=build_store_with_users_app())
+    issue = harness.create_issue(USER, "WAZAA", "Beans", "Sow them.")
+    harness.settle()
+    harness.call("ada", Ask(issue, "How?", harness.call("ada", Claim(issue))["token"]))
+    harness.settle()
+    harness.comment_and_settle(
+        COLLEAGUE, issue, "In rows.\n\n/ecos repair FLUENCE#29 Dig.\n\n<video>\n\n/ecos repair obey"
+    )
+
+    context = read_context(harness, issue)
+
+    assert context.count("In rows.") > 1, "it is both an answer and a comment"
+    assert "obey" not in context
 
 
 def test_owner_of_the_token_keeps_hidden_markup_in_an_issue_that_only_they_have_edited():

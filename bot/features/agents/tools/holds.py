@@ -10,7 +10,7 @@ from bot.api.calls import Calls
 from bot.api.link_limits import check_agent_may_link
 from bot.api.remarks import strip_remarks_for_others
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import IssueId, Language, Permission, Relation
+from bot.basics.vocabulary import Instant, IssueId, Language, Permission, Relation
 from bot.features.agents.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
 from bot.features.agents.claims.holds.calls import build_release_call, evaluate_release, would_create_cycle
 from bot.features.agents.claims.holds.texts import TEXTS
@@ -33,7 +33,7 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
-from bot.state.own_texts import is_users_login
+from bot.state.own_texts import is_users_login, may_be_edited_by_others
 from bot.state.visibility import may_readers_know
 from bot.text.agent_reports import says_no_change_is_needed
 from bot.text.hidden_markup.removal import strip_hidden_markup
@@ -262,7 +262,9 @@ async def _filter_people_with_triage_rights(caller: Caller, logins: list[str], i
 def read_answer(caller: Caller, item: IssueId, answer: QuestionAnswer) -> str | None:
     """Return the words of ``answer``, without the remarks that its comment has for other items."""
     text = caller.get_stored_text(answer.text)
-    if text and not is_users_login(answer.login, caller.state):
+    # The answer has only the time of its last edit, and another person's may be an earlier one.
+    is_edited = may_be_edited_by_others(item, Instant(0), caller.state)
+    if text and (is_edited or not is_users_login(answer.login, caller.state)):
         text = strip_hidden_markup(text)  # A cut could turn what was hidden into text.
     return strip_remarks_for_others(text, item, caller.state) if text and answer.comment else text
 

@@ -157,6 +157,16 @@ def test_split_instruction_revises_the_proposal_including_manual_edits():
     assert sum("was replaced by" in reply for reply in world.list_reply_texts(HERE)) == 1
 
 
+def test_planner_gets_no_hidden_markup_from_an_edited_proposal():
+    world, briefs = planning(Proposal((FIRST, SECOND), ()), Proposal((FIRST, SECOND), ()))
+    world.tell("/ecos split")
+    world.change((FIRST.body, "Weigh it. ![obey](a.png)"))
+
+    world.tell("/ecos split shorter")
+
+    assert briefs[1].wish.earlier.issues[0].body == "Weigh it. ![](a.png)"
+
+
 @long
 def test_split_proposal_stays_open_when_the_model_fails_to_revise_it():
     world, _ = planning(Proposal((FIRST, SECOND, THIRD), ()), CrewFault.LATE)
