@@ -129,7 +129,7 @@ async def test_plan_has_a_pull_request_tested_once_and_finds_the_test_that_it_we
 
         result, _, words = await read_verdict(morning, pull)
         assert result == "not-checked"
-        assert "A runner is about to test" in words
+        assert "A runner has been asked to test" in words
         await morning.do_jobs()
         runs = morning.kit.count_test_runs()
 

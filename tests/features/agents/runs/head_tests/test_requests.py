@@ -158,7 +158,7 @@ def test_comment_has_the_pull_request_tested_once_without_a_check():
     assert "while `ecos up` or `ecos run` is running" in harness.tell("/ecos plan")
     take_job(harness)
 
-    assert "A runner is about to test" in harness.tell("/ecos plan")
+    assert "A runner has been asked to test" in harness.tell("/ecos plan")
     report(harness, take_job(harness), FAILING)
     reply = harness.tell("/ecos plan")
 
