@@ -69,16 +69,18 @@ async def test_colleagues_merge_does_not_have_his_commit_tested_but_the_users_do
     assert marker in list_markers(run for run in await play.work() if run.kind == "test")
 
 
-async def test_commit_that_a_colleague_pushes_after_the_users_plan_is_not_tested(play):
-    await play.work()
-    pull = play.team.open_pull(COLLEAGUE)
-    await play.laptop.let_time_pass()
-    play.team.give_command(USER, pull, "plan")
-    assert "test" in list_kinds(await play.work())
+async def test_colleagues_push_to_the_users_pull_request_is_tested_only_at_her_word(tmp_path):
+    async with open_real_laptop(tmp_path, Setting(tests_pull_requests=True)) as laptop:
+        play = Play(laptop)
+        pull = play.team.open_pull(USER)
+        assert "test" in list_kinds(await play.work())
 
-    await push_with_users_address(play, pull)
-    play.team.give_command(COLLEAGUE, pull, "plan")
-    assert await play.work() == []
+        marker = await push_with_users_address(play, pull)
+        assert await play.work() == []
+        assert f"`{COLLEAGUE}` pushed commits" in play.list_notices(pull)[-1]
+
+        play.team.give_command(USER, play.team.list_open_items()[-1], "plan")
+        assert marker in list_markers(await play.work())
 
 
 @pytest.mark.parametrize(("by", "waits"), [(USER, False), (COLLEAGUE, True)])
