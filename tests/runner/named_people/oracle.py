@@ -33,7 +33,7 @@ def find_markers(*texts):
 
 @dataclass(frozen=True)
 class Run:
-    """A command on the runner. ``kind`` is agent, script, planner, trial, set-up or test."""
+    """A command on the runner. ``kind`` is agent, script, copy, planner, trial, set-up or test."""
 
     kind: str
     markers: frozenset[str]

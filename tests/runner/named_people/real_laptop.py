@@ -15,6 +15,7 @@ from bot.lab.demo.run import GLANCE_S, Variant
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.orchestrator.jobs.board import CHECK_INTERVAL
+from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import COPY_PROFILE
 from bot.runner.agents.profiles import load_profiles, load_script
 from bot.runner.jobs.loop import JobLoop
@@ -67,7 +68,8 @@ class RealLaptop:
         self.lab = machine.lab
         self.world = self.lab.stage.world
         self.act = self.lab.act
-        self.events = []
+        self._copies = []
+        """The attempts of the built-in copy, which runs no command that could log it."""
         self._folder = folder
         self._job_loop = JobLoop(machine.parts.bot, self, TakeJob(runner="laptop"), machine.notices.append)
         self._board = self.lab.stage.run.bot.calls.ports.job_board
@@ -108,7 +110,7 @@ class RealLaptop:
         self._profiles = {PROFILE: load_profiles(None, environment)[PROFILE], **scripts}
 
     def _get_parts(self, profile):
-        return replace(self.machine.parts, profile=self._profiles[profile], report=self.events.append)
+        return replace(self.machine.parts, profile=self._profiles[profile])
 
     async def list_offered_profiles(self, waiting):
         account = await self.machine.parts.pulls.fetch_own_account()
@@ -174,12 +176,14 @@ class RealLaptop:
         events = []
         if is_due:
             await AgentRunner(replace(parts, report=events.append), request, once=True).run()
-            self.events += events
+        if profile == COPY_PROFILE:
+            endings = {event.ending for event in events} - {None, AgentAttemptEnding.STOPPED}
+            self._copies += [Run("copy", frozenset())] if endings else []
         await parts.bot.call(NEXT, structs.replace(named, slot=9))
         return any(event.ending for event in events)
 
     def _take_runs(self):
-        runs = []
+        runs, self._copies = self._copies, []
         for record in sorted((self._folder / "runs").iterdir(), key=lambda path: path.stat().st_mtime_ns):
             item, _, text = record.read_text("utf-8").partition("\n")
             is_attempt = record.stem in ("agent", "script")

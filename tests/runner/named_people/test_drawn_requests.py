@@ -35,7 +35,7 @@ async def play_sequence(laptop, random, theme, steps):
         await play.check_nothing_is_held_back()
 
 
-@pytest.mark.parametrize("seed", mark_long_except(range(200), 0, 1, 2, 47, 90, 113, 124))
+@pytest.mark.parametrize("seed", mark_long_except(range(200), 0, 1, 2, 47, 113))
 def test_bot_hands_out_only_what_named_people_have_written_or_allowed(seed):
     random = Random(seed)
     laptop = VirtualLaptop(draw_setting(random))
