@@ -7,6 +7,7 @@ allowed what. The functions raise CommitsNotAllowed, Outage and OSError.
 import asyncio
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import RepoName
@@ -14,10 +15,10 @@ from bot.record.looks import CopySource
 from bot.runner.git.own_commits import read_own_commits, record_own_commits
 from bot.runner.git.program import Git
 from bot.runner.git.push_errors import CommitsNotAllowed
-from bot.runner.github.pushes import fetch_activity_since
+from bot.runner.github.pushes import TokenAccount, fetch_activity_since
 from bot.runner.named_people import fetch_named_people
 from bot.runner.parts import RunnerParts
-from bot.runner.pushes.ownership import Push, UnmergedCommit, map_first_pushes
+from bot.runner.pushes.ownership import Push, UnmergedCommit, map_first_pushes, map_last_arrivals
 from bot.runner.pushes.unmerged import (
     LISTING_PAUSES_SECONDS,
     RunHead,
@@ -46,21 +47,32 @@ async def check_unmerged_pushes(parts: RunnerParts, heads: Iterable[RunHead]) ->
         await _ask_bot(parts, reported)
         account = await parts.pulls.fetch_own_account()
         for push, commits in commits_by_push.items():
-            if push and account and push.account == account.id:
+            if push and _is_own(push, account):
                 record_own_commits(work.clone.path, (commit.sha for commit in commits))
 
 
+def _is_own(push: Push, account: TokenAccount | None) -> bool:
+    return account is not None and push.account == account.id
+
+
 async def _group_by_push(work: UnmergedWork) -> dict[Push | None, list[UnmergedCommit]]:
-    """Group the commits that may be somebody else's by their first push, which is None if GitHub does not list it."""
+    """Group the commits that may be somebody else's by their first push, which is None if GitHub does not list it.
+
+    A push gets the time at which others last added its commit to a branch. Until then it may have lain unseen.
+    """
     own_commits = read_own_commits(work.clone.path) if work.commits else set()
     commits = [commit for commit in work.commits if commit.sha not in own_commits and await work.adds_content(commit)]
     groups = defaultdict[Push | None, list[UnmergedCommit]](list)
     for pause in (0, *LISTING_PAUSES_SECONDS) if commits else ():
         await asyncio.sleep(pause)
-        first_pushes = map_first_pushes(work.commits, await work.fetch_pushes())
+        pushes = await work.fetch_pushes()
+        first_pushes = map_first_pushes(work.commits, pushes)
+        account = await work.parts.pulls.fetch_own_account()
+        arrivals = map_last_arrivals(work.commits, [push for push in pushes if not _is_own(push, account)])
         groups.clear()
         for commit in commits:
-            groups[first_pushes.get(commit.sha)].append(commit)
+            push = first_pushes.get(commit.sha)
+            groups[push and replace(push, at=arrivals.get(commit.sha, push.at))].append(commit)
         if None not in groups:
             break
     return groups

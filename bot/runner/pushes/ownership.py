@@ -67,6 +67,11 @@ def list_commits_without_push(commits: Sequence[UnmergedCommit], pushes: Sequenc
     return [commit for commit in commits if commit.sha not in first_pushes]
 
 
+def map_last_arrivals(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> dict[str, int]:
+    """Map each of ``commits`` to the time of the last of ``pushes`` that has added it to a branch."""
+    return {sha: push.at for push in pushes for sha in map_first_pushes(commits, [push])}
+
+
 def map_first_pushes(commits: Sequence[UnmergedCommit], pushes: Sequence[Push]) -> dict[str, Push]:
     """Map each of ``commits`` that one of ``pushes`` has brought to GitHub to that push."""
     unseen_parents = {commit.sha: commit.parents for commit in commits}
