@@ -19,6 +19,7 @@ from bot.state.feature_tables.repairs import is_agent_pull, list_open_repair_req
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State
+from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
 from bot.work.surrounding_plans import list_nearest_plans
 
@@ -38,15 +39,15 @@ def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel)
         *_list_plan_feedback(issue, state),
     ]
     question = find_unsettled_question(issue, state)
-    if question and question.answer and question.answer.by:
-        requests.append(_build_request(RequestKind.ANSWER, question.answer.by, question.answer.at, issue, state))
+    if question and (answer := question.answer) and answer.author:
+        requests.append(_build_request(RequestKind.ANSWER, answer.author, answer.at, issue, state))
     if pull:
         requests += (
             _build_request(RequestKind.FEEDBACK, asker, repair.written, pull, state)
             for repair in list_open_repair_requests(pull, state)
             if (asker := repair.asker)
         )
-        requests += _list_noted(pull, state, RequestKind.FEEDBACK)
+        requests += _list_noted(pull, state, RequestKind.FEEDBACK, RequestKind.RESUME)
     return requests
 
 
@@ -73,8 +74,10 @@ def list_plan_requests(plan: IssueId, state: State, consent: Consent | None) -> 
     """List the requests behind a job whose agent reads ``plan``. ``consent`` holds for this job alone."""
     if (snapshot := state.items.get(plan)) is None:
         return []
+    # A consent came after the plan, also if this machine's clock is behind GitHub's.
+    written_at = min(snapshot.created_at, consent.at) if consent else snapshot.created_at
     requests = [
-        _build_request(RequestKind.TEXT, snapshot.author, snapshot.created_at, plan, state),
+        _build_request(RequestKind.TEXT, snapshot.author, written_at, plan, state),
         *_list_noted(plan, state, RequestKind.EDIT, RequestKind.PUSH),
     ]
     consents = [consent] if consent else []
@@ -147,7 +150,7 @@ def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
 
 
 def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest]:
-    """List the comments, and the edits of plans, that the agent of ``issue`` reads with its task.
+    """List the comments and the edits of plans that the agent of ``issue`` reads, and who has resumed it or a plan.
 
     Whoever has written, approved or allowed the issue since has allowed them for it.
     """
@@ -155,6 +158,8 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
     requests = _list_noted(issue, state, RequestKind.FEEDBACK)
     for plan in () if find_script(issue, state) else list_nearest_plans(issue, work):
         requests += _list_noted(plan, state, RequestKind.EDIT, RequestKind.FEEDBACK)
+    for item in sorted({issue, *find_reachable(issue, work.find_containing_items)}):
+        requests += _list_noted(item, state, RequestKind.RESUME)
     snapshot = state.items[issue]
     consents = [*WORK_CONSENTS.of(state).get(issue, ())]
     if not snapshot.author.bot:

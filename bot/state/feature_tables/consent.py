@@ -22,6 +22,8 @@ class RequestKind(StrEnum):
     EDIT = "edit"
     START = "start"
     """They set the label for agents, or commented ``/ecos run``."""
+    RESUME = "resume"
+    """They reopened it, or ended its stop."""
     FEEDBACK = "feedback"
     ANSWER = "answer"
     SPLIT = "split"

@@ -23,6 +23,11 @@ class QuestionAnswer:
     by: Actor | None = None
     """Who has last written it. It is None after a request for a repair, which has a record of its own."""
 
+    @property
+    def author(self) -> Actor | None:
+        """``by``, or the writer of a comment of whom an earlier release has recorded only ``login``."""
+        return Actor.from_login(self.login) if self.by is None and self.comment else self.by
+
 
 @dataclass(frozen=True, slots=True)
 class AgentQuestion:

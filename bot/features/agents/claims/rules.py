@@ -44,6 +44,7 @@ from bot.state.feature_tables.claims import (
     find_closing_pull,
     find_pull_that_lost_work,
 )
+from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull
@@ -271,10 +272,12 @@ def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Itera
         return
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
+    person = None if call.by.agent else Actor(call.by.user, call.by.login)  # The terminal acts as an agent.
     if _waits_for_release(call.item, state):
         yield StopLifted(call.item)
+        if person:
+            yield RequestNoted(call.item, WorkRequest(RequestKind.RESUME, person, now, call.item))
     if find_open_question(call.item, state):
-        person = None if call.by.agent else Actor(call.by.user, call.by.login)  # The terminal acts as an agent.
         yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now, by=person))
 
 

@@ -116,8 +116,8 @@ def _fold_request(branch: State, fact: RequestNoted, index: Index, now: Instant)
     request = fact.request
     kept = []
     for earlier in NOTED_REQUESTS.of(branch).get(fact.item, ()):
-        # A label is there because of whoever has set it last.
-        is_by_same = earlier.by.id == request.by.id or request.kind is RequestKind.START
+        # A label is there, and work goes on, because of whoever has asked for that last.
+        is_by_same = earlier.by.id == request.by.id or request.kind in (RequestKind.START, RequestKind.RESUME)
         if (earlier.kind, earlier.item) != (request.kind, request.item) or not is_by_same:
             kept.append(earlier)
         elif earlier.at > request.at and earlier.head == request.head:

@@ -31,7 +31,7 @@ _KINDS_FOUND_BY_RUNNERS = (RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.S
 
 
 def record_label_or_edit(inbound: Inbound, situation: Situation) -> Decision:
-    """Record who has set the label for agents, edited an item's text, or edited another person's comment."""
+    """Record who has set the label for agents, edited or reopened an item, or edited another person's comment."""
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
         return EMPTY_DECISION
     is_open = inbound.item.state is ItemState.OPEN and inbound.item.id in situation.known.items
@@ -53,6 +53,8 @@ def _list_facts(written: ItemWritten | CommentWritten, situation: Situation) -> 
     elif written.change is ItemChange.EDITED:
         edited_at = move_to_end_of_second(item.updated_at)
         yield RequestNoted(item.id, WorkRequest(RequestKind.EDIT, sender, edited_at, item.id))
+    elif written.change is ItemChange.REOPENED:
+        yield RequestNoted(item.id, WorkRequest(RequestKind.RESUME, sender, item.updated_at, item.id))
     elif find_added_agent_label(written, situation.known):
         yield RequestNoted(item.id, WorkRequest(RequestKind.START, sender, item.updated_at, item.id))
         if sender.login and not sender.bot:
