@@ -102,7 +102,9 @@ def _extract_secrets_from_setting(name: str, value: str) -> Iterator[str]:
 
 def _read_lines(text: str) -> Iterator[tuple[str, str]]:
     """Yield each name with its value. Programs differ on quotes, escapes and comments, so each reading is yielded."""
-    for name, rest in (*_SETTING.findall(text), *_SETTING_WITHOUT_SIGN.findall(text)):
+    joined = re.sub(r"\\\r?\n", "", text)  # as a shell reads a line that ends with a backslash
+    settings = (*_SETTING.findall(text), *_SETTING.findall(joined), *_SETTING_WITHOUT_SIGN.findall(text))
+    for name, rest in dict.fromkeys(settings):
         yield name, read_variables(f"VALUE= {rest}").get("VALUE", "")
         for line in (rest, *(comment_start.split(rest)[0] for comment_start in _COMMENT_STARTS)):
             if quoted := _QUOTED_VALUE.match(line):

@@ -68,6 +68,7 @@ def scan(content):
         f'$env:API_KEY = "{WORDS}"',
         f"password:\N{NO-BREAK SPACE}{WORDS}",
         f'setx API_KEY "{WORDS}"',
+        f"export API_KEY=\\\n{WORDS}",
         f"set -gx API_KEY {WORDS}",
         f"setenv API_KEY '{WORDS}'",
         f'<add key="ClearTextPassword" value="{WORDS}" />',

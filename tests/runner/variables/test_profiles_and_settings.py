@@ -215,6 +215,12 @@ def test_isolation_that_would_lose_a_source_is_refused(tmp_path, settings, varia
         (".pip/pip.conf", f"[global]\nextra-index-url =\n    {INDEX}", True),
         (".nuget/NuGet/NuGet.Config", f'<packageSources>\n<add key="acme" value="{INDEX}" />', True),
         (".cargo/config.toml", '[source.crates-io]\nreplace-with = "mirror"', True),
+        (".config/pypoetry/config.toml", f'[plugins.pypi_mirror]\nurl = "{INDEX}"', True),
+        (".gradle/init.gradle", f"allprojects {{ repositories {{ maven {{ url '{INDEX}' }} }} }}", True),
+        (".bundle/config", f'BUNDLE_MIRROR__ALL: "{INDEX}"', True),
+        (".bundle/config", f'BUNDLE_MIRROR__ALL: "{INDEX}"\nBUNDLE_GEMS__ACME__TEST: "noor:{KEY}"', False),
+        (".config/composer/config.json", f'{{"repositories": [{{"url": "{INDEX}"}}]}}', True),
+        (".composer/config.json", f'{{"url": "{INDEX}", "github-oauth": {{"acme.test": "{KEY}"}}}}', False),
     ],
 )
 def test_bubblewrap_shows_an_installers_settings_if_they_name_a_source_and_no_password(tmp_path, path, text, is_shown):

@@ -11,12 +11,16 @@ from bot.system.small_files import read_small_file
 
 _SOURCE_PATTERN = re.compile(
     r"^[^#;\n]*?([\w@:.-]*(?:index[-_]url|find[-_]links|registry|RegistryServer|GOPROXY|GOPRIVATE|replace-with"
-    r"|\burl|\bindex|channels|channel_alias|:sources|packageSources))\"?[ \t]*[=: >]\s*([^\s=:].*)",
+    r"|\burl|\bindex|channels|channel_alias|:sources|packageSources|BUNDLE_MIRROR__\S+))\"?[ \t]*[=: >]\s*([^\s=:].*)",
     re.MULTILINE,
 )
 """Matches a setting that names a source, and its value. One that only signs in at a registry does not count."""
 _HOST_PATTERN = re.compile(r"://(?:[^\s/]*@)?([\w.:-]+)")
-_CREDENTIAL_IN_XML_PATTERN = re.compile(r"<[\w.-]*(?:passphrase|secret|keys?|login|headers)>", re.IGNORECASE)
+_FURTHER_CREDENTIAL_PATTERN = re.compile(
+    r'<[\w.-]*(?:passphrase|secret|keys?|login|headers)>|(?:oauth|bearer)"|\bBUNDLE_(?!MIRROR__|BUILD__|GEM__)\w+__',
+    re.IGNORECASE,
+)
+"""Matches a credential of Maven, NuGet or Composer, and one of Bundler, which is named after its host."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +52,7 @@ _INSTALLERS = (
     ),
     Installer(("uvx?",), (".config/uv/uv.toml",), ("UV_",), "UV_DEFAULT_INDEX", file_variable="UV_CONFIG_FILE"),
     Installer(("pdm",), (".config/pdm/config.toml",), ("PDM_",), "PDM_PYPI_URL", file_variable="PDM_CONFIG_FILE"),
+    Installer(("poetry",), (".config/pypoetry/config.toml",), ("POETRY_",)),
     Installer(("conda", "(?:micro)?mamba"), (".condarc", ".mambarc"), ("CONDA_", "MAMBA_"), "CONDA_CHANNELS"),
     Installer(
         programs=("p?npm", "npx", "yarn", "bun"),
@@ -62,6 +67,9 @@ _INSTALLERS = (
     Installer(("go",), (".config/go/env",), ("GO",), "GOPROXY", file_variable="GOENV"),
     Installer(("cargo",), (".cargo/config.toml", ".cargo/config"), ("CARGO_",)),
     Installer(("gem",), (".gemrc",)),
+    Installer(("bundler?",), (".bundle/config",), ("BUNDLE_",)),
+    Installer(("composer",), (".config/composer/config.json", ".composer/config.json")),
+    Installer(("gradlew?",), (".gradle/init.gradle", ".gradle/init.gradle.kts")),
     Installer(("mvnw?",), (".m2/settings.xml",)),
     Installer(("dotnet",), (".nuget/NuGet/NuGet.Config",)),
 )
@@ -104,5 +112,5 @@ def iter_source_files(request: FenceRequest) -> Iterator[SourceFile]:
             except OSError:  # The installer does without it on the user's terminal too.
                 continue
             if sources := tuple(_SOURCE_PATTERN.findall(text)):
-                has_credential = bool(CREDENTIAL_PATTERN.search(text) or _CREDENTIAL_IN_XML_PATTERN.search(text))
+                has_credential = bool(CREDENTIAL_PATTERN.search(text) or _FURTHER_CREDENTIAL_PATTERN.search(text))
                 yield SourceFile(path, installer, has_credential, sources)
