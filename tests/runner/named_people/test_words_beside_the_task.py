@@ -68,12 +68,8 @@ def test_colleagues_edit_of_his_allowed_comment_waits():
 
 def test_edit_that_arrives_between_the_start_and_the_prompt_waits():
     play = start_play()
-    issue = play.team.open_issue("paul")
-    let_time_pass(play)
-    play.team.give_command(USER, issue, "approve-text")
-    play.team.set_label(USER, issue)
-    let_time_pass(play)
-    play.team.edit_body("paul", issue)  # The runner asks before the webhook has arrived.
+    issue = open_labelled_issue(play)
+    play.laptop.deeds_before_prompt.append(lambda: play.team.edit_body("paul", issue))
 
     check_waits_until_allowed(play, issue)
 

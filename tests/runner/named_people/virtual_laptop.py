@@ -51,6 +51,8 @@ class VirtualLaptop:
         self.works_for = setting.works_for
         self.agent_asks = False
         """Whether the next agent asks a question, and does not work."""
+        self.deeds_before_prompt = []
+        """What people do between the start of the next attempt and its prompt."""
         story = setting.build_story()
         course = POLLING if setting.polls else None
         self._harness = AgentHarness(policy_of(story), store=build_store(story), course=course)
@@ -114,6 +116,9 @@ class VirtualLaptop:
 
     def _make_attempt(self, job):
         harness = self._harness
+        while self.deeds_before_prompt:
+            self.deeds_before_prompt.pop()()
+            harness.wait(CALL_INTERVAL)
         grant = replace(build_grant(f"{PROFILE}/laptop-1"), only=issue_named(self.world.store, job.item).at)
         context = harness.run(harness.request(grant, agent_tools.Context(job.item, runs.MAX_CONTEXT_CHARS)))
         if self._call(CheckWords(PROFILE, self._describe_people(), job.item, job.text_digest)):
