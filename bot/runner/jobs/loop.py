@@ -40,7 +40,10 @@ SHUTDOWN_TIMEOUT_SECONDS = 10
 _WORDS_BY_OBSTACLE = {
     "not-granted": "its token was made without `--jobs`. Revoke it, and take one from `ecos agent add NAME --jobs`",
     "repositories": "its agent may not work in all repositories that the job needs. Add them to the agent",
-    "wrapper": "that code needs a wrapper. Give the profile a `wrapper`",
+    "wrapper": (
+        "that code needs isolation. Turn bubblewrap on (`ECOS_BUBBLEWRAP=yes`, and no `bubblewrap: false` in the "
+        "profile) or give the profile a `wrapper`, and start ecos again"
+    ),
     "commands": "other commands have tested the work. Give the profile those of the pull request's description",
 }
 

@@ -73,7 +73,12 @@ async def test_refusal_of_the_bot_is_told_once():
 
 @pytest.mark.parametrize(
     ("obstacle", "words"),
-    [("not-granted", "--jobs"), ("repositories", "repositories"), ("wrapper", "wrapper"), ("commands", "description")],
+    [
+        ("not-granted", "--jobs"),
+        ("repositories", "repositories"),
+        ("wrapper", "ECOS_BUBBLEWRAP=yes"),
+        ("commands", "description"),
+    ],
 )
 async def test_runner_says_once_why_it_may_not_take_a_job_that_nobody_takes(obstacle, words):
     told = []

@@ -141,6 +141,7 @@ def test_each_kind_and_obstacle_has_its_own_words_and_none_advises_to_skip_a_tes
     for (_, obstacle), text in words.items():
         assert "`ecos run --agent kilo`" in text
         assert ("--jobs" in text) == (obstacle is JobObstacle.NOT_GRANTED)
+        assert ("`ECOS_BUBBLEWRAP=yes`" in text) == (obstacle is JobObstacle.WRAPPER)
         assert "--despite-checks" not in text
 
 
