@@ -194,12 +194,14 @@ def _is_on_hold(item: IssueId, work: OpenWork) -> bool:
 
 
 def find_stalled_path_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
-    """Return a signal for the first item of a plan's critical path, unless that item is blocked.
+    """Return a signal for the first item of a plan's critical path, unless that item is blocked or on hold.
 
     The signal applies at once if nobody works on the item, and otherwise after a week without activity.
     """
     path = work.find_critical_path(master)
     if not path or work.model.is_blocked(first_item := path[0]):
+        return None
+    if _is_on_hold(first_item, work) and not work.model.is_manual_step_due(first_item):
         return None
     # A manual step is among the needs already, so its person counts as its worker.
     if has_worker := work.has_worker(first_item) or work.model.is_manual_step_due(first_item):

@@ -55,6 +55,18 @@ def test_critical_path_warning_appears_while_the_first_item_is_unassigned_or_idl
     assert "has not moved for over a week" in team.render_signals_of_rule("critical-path", 8)[0]
 
 
+@pytest.mark.parametrize("is_plan_held", [True, False])
+def test_critical_path_warning_leaves_out_work_that_is_on_hold(is_plan_held: bool) -> None:
+    team = Team()
+    first = team.add("A")
+    team.add("B", f"Part of {PLAN}\nDepends on {first}")
+    assert team.render_signals_of_rule("critical-path")
+
+    team.do("label", PLAN if is_plan_held else first, name="on hold")
+
+    assert not team.render_signals_of_rule("critical-path")
+
+
 def test_unblocked_warning_appears_for_an_issue_idle_since_its_dependency_was_merged() -> None:
     team = Team()
     item = team.add("A", "Depends on #30")

@@ -81,6 +81,23 @@ def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects()
     assert harness.listing().can_go_on
 
 
+def test_plan_on_hold_names_only_its_label_and_is_no_stall_once_its_work_is_done():
+    harness = RunHarness(2, policy=STRICT)
+    harness.comment_and_settle("anna", harness.plan, "/ecos run")
+    harness.connect_runner()
+    harness.act_and_settle(acts.AddLabel, "anna", harness.plan, "on hold")
+
+    (entry,) = list_stalls(harness)
+    english = describe_entry(entry, view(harness), language=Language.ENGLISH)
+    assert ": has the label `on hold`. Remove that cause when the plan should go on." in english
+    assert "`on hold`. Supprimez cette cause quand" in describe_entry(entry, view(harness), language=Language.FRENCH)
+
+    for issue in harness.issues:
+        harness.act_and_settle(acts.CloseIssue, "anna", issue)
+
+    assert list_stalls(harness) == []
+
+
 def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_and_the_dashboard():
     harness = JointHarness()
     harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)

@@ -30,7 +30,7 @@ from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
 from bot.work.endings import is_done
 from bot.work.joint import can_begin_in_joint_run
-from bot.work.plan import compute_progress, find_remaining_items
+from bot.work.plan import can_be_closed, compute_progress, find_remaining_items
 from bot.work.reasons import ReasonKind, StatusReason
 from bot.work.status import WorkModel
 
@@ -167,6 +167,8 @@ class TurnFinder:
             case ReasonKind.TAKEN:
                 return self._find_taken_turn(item, reasons[0])
             case ReasonKind.MASTER | ReasonKind.PARTS_DONE:
+                return self._find_plan_turn(item)
+            case ReasonKind.LABEL if can_be_closed(item, self.work):  # A hold has nothing left to stop.
                 return self._find_plan_turn(item)
             case other_kind:
                 return Turn(item, _CAUSE_BY_REASON.get(other_kind, TurnCause.HELD))

@@ -20,7 +20,7 @@ from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.plan import compute_progress
-from bot.work.reasons import ReasonKind
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.repairs import has_revert_failed
 from bot.work.stops import find_stopped_plan
 from bot.work.texts import render_reasons
@@ -53,6 +53,10 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
     reasons = work.explain_status(turn.item).reasons
     if turn.cause is TurnCause.HELD and turn.item == turn.pull and (plan_hold := work.find_plan_hold(turn.item)):
         reasons = (plan_hold,)  # The status of a person's pull request does not say why its repair waits.
+    is_plan = any(reason.why in (ReasonKind.MASTER, ReasonKind.OPEN_PARTS) for reason in reasons)
+    is_plan_held = turn.cause is TurnCause.HELD and is_plan and work.find_hold_for_parts(turn.item) is not None
+    if is_plan_held:  # That it is a plan and has open parts stops no agent.
+        reasons = tuple(reason for reason in reasons if STATUS_BY_REASON[reason.why] is WorkStatus.ON_HOLD)
     named_item = _find_item_for_command(turn, audience)
     is_dropped_work = turn.cause is TurnCause.DROPPED_WORK
     fault = find_last_set_up_fault(turn.item.repo, audience.state) if turn.cause in _CAUSES_AFTER_FAULT else None
@@ -66,6 +70,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         profile=turn.profile,
         has_revert_failed=has_revert_failed(turn.item, audience.state),
         is_plan_dropped=[reason.why for reason in reasons] == [ReasonKind.PARENT_DROPPED],
+        is_plan_held=is_plan_held,
         is_built_in=turn.profile in (COPY_PROFILE, REVERT_PROFILE),
         has_token=is_run_with_token(turn.profile, audience.state),
         request_wait=explain_request_wait(turn.item, turn.wait, audience, language) if turn.wait else "",
