@@ -38,6 +38,11 @@ _INTERRUPTED_MESSAGE = "the agent was interrupted"
 _ASKED = AttemptResult(AgentAttemptEnding.ASKED, "it asked a person")
 _ENDINGS_THAT_NEED_A_CHANGE = (AgentAttemptEnding.NO_CHANGE, AgentAttemptEnding.TESTS_FAILED)
 _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE = FAILURES_OF_WORK - {AgentAttemptEnding.LIMIT, AgentAttemptEnding.REFUSED}
+_ENDINGS_THAT_A_MISSING_KEY_MAY_CAUSE = _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE | {
+    AgentAttemptEnding.AGENT_FAILED,
+    AgentAttemptEnding.SIGN_IN,
+}
+_WHY_WITHHELD = "since the work has commits that are not known to be yours"
 _ENDINGS_BY_INTERRUPTION = {
     "limit": AgentAttemptEnding.LIMIT,
     "sign-in": AgentAttemptEnding.SIGN_IN,
@@ -60,6 +65,8 @@ class AgentStage:
         self._files = parts.folder.get_issue_files(claim.job.item)
         self._summary = parts.get_agent_summary(claim.job)
         self._refusals = Refusals(parts, claim.job)
+        self._withheld_names = ""
+        """The local files and secret variables that the agent does without, as people see them."""
 
     async def run(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
@@ -81,7 +88,11 @@ class AgentStage:
         result = await self._judge_ending(workspace, context, agent_exit, commit_before)
         if self._refusals.calls and result.ending in _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE:
             is_repeated = bool(earlier_refusals and agent_exit.refused_calls)
-            return await self._blame_refusals(workspace, result, is_repeated=is_repeated)
+            result = await self._blame_refusals(workspace, result, is_repeated=is_repeated)
+        has_failed = agent_exit.kind != "exited" or result.ending is AgentAttemptEnding.NO_CHANGE
+        if self._withheld_names and has_failed and result.ending in _ENDINGS_THAT_A_MISSING_KEY_MAY_CAUSE:
+            note = f"The agent ran without {self._withheld_names}, {_WHY_WITHHELD}"
+            return result._replace(detail=f"{result.detail.rstrip('.')}. {note}")
         return result
 
     async def _blame_refusals(self, workspace: Workspace, result: AttemptResult, *, is_repeated: bool) -> AttemptResult:
@@ -299,6 +310,10 @@ class AgentStage:
         self._claim.unpublished_work_path = str(workspace.path)
         self._claim.begin_stage("agent", "working")
         job = self._tester.build_launch_job(workspace, surroundings)
+        withheld_variables = (f"${name}" for name in job.grant_variables(agent=True).withheld)
+        self._withheld_names = ", ".join((*job.withheld_files, *withheld_variables))
+        if self._withheld_names:
+            add_to_log(self._files.log, f"--- the agent runs without {self._withheld_names}, {_WHY_WITHHELD}")
         agent_exit = await run_agent_through_outages(job, prompt, self._claim.progress)
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
         if has_ended_well(agent_exit, job, is_answer_of_model=self._is_answer_of_model(agent_exit)):

@@ -86,11 +86,38 @@ async def test_anothers_commit_on_the_branch_takes_a_secret_from_agent_set_up_te
 
         (pull,) = lab.pulls()[issue]
         await push_as_reviewer(lab, "api", pull.branch.ref.name, f"{USER}@users.noreply.github.com", {"b.py": ""})
+        lab.skip(2_000)  # A comment in the same second as the push may not count as later.
         lab.comment(issue, "/ecos repair Do more.")
         await morning.skip_time_until(lambda: list_open_repair_requests(pull.at, lab.stage.run.bot.state))
 
         assert await machine.run_once(agent, notes["test"], issue) == ["pull-request"]
         assert take_runs(tmp_path) == {f"{role}:" for role in notes}
+
+
+@pytest.mark.parametrize("is_agents_key", [False, True])
+async def test_log_and_failure_name_a_key_that_anothers_commit_takes_from_the_agent(tmp_path, is_agents_key):
+    async with open_morning(tmp_path, ShellKit) as morning:
+        machine, lab = morning.machine, morning.lab
+        list_variables(machine, MY_API_KEY=PASSWORD)
+        if is_agents_key:  # as the manual advises
+            (tmp_path / "keys.json").write_text('{"apiKey": "{env:MY_API_KEY}"}')
+            machine.configure(agent_paths=SharedPaths(read=(str(tmp_path / "keys.json"),)))
+        issue = lab.open("api", "Add work")
+        await machine.run_once("echo done >> work.txt", issue=issue)
+        (pull,) = lab.pulls()[issue]
+        await push_as_reviewer(lab, "api", pull.branch.ref.name, f"{USER}@users.noreply.github.com", {"b.py": ""})
+        lab.skip(2_000)  # A comment in the same second as the push may not count as later.
+        lab.comment(issue, "/ecos repair Do more.")
+        await morning.skip_time_until(lambda: list_open_repair_requests(pull.at, lab.stage.run.bot.state))
+
+        await machine.run_once(f"{note_run(tmp_path, 'agent', 'MY_API_KEY')}; echo gave-up; exit 1", issue=issue)
+
+        first_run = (tmp_path / "runs").read_text().split()[0]  # The next is the trivial task, in a scratch repository.
+        assert first_run == ("agent:with" if is_agents_key else "agent:")
+        failure = next(event.detail for event in machine.events if event.ending)
+        log = machine.parts.folder.get_issue_files(issue).log.read_text()
+        assert ("The agent ran without $MY_API_KEY" in failure) == (not is_agents_key)
+        assert ("--- the agent runs without $MY_API_KEY" in log) == (not is_agents_key)
 
 
 async def test_preflight_names_a_variable_that_the_agent_will_not_get(machine, tmp_path):
