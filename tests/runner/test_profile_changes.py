@@ -55,6 +55,29 @@ async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wra
     assert used == [replace(parts.profile, test=place_in_root(("make",)))]
 
 
+@pytest.mark.parametrize("helper", ["reviewer: mine", "fallback: other"])
+async def test_change_of_named_people_is_no_change_of_the_reviewer_or_the_fallback(tmp_path, monkeypatch, helper):
+    monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
+    file = tmp_path / "profiles.yml"
+    text = f"other: {{command: [sh]}}\nmine:\n  command: [sh]\n  {helper}\n"
+    file.write_text(text)
+    environment = {"XDG_CONFIG_HOME": str(tmp_path)}
+    events = asyncio.Queue()
+    parts = RunnerParts(
+        profile=load_profile("mine", file, environment),
+        bot=None,
+        folder=Folder(tmp_path),
+        pulls=None,
+        workspaces=None,
+        environment=environment,
+        report=events.put_nowait,
+    )
+
+    async with watch_profile(parts, file, lambda profile: None):
+        file.write_text(f"{text}  works_for: [tom]\n")
+        assert (await events.get()).detail.endswith("Changed: works_for.")
+
+
 @pytest.mark.long
 async def test_profile_change_rechecks_a_failing_base_branch_before_its_retry_is_due(machine):
     assert await machine.run_once("echo work >> work.txt", "false") == ["base-failed"]

@@ -87,9 +87,22 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
     """
     derived_keys = ("file", "declines_bubblewrap", "has_default_bubblewrap", "bubblewrap_obstacle")
     keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in derived_keys)
+    # A reviewer or fallback has a copy of `works_for`, which is no change of its own.
+    old, new = (replace(_clear_named_people(profile), works_for=profile.works_for) for profile in (old, new))
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]
+
+
+def _clear_named_people(profile: AgentLaunchProfile) -> AgentLaunchProfile:
+    """Return ``profile`` without ``works_for``, also in the profiles that it contains."""
+    return replace(
+        profile,
+        works_for=(),
+        reviewer_profile=profile.reviewer_profile and _clear_named_people(profile.reviewer_profile),
+        predecessor=profile.predecessor and _clear_named_people(profile.predecessor),
+        fallback_profiles=tuple(map(_clear_named_people, profile.fallback_profiles)),
+    )
 
 
 def _list_watched_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:
