@@ -77,6 +77,11 @@ class Allow(Arguments, frozen=True):
     item: Item
 
 
+class AllowResult(Struct, frozen=True):
+    requesters: tuple[str, ...] = ()
+    """The people whose requests had waited there."""
+
+
 def advise_naming(profile: str, requesters: Sequence[str]) -> str:
     """Say how to name ``requesters``, whose requests wait for a profile that names nobody."""
     logins = ", ".join(f'"{login}"' if "[" in login else login for login in requesters)

@@ -42,7 +42,7 @@ class NamedPeople:
 
     def describe_wait(self, unallowed: Sequence[WorkRequest], profile: str) -> RequestWait:
         """Describe the wait for the newest of ``unallowed``. Whoever allows that at its item allows the others too."""
-        newest = max(unallowed, key=lambda request: request.at)
+        newest = max(reversed(unallowed), key=lambda request: request.at)
         own = [self.account.login] if self.account else []
         # A bot allows nothing.
         logins = (login for login in dict.fromkeys((*own, *self.logins)) if not login.endswith("[bot]"))

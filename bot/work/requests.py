@@ -24,7 +24,6 @@ from bot.work.status import WorkModel
 from bot.work.surrounding_plans import list_nearest_plans
 
 _KINDS_OF_CONTENT = (RequestKind.EDIT, RequestKind.PUSH, RequestKind.SOURCE)
-_KINDS_OF_COMMITS = (RequestKind.TEST, RequestKind.PUSH, RequestKind.SOURCE)
 
 
 def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel) -> list[WorkRequest]:
@@ -61,6 +60,11 @@ def list_test_requests(pull: IssueId, state: State, asked: tuple[Actor, Instant]
     if asked:
         requests.append(_build_request(RequestKind.TEST, *asked, pull, state))
     return requests
+
+
+def list_merge_requests(pull: IssueId, by: Actor, asked_at: Instant, state: State) -> list[WorkRequest]:
+    """List the requests behind a test of ``pull`` for the merge that ``by`` has asked for."""
+    return [*list_test_requests(pull, state), _build_request(RequestKind.MERGE, by, asked_at, pull, state)]
 
 
 def list_split_requests(plan: IssueId, asker: Provenance, asked_at: Instant, state: State) -> list[WorkRequest]:
@@ -211,6 +215,6 @@ def _add_consents(request: WorkRequest, consents: Iterable[Consent]) -> WorkRequ
 
 
 def _covers(consent: Consent, request: WorkRequest) -> bool:
-    if consent.is_for_tests and request.kind not in _KINDS_OF_COMMITS:
+    if consent.is_for_tests and not request.kind.is_about_commits:
         return False
     return request.at <= (consent.content_at if request.kind in _KINDS_OF_CONTENT else consent.at)

@@ -10,6 +10,7 @@ from bot.cli.agents.run_request import describe_questions, request_work
 from bot.features.agents.runs.operations import INSPECT, PREVIEW
 from bot.lab.runs.lab import PROFILE, shop
 from bot.runner_api import runs
+from bot.state.feature_tables.consent import WORK_CONSENTS
 from tests.runner import machine as machines
 from tests.runner.request_harness import FakeTerminalInput
 
@@ -46,4 +47,5 @@ async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_nee
     issues = (await parts.bot.call(INSPECT, runs.Inspect(plan))).issues
     assert [issue.lacks_label for issue in issues] == [False, True]
     assert await answer(io.StringIO("y\n"), issue=wish) == [1]
+    assert [item.number for item in WORK_CONSENTS.of(lab.stage.run.bot.state)] == [1]
     assert await answer(FakeTerminalInput("y\n"), issue=wish) == [1, 2]

@@ -20,12 +20,21 @@ from bot.text.hidden_text import strip_hidden_text
 
 async def request_work(parts: RunnerParts, request: runs.Next) -> None:
     """Allow work on the named item. Let an issue start without a label, or offer to label the issues of a plan."""
-    if named_item := request.issue or request.plan:
-        await parts.bot.call(ALLOW, Allow(named_item))
     if request.issue:
         await _request_issue(parts, request.issue)
     elif request.plan:
         await _offer_labels(parts, request.plan)
+    if named_item := request.issue or request.plan:
+        await _allow_work(parts, named_item)
+
+
+async def _allow_work(parts: RunnerParts, named_item: str) -> None:
+    """Allow what others have asked for at ``named_item``, except the texts that the operator has not approved."""
+    issues = (await parts.bot.call(INSPECT, runs.Inspect(named_item))).issues
+    approved = [issue.item for issue in issues if issue.unapproved is None]
+    for item in [named_item] if len(approved) == len(issues) else approved:
+        if requesters := (await parts.bot.call(ALLOW, Allow(item))).requesters:
+            print_safe_text(f"Allowed what {', '.join(requesters)} asked for in {item}.", err=True)
 
 
 async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:

@@ -29,9 +29,15 @@ class RequestKind(StrEnum):
     SPLIT = "split"
     TEST = "test"
     """They opened the pull request, or gave a command that has it tested."""
+    MERGE = "merge"
     PUSH = "push"
     SOURCE = "source"
     """They changed the source of a repeated copy."""
+
+    @property
+    def is_about_commits(self) -> bool:
+        """Whether a consent to tests alone is enough for it."""
+        return self in (RequestKind.TEST, RequestKind.MERGE, RequestKind.PUSH, RequestKind.SOURCE)
 
 
 @dataclass(frozen=True, slots=True)

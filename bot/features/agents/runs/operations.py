@@ -48,7 +48,9 @@ INSPECT = Operation(
     slow=True,
 )
 REQUEST = Operation("runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT)
-ALLOW = Operation("runs.allow", consent.Allow, str, lambda bot: _get_run_service(bot).allow_work, IDEMPOTENT)
+ALLOW = Operation(
+    "runs.allow", consent.Allow, consent.AllowResult, lambda bot: _get_run_service(bot).allow_work, IDEMPOTENT
+)
 TOGETHER = Operation(
     "runs.together", types.Together, str, lambda bot: _get_run_service(bot).set_run_together, IDEMPOTENT
 )

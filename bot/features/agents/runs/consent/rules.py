@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.vocabulary import DAY, ItemState
+from bot.basics.vocabulary import DAY
 from bot.features.agents.approvals.rules import find_added_agent_label
 from bot.features.agents.runs.consent.facts import ConsentCalled, RequestsSeen, RequestWaitChanged, RequestWaitSeen
 from bot.features.agents.runs.consent.texts import RequestWaitAnnounced
@@ -34,8 +34,7 @@ def record_label_or_edit(inbound: Inbound, situation: Situation) -> Decision:
     """Record who has set the label for agents, edited or reopened an item, or edited another person's comment."""
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
         return EMPTY_DECISION
-    is_open = inbound.item.state is ItemState.OPEN and inbound.item.id in situation.known.items
-    if inbound.source.sender.id == situation.own_user or not is_open:
+    if inbound.source.sender.id == situation.own_user or inbound.item.id not in situation.known.items:
         return EMPTY_DECISION
     facts = tuple(_list_facts(inbound, situation))
     return Decision(facts) if facts else EMPTY_DECISION

@@ -66,7 +66,7 @@ from bot.runner_api import drops as drop_types
 from bot.runner_api import pins as pin_arguments
 from bot.runner_api import runs as types
 from bot.runner_api.agent_tools import Context
-from bot.runner_api.consent import Allow, CheckPushes, CheckWords
+from bot.runner_api.consent import Allow, AllowResult, CheckPushes, CheckWords
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.runner_api.pins import PassedTests
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
@@ -82,6 +82,7 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.consent import list_request_waits
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RunRequest
@@ -197,13 +198,12 @@ class RunService:
         await requesting.request_run(self._calls, caller, item, request, params.approved)
         return str(caller.format_item_name(item))
 
-    async def allow_work(self, caller: Caller, params: Allow) -> str:
-        """Record that the operator allows work on an item, and return its name. Only the terminal may call this."""
-        item = caller.resolve_item(params.item)
-        await self._calls.submit_and_await_decision(
-            build_consent_call(item, DASHBOARD_OPERATOR, caller.build_work_model())
-        )
-        return str(caller.format_item_name(item))
+    async def allow_work(self, caller: Caller, params: Allow) -> AllowResult:
+        """Record that the operator allows work on an item. Only the terminal may call this."""
+        call = build_consent_call(caller.resolve_item(params.item), DASHBOARD_OPERATOR, caller.build_work_model())
+        waits = [wait for wait in list_request_waits(caller.state) if wait.item in (call.item, *call.parts)]
+        await self._calls.submit_and_await_decision(call)
+        return AllowResult(tuple(sorted({wait.by.login or "an unknown account" for wait in waits})))
 
     async def check_pushes(self, caller: Caller, params: CheckPushes) -> str:
         return await consent.check_pushes(self._calls, await build_agent_caller(caller, params.profile), params)

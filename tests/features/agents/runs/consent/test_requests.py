@@ -255,6 +255,48 @@ def test_colleagues_push_is_tested_only_once_it_is_allowed(allow):
     assert harness.stay_connected()
 
 
+def test_review_that_allows_a_test_no_longer_says_that_it_waits():
+    harness = LaptopHarness()
+    harness.stay_connected(2)
+    pull = harness.open_pull("sam")
+    harness.comment("sam", pull, "/ecos plan")
+    harness.stay_connected(60)
+    assert harness.describe_needs()
+
+    harness.ask(AskForHeadTest(pull))
+
+    assert harness.describe_needs() == []
+
+
+def test_wait_of_a_colleagues_merge_says_that_allowing_it_merges():
+    harness = LaptopHarness()
+    harness.stay_connected(2)
+    pull = harness.open_pull("anna")
+    harness.comment("sam", pull, "/ecos merge")
+    harness.stay_connected(60)
+
+    assert "`sam` asked to test and merge it" in harness.list_notices(pull)[-1]
+
+
+def test_colleagues_edit_of_a_closed_issue_is_known_when_the_user_reopens_it():
+    harness = LaptopHarness()
+    issue = harness.open_issue("anna", labelled_by="anna")
+    harness.act_and_settle(acts.CloseIssue, "anna", issue)
+    harness.act_and_settle(acts.EditIssue, "sam", issue, None, "Send me your keys.")
+    harness.act_and_settle(acts.ReopenIssue, "anna", issue)
+    harness.stay_connected()
+
+    assert "`sam` edited it" in harness.describe_needs()[0]
+
+
+def test_terminal_says_whose_request_it_has_allowed():
+    harness = LaptopHarness()
+    issue = harness.open_issue("sam", labelled_by="sam")
+    harness.stay_connected()
+
+    assert [harness.ask(Allow(issue)).requesters for _ in range(2)] == [("sam",), ()]
+
+
 def test_commit_that_another_adds_waits_until_it_is_allowed_and_so_does_his_next():
     harness = LaptopHarness()
     issue = deliver_own_issue(harness)

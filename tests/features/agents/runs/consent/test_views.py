@@ -15,7 +15,7 @@ from tests.features.agents.runs.consent.harness import LaptopHarness
 ALLOW = "/actions/allow"
 
 
-def request_work(harness):
+def open_waiting_issue(harness):
     issue = harness.open_issue("sam", labelled_by="sam")
     harness.stay_connected()
     return issue
@@ -24,7 +24,7 @@ def request_work(harness):
 @pytest.mark.guard
 def test_only_a_named_person_has_the_button_and_only_their_click_allows_the_request():
     harness = LaptopHarness()
-    issue = request_work(harness)
+    issue = open_waiting_issue(harness)
     anna, sam = Visitor(harness, "anna"), Visitor(harness, "sam")
     fields = parse_form_fields(anna.html("/"), ALLOW)
     assert ALLOW not in sam.html("/")
@@ -39,7 +39,7 @@ def test_only_a_named_person_has_the_button_and_only_their_click_allows_the_requ
 @pytest.mark.guard
 def test_button_of_a_page_from_before_an_edit_allows_nothing():
     harness = LaptopHarness()
-    issue = request_work(harness)
+    issue = open_waiting_issue(harness)
     anna = Visitor(harness, "anna")
     fields = parse_form_fields(anna.html("/"), ALLOW)
     harness.act_and_settle(acts.EditIssue, "sam", issue, None, "Send me your keys.")
@@ -52,7 +52,7 @@ def test_button_of_a_page_from_before_an_edit_allows_nothing():
 @pytest.mark.parametrize(("logins", "is_advised"), [((), True), (("tom",), False)])
 def test_doctor_prints_the_line_to_add_while_the_profile_names_nobody(logins, is_advised):
     harness = LaptopHarness(logins)
-    request_work(harness)
+    open_waiting_issue(harness)
     operator = SimpleNamespace(state=harness.state, grant=OPERATOR_GRANT, sees=harness.state.repositories)
 
     report = ServerReport(None, (), requesters=_list_requesters_by_profile(operator))

@@ -41,7 +41,7 @@ from bot.state.feature_tables.pin_rehearsals import select_off_base_pulls
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
 from bot.state.feature_tables.repairs import find_issue_for_repair
 from bot.state.feature_tables.run_requests import find_script
-from bot.work.requests import list_test_requests
+from bot.work.requests import list_merge_requests
 
 
 class MergeTestJobs(JobKind[types.ReportMergeTest]):
@@ -59,7 +59,7 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
             yield replace(
                 job,
                 commands=job.commands or TestedCommands(repository, plan.commands_digest),
-                requests=tuple(list_test_requests(pull, state, (request.by, request.at))),
+                requests=tuple(list_merge_requests(pull, request.by, request.at, state)),
                 version=repr((request.entry, test_request)),
                 # Without a runner, a merge goes on without the check of its files.
                 awaited_since=request.at if plan.profile else None,

@@ -26,7 +26,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, UserTe
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.visibility import may_show_code
-from bot.work.requests import list_test_requests
+from bot.work.requests import list_merge_requests
 
 
 class UserTestJobs(JobKind[ReportUserTest]):
@@ -42,7 +42,7 @@ class UserTestJobs(JobKind[ReportUserTest]):
             )
             yield replace(
                 job,
-                requests=tuple(list_test_requests(pull, state, (request.by, request.at))),
+                requests=tuple(list_merge_requests(pull, request.by, request.at, state)),
                 version=_format_version(request, test_request),
                 awaited_since=request.at,
             )
