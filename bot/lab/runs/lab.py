@@ -303,7 +303,8 @@ def build_lab(stage: DemoRun, user: str) -> Lab:
     folder = stage.bot.settings.data_dir.absolute()
     scripts = Scripts(folder / "scripts")
     person = Person(stage.box, REVIEWER)
-    return Lab(folder, stage, stage.git, person, scripts, {PROFILE: scripts.profile()})
+    profile = scripts.profile() | {"works_for": [person.login]}
+    return Lab(folder, stage, stage.git, person, scripts, {PROFILE: profile})
 
 
 @asynccontextmanager
