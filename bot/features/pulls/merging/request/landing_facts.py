@@ -39,7 +39,8 @@ def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
 def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Index, now: Instant) -> None:
     """Record the merge and begin to watch the base, if ``pinned`` of the request for ``asked`` was just merged."""
     if pinned.merge_commit:
-        OWN_MERGES.put(branch, pinned.pull, OwnMerge(pinned.merge_commit, MERGE_REQUESTS.of(branch)[asked].by), index)
+        # A new version of the pull request would supersede decisions in the logs of earlier releases.
+        OWN_MERGES.put(branch, pinned.pull, OwnMerge(pinned.merge_commit, MERGE_REQUESTS.of(branch)[asked].by), None)
     known = LANDINGS.of(branch).get(pinned.pull)
     if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
         return
