@@ -15,7 +15,7 @@ from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.lab.demo.run import Variant
-from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
+from bot.lab.runs.lab import PROFILE, REVIEWER, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.connection import BotConnection
@@ -134,7 +134,7 @@ async def open_machine(tmp_path: Path, story, variant=Variant()) -> AsyncIterato
             folder = Folder(tmp_path / "runner")
             pulls = PullRequestClient(github, api_url, lambda: TOKEN, bot.fetch_configured_base)
             parts = RunnerParts(
-                profile=AgentLaunchProfile(PROFILE),
+                profile=AgentLaunchProfile(PROFILE, works_for=(REVIEWER,)),
                 bot=bot,
                 folder=folder,
                 pulls=pulls,

@@ -5,6 +5,7 @@ import json
 import re
 import signal
 import sys
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -273,7 +274,11 @@ async def test_next_request_for_jobs_cleans_up_after_a_killed_planner(planner, i
         (planner.records / "profiles.yml").write_text(json.dumps({PROFILE: {"command": ["true"]}}), "utf-8")
         parts.folder.record_profile_source(PROFILE, planner.records / "profiles.yml", has_wrapper=False)
         profiles = LocalProfiles(
-            environment=parts.environment, folder=parts.folder, bot=parts.bot, open_runner_parts=None, tell=print
+            environment=parts.environment,
+            folder=parts.folder,
+            bot=parts.bot,
+            open_runner_parts=lambda _: nullcontext(parts),
+            tell=print,
         )
 
     await profiles.list_offered_profiles([])

@@ -95,5 +95,5 @@ async def open_shared_files(folder, **policy):
         machine.lab.person.merges = False
         profile = load_script(COPY_PROFILE, {"XDG_CONFIG_HOME": str(folder)})
         await machine.parts.bot.call(ENROLL, Enroll(COPY_PROFILE))
-        machine.parts = replace(machine.parts, profile=profile)
+        machine.parts = replace(machine.parts, profile=replace(profile, works_for=machine.parts.profile.works_for))
         yield SharedFiles(machine, folder)

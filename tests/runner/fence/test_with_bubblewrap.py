@@ -16,6 +16,7 @@ from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.profiles.check import check_agent
+from bot.runner.profiles.isolation import find_profile_obstacle
 from bot.runner.slots import AgentRunner
 from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
@@ -73,7 +74,7 @@ async def test_installed_tool_runs_and_only_the_agent_reads_its_settings_which_i
     job = build_agent_job(tmp_path, command=command, test=command, bubblewrap=True, agent_paths=paths)
     home = tmp_path / "home"
     secrets = dict.fromkeys((".ssh/key", ".nvm/etc/npmrc", "bin/shop/app.py", "bin/shop/.git"), "_authToken=x\n")
-    own_files = {".config/a/settings": "settings\n", ".a/auth": "sign-in\n"}
+    own_files = {".config/a/settings": "options\n", ".a/auth": "sign-in\n"}
     write_files(home, secrets | own_files | {".nvm/bin/tool": "#!/bin/sh\necho tool\n"})
     (home / "bin/tool").symlink_to("../.nvm/bin/tool")
     (tmp_path / "linked").symlink_to(home)
@@ -83,7 +84,7 @@ async def test_installed_tool_runs_and_only_the_agent_reads_its_settings_which_i
     tests = await run_commands(job, "the tests", job.profile.test)
     agent = await run_agent(job, "", ProgramProgress())
 
-    assert (tests.printed.split(), agent.printed.split()) == (["tool"], ["settings", "sign-in", "tool"])
+    assert (tests.printed.split(), agent.printed.split()) == (["tool"], ["options", "sign-in", "tool"])
     after = {path: path.read_bytes() for path in home.rglob("*") if path.is_file()}
     assert after == before | {home / ".a/auth": b"changed\n"}
 
@@ -136,11 +137,12 @@ async def test_no_file_of_the_workspace_is_started_or_loaded_before_bubblewrap(t
     assert (await run_agent(job, "", ProgramProgress())).printed.strip() == f"{job.workspace}/lib"
 
 
-def test_bubblewrap_is_not_offered_for_an_agent_whose_sign_in_it_hides(tmp_path, capsys):
+def test_bubblewrap_is_not_offered_for_an_agent_whose_sign_in_it_hides(tmp_path):
     write_files(tmp_path, {"bin/copilot": "#!/bin/sh\n"})
+    settings = {"HOME": str(tmp_path), "PATH": f"{tmp_path}/bin:{os.defpath}"}
 
-    assert offer_bubblewrap("copilot", {"HOME": str(tmp_path), "PATH": f"{tmp_path}/bin:{os.defpath}"}) == {}
-    assert "sign-in" in capsys.readouterr().out
+    assert offer_bubblewrap("copilot", settings) == {}
+    assert "sign-in" in find_profile_obstacle(load_profile("copilot", None, settings), settings)
 
 
 async def test_profile_check_warns_of_a_hidden_test_program(tmp_path):

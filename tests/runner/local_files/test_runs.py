@@ -17,6 +17,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.github.pushes import fetch_branch_activity
 from bot.runner.local_files import supply
 from bot.runner.local_files.supply import supply_local_files
+from bot.runner.pushes import checking, unmerged
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner_api.preflight import Preflight
 from bot.state.feature_tables.repairs import list_open_repair_requests
@@ -308,8 +309,9 @@ async def test_commit_with_the_operators_address_gets_the_file_only_once_github_
         own = await morning.open_by_hand({"a.py": ""})
         events = []
         morning.machine.parts = replace(morning.machine.parts, report=events.append)
-        monkeypatch.setattr(supply, "fetch_branch_activity", lack_pushes)
-        monkeypatch.setattr(supply, "_LISTING_PAUSES_SECONDS", (0, 0))
+        monkeypatch.setattr(unmerged, "fetch_branch_activity", lack_pushes)
+        for module in (supply, checking):
+            monkeypatch.setattr(module, "LISTING_PAUSES_SECONDS", (0, 0))
 
         _, reasons = await read_verdict(morning, own)
 
