@@ -12,6 +12,7 @@ from bot.runner.agents.profiles import build_plain_profile, load_profile, load_p
 from bot.runner.agents.supervise import run_commands
 from bot.runner.agents.variables import gathering
 from bot.runner.agents.variables.gathering import list_missing_variables, list_secret_variables
+from bot.runner.agents.variables.source_paths import list_password_files
 from bot.runner_api.preflight import Problem
 from bot.toolchains.project_command import ProjectCommand
 
@@ -290,3 +291,12 @@ def test_link_adds_its_private_modules_to_the_shells(tmp_path):
     job = replace(job, link=replace(job.link, variables={"GOPRIVATE": "github.test/acme"}))
 
     assert job.build_environment(agent=False)["GOPRIVATE"] == "github.test/acme,acme.test"
+
+
+def test_installers_settings_that_powershell_has_saved_are_read_for_their_password(tmp_path):
+    settings = tmp_path / "npmrc"
+    settings.write_text(f"//registry.acme.test/:_authToken={KEY}\n", "utf-16")
+
+    shell = {"HOME": str(tmp_path / "home"), "NPM_CONFIG_USERCONFIG": str(settings)}
+
+    assert list_password_files(shell) == ["NPM_CONFIG_USERCONFIG"]

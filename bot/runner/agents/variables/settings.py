@@ -9,6 +9,7 @@ from pathlib import Path
 import yaml
 
 from bot.basics.toml import load_toml
+from bot.config.plain_text import decode_leniently
 from bot.runner.agents.fence.layouts import VARIABLES_BY_MOVABLE_FOLDER
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.system.small_files import read_small_file
@@ -46,7 +47,7 @@ def read_agent_settings(profile: AgentLaunchProfile, environment: Mapping[str, s
         # A variable may name a file without a suffix.
         if parse := _PARSERS_BY_SUFFIX.get(".env" if path.name == ".env" else path.suffix.lower()):
             with suppress(*_PARSE_ERRORS):
-                yield parse(read_small_file(path).decode("utf-8-sig"))
+                yield parse(decode_leniently(read_small_file(path)))
     variables = {**environment, **profile.environment}
     for name in filter(None, map(_VARIABLES_BY_PATH.get, profile.agent_paths.read)):
         with suppress(ValueError):
