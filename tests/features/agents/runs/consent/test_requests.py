@@ -178,7 +178,7 @@ def test_colleagues_feedback_waits_and_a_look_at_the_plan_does_not_allow_it(ask,
     harness.comment_and_settle("anna", AGENTS_PULL, "/ecos plan")
     harness.stay_connected()
     assert harness.start() is None
-    assert "`tom` asked for changes" in harness.list_notices(AGENTS_PULL)[0]
+    assert "`tom` gave feedback on it" in harness.list_notices(AGENTS_PULL)[0]
 
     harness.comment_and_settle("anna", AGENTS_PULL, word)
     assert harness.start() == issue
