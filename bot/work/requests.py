@@ -139,7 +139,7 @@ def _list_start_requests(issue: IssueId, state: State) -> list[WorkRequest]:
 
 
 def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
-    """Move ``request`` to the plan for which ecos has filed its issue, so that one word there allows all of them."""
+    """Move ``request`` to the plan for which ecos has filed its issue, so that one consent there allows all of them."""
     state = work.state
     if repeated := find_order_of_round(request.item, state):
         plan, order = repeated

@@ -1,4 +1,4 @@
-"""The tables of what people have asked of runners, who has allowed that, and what waits for such a word.
+"""The tables of what people have asked of runners, who has allowed that, and what waits for consent.
 
 ``features/agents/runs/consent`` writes them, and ``bot/work/requests.py`` reads them.
 """
@@ -60,7 +60,7 @@ class WorkRequest:
 
 @dataclass(frozen=True, slots=True)
 class Consent:
-    """A person's word that runners may work on an item as it stood then."""
+    """A person's permission for runners to work on an item as it stood then."""
 
     by: Actor
     at: Instant

@@ -74,7 +74,7 @@ def _fold_consent(branch: State, fact: ConsentGiven, index: Index, now: Instant)
         _store_consent(branch, item, consent, index)
         wait = REQUEST_WAITS.of(branch).get(item)
         if wait and wait.names(fact.by) and (wait.kind.is_about_commits or not fact.is_for_tests):
-            # If this word does not cover the request, the thread is told again.
+            # If this consent does not cover the request, the thread is told again.
             REQUEST_WAITS.drop(branch, item, index)
     if not fact.is_for_tests and (repeated := find_order_of_round(fact.item, branch)):
         # The later repetitions of a copy must not ask again about the same change of its source.

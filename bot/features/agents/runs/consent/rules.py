@@ -25,7 +25,7 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 
 MAX_AGE_FOR_COMMENT = DAY
-"""An older request gets no comment, so that an upgrade does not write on all that was left lying."""
+"""An older request gets no comment, so that an upgrade does not comment on every stale issue."""
 _KINDS_FOUND_BY_RUNNERS = (RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.SOURCE)
 """These get a comment at any age. The source of a weekly copy may have changed six days before its round."""
 
@@ -81,8 +81,8 @@ def decide_request_wait(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     changed = Decision((RequestWaitChanged(inbound.item, wait),))
     was_told = stored is not None and stored.is_for_same_request(wait)
-    is_left_lying = situation.now - wait.at > MAX_AGE_FOR_COMMENT and wait.kind not in _KINDS_FOUND_BY_RUNNERS
-    if wait.is_over or was_told or is_left_lying:
+    is_stale = situation.now - wait.at > MAX_AGE_FOR_COMMENT and wait.kind not in _KINDS_FOUND_BY_RUNNERS
+    if wait.is_over or was_told or is_stale:
         return changed
     return changed + decide_reply(inbound.item, RequestWaitAnnounced(wait), situation)
 

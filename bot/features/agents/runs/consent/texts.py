@@ -1,4 +1,4 @@
-"""Words whom a request waits for, and how to allow it. Every view shows these words."""
+"""Says whom a request waits for and how to allow it, in the same sentences for every view."""
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience, MessageRenderer

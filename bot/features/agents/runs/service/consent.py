@@ -168,7 +168,7 @@ def _describe_push(push: types.ReportedPush, item: IssueId, state: State, now: I
     if pull is None:
         noted = (row for row in NOTED_REQUESTS.of(state).get(item, ()) if row.kind is RequestKind.PUSH)
         first_seen = next((row.at for row in noted if (row.by, row.item) == (by, item)), now)
-        # No pull request has shown these commits, so an earlier word was not about them.
+        # No pull request has shown these commits, so an earlier consent was not about them.
         return WorkRequest(RequestKind.PUSH, by, max(at or first_seen, first_seen), item)
     snapshot = state.items[pull]
     at = at or state.head_reported_at.get(pull) or snapshot.updated_at

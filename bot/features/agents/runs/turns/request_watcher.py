@@ -56,11 +56,12 @@ class RequestWatcher(FeatureWorker):
             return
         live = get_live_facts(context)
         waits = sorted((*self._list_job_waits(), *self._list_issue_waits(live)), key=lambda wait: wait.at)
-        # Another runner may be about to connect, or ecos about to read the word that allows the request.
+        # Another runner may be about to connect, or ecos about to read the consent that allows the request.
         earlier, self._last_seen = self._last_seen, {wait.item: wait for wait in waits}
         for item, wait in self._last_seen.items():
-            is_news = wait == earlier.get(item) != REQUEST_WAITS.of(context.state).get(item)
-            if is_news and not await self._is_by_outsider(wait):
+            was_seen_twice = wait == earlier.get(item)
+            is_stored = wait == REQUEST_WAITS.of(context.state).get(item)
+            if was_seen_twice and not is_stored and not await self._is_by_outsider(wait):
                 await self._log_wait(wait)
         is_complete = bool(context.job_board.takers) and not live.is_starting
         for wait in list_request_waits(context.state):
