@@ -7,6 +7,7 @@ from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_co
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("stage", ["running", "waiting", "removed", "record lost"])
 async def test_unpublished_work_leaves_the_removed_commit_behind(tmp_path, stage):
     origin = FakeGitOrigin(tmp_path)

@@ -43,6 +43,7 @@ async def push_with_users_address(play, pull):
     return marker
 
 
+@pytest.mark.guard
 async def test_repair_waits_for_a_commit_that_a_colleague_has_pushed_in_the_users_name(play):
     pull = await deliver_issue(play)
     play.team.ask_for_repair(USER, pull)
@@ -83,6 +84,7 @@ async def test_colleagues_push_to_the_users_pull_request_is_tested_only_at_her_w
         assert marker in list_markers(await play.work())
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize(("by", "waits"), [(USER, False), (COLLEAGUE, True)])
 async def test_repeated_copy_waits_only_if_somebody_else_has_changed_its_source(play, by, waits):
     await play.order_daily_copy(play.team.open_issue(USER))

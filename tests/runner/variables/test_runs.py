@@ -71,6 +71,7 @@ async def test_own_pull_request_gets_a_secret_variable_and_anothers_does_not(
         assert (f"${name}" in str(reasons), PASSWORD in str(reasons)) == (True, False)
 
 
+@pytest.mark.guard
 async def test_anothers_commit_on_the_branch_takes_a_secret_from_agent_set_up_tests_and_reviewer(tmp_path):
     async with open_morning(tmp_path, ShellKit) as morning:
         machine, lab = morning.machine, morning.lab
