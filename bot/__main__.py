@@ -1,5 +1,6 @@
 """Entry point of ``ecos`` and of ``python -m bot``."""
 
+import gc
 import sys
 
 from bot.cli.main import main as run
@@ -14,7 +15,9 @@ def main() -> int:
     """
     freeze_and_tune_collector()
     raise_open_file_limit()
-    return run()
+    exit_code = run()
+    gc.freeze()  # At its exit, Python would search all objects for garbage several times.
+    return exit_code
 
 
 if __name__ == "__main__":

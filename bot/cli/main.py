@@ -179,9 +179,12 @@ def _format_examples(lines: Sequence[str]) -> str:
 
 def _import_command(entry: Entry) -> click.Command:
     """Import the module of ``entry``, and return its command."""
-    # httpx2 and structlog load these packages if they find them, which a server never needs.
-    with hide_packages(("rich", "pygments") if entry.name in _SERVERS else ()):
-        module = import_module(entry.import_path)
+    if entry.name in _SERVERS:
+        # httpx2 and structlog load these packages if they find them, which a server never needs.
+        with hide_packages(("rich", "pygments")):
+            import_module("httpx2")
+            import_module("structlog")
+    module = import_module(entry.import_path)
     command: click.Command = getattr(module, f"{entry.name}_command")
     return command
 

@@ -146,7 +146,9 @@ def test_concurrent_runners_get_distinct_names_and_a_freed_name_is_reused(tmp_pa
 
 @pytest.mark.long
 def test_runner_imports_neither_the_state_nor_the_orchestrator_package() -> None:
-    code = "import sys, bot.runner.slots; print(*sys.modules)"
+    code = (
+        "import sys, bot; bot.system.lazy_imports.disable_lazy_imports(); import bot.runner.slots; print(*sys.modules)"
+    )
 
     loaded = subprocess.check_output([sys.executable, "-c", code], encoding="utf-8").split()
 

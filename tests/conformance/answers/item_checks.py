@@ -3,7 +3,8 @@
 import json
 
 from bot.basics.vocabulary import DeliveryId, IssueRef, ItemKind
-from bot.features.pulls.merging.remote.sending import MergeOutcome, send_merge
+from bot.features.pulls.merging.remote.sending import send_merge
+from bot.features.pulls.merging.request.facts import MergeOutcome
 from bot.features.upkeep.polling import webhooks
 from bot.github import changes, comment, listing, native_relations, reader, thumbs
 from bot.github.writes import label, new_issue, own_comments, reply, single_call

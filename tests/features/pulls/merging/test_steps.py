@@ -8,9 +8,9 @@ import pytest
 
 from bot.basics.vocabulary import DAY, ItemState, RepoName
 from bot.features.pulls.merging.guards.outages import FailureTracker
-from bot.features.pulls.merging.remote.sending import MergeOutcome, send_merge
+from bot.features.pulls.merging.remote.sending import send_merge
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, AnnouncedCommit
-from bot.features.pulls.merging.request.facts import MergeStepDue, MergeWaitChanged
+from bot.features.pulls.merging.request.facts import MergeOutcome, MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.workers.landing_worker import _is_obsolete
 from bot.features.pulls.merging.workers.worker import _add_next_move, _advance_request
 from bot.features.pulls.merging.workers.write import MergePull, _record_outcome, _record_refusal

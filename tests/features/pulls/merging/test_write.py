@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.pulls.merging.remote.sending import MergeOutcome
+from bot.features.pulls.merging.request.facts import MergeOutcome
 from bot.features.pulls.merging.workers.write import WRITE, MergePull
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.record.policy import MergeMethod, MergeMethods, Policy

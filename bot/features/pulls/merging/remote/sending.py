@@ -6,6 +6,7 @@ https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 import dataclasses
 
 from bot.basics.vocabulary import Duration, Instant
+from bot.features.pulls.merging.request.facts import MergeOutcome
 from bot.github.port import Call, GitHubAnswer
 from bot.github.writes.classify import (
     MIN_RETRY_DELAY,
@@ -19,8 +20,7 @@ from bot.github.writes.classify import (
 )
 from bot.github.writes.single_call import GRAPHQL_ERROR_MESSAGE, send_mutation
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
-from bot.record.detail import Details, FeatureDetail
-from bot.record.kind import kind
+from bot.record.detail import Details
 from bot.state.feature_tables.merges import GitHubOnly, MergeCause, MergeNote, MergeStage
 
 MAX_REFUSAL_DURATION = Duration(20_000)
@@ -32,15 +32,6 @@ _GITHUB_ONLY_REFUSALS = {"asynchronous merge": GitHubOnly.STACK, "the merge queu
 _MARK_READY_MUTATION = "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 NOTHING_SENT = WritePerformed(status=0, already=True)
 """The result of a write that leaves the next step to the watcher."""
-
-
-@kind("merge-outcome")
-class MergeOutcome(FeatureDetail):
-    """Records the stage in which a write left its pull request, such as merged or in conflict."""
-
-    stage: MergeStage
-    note: MergeNote | None = None
-    merge_commit: str = ""
 
 
 def finish_with(outcome: MergeOutcome, status: int = 0) -> WritePerformed:

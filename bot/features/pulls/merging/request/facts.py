@@ -3,6 +3,7 @@
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.request.landing_facts import store_landing
+from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeNote, MergeRequest, MergeStage, PinnedPull, StopRecheck
@@ -13,6 +14,15 @@ REQUEST_LIFETIME = DAY
 """How long a request to merge is valid, from when it was written."""
 RESULT_RETENTION = Duration(7 * DAY)
 """How long the result of a request to merge is kept and shown."""
+
+
+@kind("merge-outcome")
+class MergeOutcome(FeatureDetail):
+    """Records the stage in which a write left its pull request, such as merged or in conflict."""
+
+    stage: MergeStage
+    note: MergeNote | None = None
+    merge_commit: str = ""
 
 
 @kind("merge-called")

@@ -20,7 +20,6 @@ from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.remote.sending import (
     NOTHING_SENT,
-    MergeOutcome,
     finish_with,
     send_branch_update,
     send_mark_ready,
@@ -36,7 +35,7 @@ from bot.features.pulls.merging.request.candidate import (
     ReadyToMerge,
     UpdateBranch,
 )
-from bot.features.pulls.merging.request.facts import find_pinned_pull, store_pinned_pull
+from bot.features.pulls.merging.request.facts import MergeOutcome, find_pinned_pull, store_pinned_pull
 from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path

@@ -1,0 +1,43 @@
+"""Makes every import at the top of ecos's own modules lazy, so that a process loads only the code that it uses.
+
+Python 3.15 defers the imports that a module names in ``__lazy_modules__``. The loader here gives each module of ecos
+one that contains every name. ``sys.set_lazy_imports("all")`` would change the libraries too, and a filter for it cannot
+tell their own lazy imports from the others. Python 3.14 ignores ``__lazy_modules__``, and imports everything at once.
+"""
+
+import sys
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from types import ModuleType
+
+
+class _EveryModule:
+    def __contains__(self, name: object) -> bool:
+        return True
+
+
+class _LazyImportLoader(SourceFileLoader):
+    """Loads a module of ecos with lazy imports."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        vars(module)["__lazy_modules__"] = _EveryModule()
+        super().exec_module(module)
+
+
+class _LazyImportFinder:
+    @staticmethod
+    def find_spec(name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+        spec = PathFinder.find_spec(name, path) if name.startswith("bot.") else None
+        if spec is not None and isinstance(spec.loader, SourceFileLoader):
+            spec.loader = _LazyImportLoader(name, spec.loader.path)
+        return spec
+
+
+def enable_lazy_imports() -> None:
+    """Make the imports of each module of ecos lazy that is loaded from now on."""
+    sys.meta_path.insert(0, _LazyImportFinder)
+
+
+def disable_lazy_imports() -> None:
+    """Have each module that is loaded from now on import everything at once."""
+    sys.meta_path.remove(_LazyImportFinder)

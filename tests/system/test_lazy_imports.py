@@ -1,0 +1,56 @@
+"""Lazy imports, in processes of their own, since the tests' process imports everything at once."""
+
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.tidy_harness import ROOT
+
+
+def run_python(program: str, *arguments: object) -> list[str]:
+    command = [sys.executable, "-c", program, *map(str, arguments)]
+    return subprocess.check_output(command, encoding="utf-8").split()
+
+
+def test_module_of_ecos_imports_a_library_at_its_first_use() -> None:
+    program = """
+import sys
+from bot.basics.toml import load_toml
+print("tomllib" in sys.modules, load_toml("answer = 42")["answer"], "tomllib" in sys.modules)
+"""
+
+    assert run_python(program) == ["False", "42", "True"]
+
+
+def test_other_modules_keep_their_own_choice_of_lazy_imports(tmp_path: Path) -> None:
+    (tmp_path / "library.py").write_text("import colorsys\nlazy import wave\n", "utf-8")
+    program = """
+import sys, bot
+sys.path.append(sys.argv[1])
+import library
+print("colorsys" in sys.modules, "wave" in sys.modules)
+"""
+
+    assert run_python(program, tmp_path) == ["True", "False"]
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_registering_features_lazily_loads_every_kind_of_the_log() -> None:
+    """A kind that no row of a feature refers to belongs in a module that has such a row, such as its ``facts.py``.
+
+    Otherwise nothing loads its class, and ecos takes its own log for that of a newer version.
+    """
+    program = """
+from bot.features.feature_list import register_features
+from bot.record.kind import ALL_KINDS
+register_features()
+print(*ALL_KINDS.rows)
+"""
+
+    source = "\n".join(file.read_text("utf-8") for file in (ROOT / "bot").rglob("*.py"))
+
+    assert set(run_python(program)) == set(re.findall(r'^@kind\("(.+)"\)', source, re.MULTILINE))
