@@ -6,12 +6,11 @@ keep this module quick to import.
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from msgspec import Struct
 
-if TYPE_CHECKING:
-    from bot.api.caller import Caller
+from bot.api.caller import Caller
 
 SLOW_OPERATION_TIMEOUT_SECONDS = 60
 
@@ -66,7 +65,7 @@ class Operation[Params, Result](Struct, frozen=True, eq=False):
     params: type[Params]
     result: type[Result]
     handler: Callable[[HandlerParts], Handler[Params, Result]] | None = None
-    """Imports and returns the function that does the work. Without it, the bot needs a ``HandlerBinding``."""
+    """Returns the function that does the work. Without it, the bot needs a ``HandlerBinding``."""
     effect: OperationEffect = OperationEffect.CHANGES
     right: CallerRight = CallerRight.TERMINAL
     local: bool = False

@@ -16,6 +16,7 @@ from bot.api.connection import (
     LimitedConnection,
     build_default_limits,
 )
+from bot.api.websocket_connection import WebSocketConnection
 from bot.basics.errors import Misconfigured
 
 LISTEN_BACKLOG = 2_048
@@ -93,6 +94,4 @@ class HttpServer(uvicorn.Server):
 
 
 def _open_websocket(**arguments: Any) -> asyncio.Protocol:
-    from bot.api.websocket_connection import WebSocketConnection  # noqa: PLC0415 only sessions need its library
-
     return WebSocketConnection(**arguments)

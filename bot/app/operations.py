@@ -4,35 +4,27 @@ from collections.abc import Iterator
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
+from bot.api.handlers import MessagingHandlers, OperatorHandlers, report_item_status
 from bot.api.operation import CallerRight, Handler, HandlerParts, Operation, OperationEffect, Tool
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jobs.worker import REPORT_REPLY_TYPE, JobClaimResponse, ReportWithQueue
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import operations as runner_operations
 
-if TYPE_CHECKING:
-    from bot.api.handlers import MessagingHandlers, OperatorHandlers
-
 
 def _get_messaging_handlers(parts: HandlerParts) -> "MessagingHandlers":
-    from bot.api.handlers import MessagingHandlers
-
     return parts[MessagingHandlers]
 
 
 def _get_operator_acts(parts: HandlerParts) -> "OperatorHandlers":
-    from bot.api.handlers import OperatorHandlers
-
     return parts[OperatorHandlers]
 
 
 def _get_status_handler(_: HandlerParts) -> Handler[types.StatusArguments, types.StatusReport]:
-    from bot.api.handlers import report_item_status
-
     return report_item_status
 
 

@@ -9,7 +9,10 @@ from click.shell_completion import get_completion_class
 from bot import __version__
 from bot.basics.errors import UserMistake
 from bot.cli.index import COMMANDS_BY_NAME, COMPLETION_VARIABLE, DESCRIBE_ALL_KEY, build_prefix_completer
+from bot.cli.output.formatting import show_result
 from bot.cli.terminal import json_option
+from bot.orchestrator.rules.ruleset import RULES_VERSION
+from bot.state.fold.evolve import FOLD_VERSION
 from bot.system.terminal import get_program_name
 
 
@@ -58,10 +61,6 @@ def version_command() -> None:
     The fold is the code that computes the state from the log, and the rules decide what ecos does. Their versions
     tell whether two installations can share a ledger.
     """
-    from bot.cli.output.formatting import show_result  # noqa: PLC0415 `ecos help` is quicker without them
-    from bot.orchestrator.rules.ruleset import RULES_VERSION  # noqa: PLC0415
-    from bot.state.fold.evolve import FOLD_VERSION  # noqa: PLC0415
-
     python = platform.python_version()
     versions = {"ecos": __version__, "fold": FOLD_VERSION, "rules": RULES_VERSION, "python": python}
     line = "ecos {ecos}, fold {fold}, rules {rules}, Python {python}".format_map(versions)

@@ -6,15 +6,18 @@ docs/reference/scripts.md lists the exit codes.
 import os
 import re
 import sys
+import traceback
 from collections.abc import Callable, Mapping, Sequence
+from difflib import get_close_matches
 from functools import cache
 from importlib import import_module
-from typing import TYPE_CHECKING
 
 import click
+from click.shell_completion import CompletionItem
 
 from bot import __version__
 from bot.basics.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
+from bot.cli.agents.work import build_tool_command
 from bot.cli.index import (
     ABOUT_MODULE,
     AGENT_TOOLS_MODULE,
@@ -27,14 +30,12 @@ from bot.cli.index import (
     UNQUOTED_ITEM_HINT,
     Entry,
 )
+from bot.cli.plans.comment_commands import catalogue_command
+from bot.cli.terminal import Terminal
+from bot.commands.hints import is_safe_hint, suggest_reading_command
 from bot.system.lost_interrupts import repeat_lost_interrupts
 from bot.system.optional_packages import hide_packages
 from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
-
-if TYPE_CHECKING:
-    from click.shell_completion import CompletionItem
-
-    from bot.cli.terminal import Terminal
 
 EXIT_OK = 0
 EXIT_FAILED = 1
@@ -64,14 +65,10 @@ class LazyCommandGroup(click.Group):
         entry = COMMANDS_BY_NAME.get(cmd_name)
         command: click.Command | None = None
         if entry is None or entry.module == AGENT_TOOLS_MODULE:
-            from bot.cli.agents.work import build_tool_command  # noqa: PLC0415
-
             command = build_tool_command(cmd_name)
         elif entry.module != COMMENT_COMMANDS_MODULE:
             command = _import_command(entry)
         if command is None:
-            from bot.cli.plans.comment_commands import catalogue_command  # noqa: PLC0415
-
             command = catalogue_command(cmd_name)
         if command and entry:
             _attach_examples(command, entry)
@@ -101,8 +98,6 @@ class LazyCommandGroup(click.Group):
             _name_other_commands(formatter)
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
-        from click.shell_completion import CompletionItem  # noqa: PLC0415
-
         matching_entries = (entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete))
         completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
         return completions + click.Command.shell_complete(self, ctx, incomplete)
@@ -110,10 +105,6 @@ class LazyCommandGroup(click.Group):
 
 def _suggest_commands(word: str) -> list[str]:
     """Return at most two commands that were perhaps meant by the unknown ``word``."""
-    from difflib import get_close_matches  # noqa: PLC0415
-
-    from bot.commands.hints import is_safe_hint, suggest_reading_command  # noqa: PLC0415
-
     names = [name for name in get_close_matches(word.lower(), COMMANDS_BY_NAME, 2) if is_safe_hint(word, name)]
     reading_command = suggest_reading_command(word, names[0] if names else None)
     return [reading_command] if reading_command else names
@@ -225,8 +216,6 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
 
     @cache
     def get_terminal() -> "Terminal":
-        from bot.cli.terminal import Terminal  # noqa: PLC0415 `ecos --help` needs no settings
-
         return Terminal(os.environ if environment is None else environment)
 
     def redact(text: str) -> str:
@@ -252,8 +241,6 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
             return EXIT_FAILED
         if isinstance(error, BrokenInvariant) and isinstance(error.__cause__, Outage):
             return _report_error(redact(str(error)), EXIT_INTERNAL_ERROR)  # such as a full disk
-        import traceback  # noqa: PLC0415
-
         return _report_error(redact(f"{traceback.format_exc()}ecos stopped: {error}"), EXIT_INTERNAL_ERROR)
 
 

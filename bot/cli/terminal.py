@@ -2,22 +2,20 @@
 
 from collections.abc import Callable, Mapping
 from functools import wraps
-from typing import TYPE_CHECKING, Concatenate
+from typing import Concatenate
 
 import click
 
 from bot.basics.errors import UserMistake
 from bot.cli.client.checkout import ITEM_PARAMETERS, complete_item
 from bot.cli.client.running_demo import COMMANDS_PREFERRING_SCAN, redirect_to_demo
+from bot.cli.output.logs import configure_logs
+from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
 from bot.system.terminal import has_terminal
-
-if TYPE_CHECKING:
-    from bot.cli.output.redaction import SecretRedactor
-
 
 COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "mcp", "executor", "group init"))
 """The commands that do not use the user's remembered installation.
@@ -28,10 +26,7 @@ _BOT_IDENTITY_VARIABLES = ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL
 
 
 class Terminal:
-    """Holds the environment and the settings of one command, and hides their secrets in errors and logs.
-
-    The modules that errors and logs need are imported only when they are used.
-    """
+    """Holds the environment and the settings of one command, and hides their secrets in errors and logs."""
 
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.environment: Mapping[str, str] = normalize_environment(environment)
@@ -73,15 +68,11 @@ class Terminal:
     def redaction(self) -> "SecretRedactor":
         """The filter that hides secrets in output. It knows the secrets of all settings that were read."""
         if self._redaction is None:
-            from bot.cli.output.redaction import SecretRedactor, list_secret_settings  # noqa: PLC0415
-
             self._redaction = SecretRedactor(list_secret_settings(self.environment))
             self._redaction.add_settings(self._settings)
         return self._redaction
 
     def start_logs(self) -> None:
-        from bot.cli.output.logs import configure_logs  # noqa: PLC0415
-
         configure_logs(self.redaction)
 
 

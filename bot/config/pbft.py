@@ -11,6 +11,8 @@ from pathlib import Path
 from bot.basics.vocabulary import Index
 from bot.config.document import Entry, read_document
 from bot.config.group import GroupFile, parse_address_entry, parse_mapping_with_keys, read_group_file, require_pattern
+from bot.consensus.pbft.committee import EXECUTOR
+from bot.consensus.pbft.ed25519 import derive_public_key
 from bot.consensus.quorum import NodeId
 
 EXECUTOR_NAME = "executor"
@@ -55,8 +57,6 @@ class PbftFile:
 
     @property
     def is_executor(self) -> bool:
-        from bot.consensus.pbft.committee import EXECUTOR  # noqa: PLC0415 only a PBFT member loads it
-
         return self.me == EXECUTOR
 
 
@@ -90,8 +90,6 @@ def read_member_file(path: Path) -> GroupFile | PbftFile:
             "does not fit the rest of this file: undo the edit; only addresses may be changed"
         )
     key = bytes.fromhex(require_pattern(entries["signing_key"], _HEX_32_BYTES))
-    from bot.consensus.pbft.ed25519 import derive_public_key  # noqa: PLC0415 only a PBFT member loads it
-
     own_identity = (entries["name"].value, derive_public_key(key))
     own_id = next(
         (member_id for member_id, member in enumerate(members) if (member.name, member.public_key) == own_identity),

@@ -4,11 +4,13 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from bot.api.calls import Calls
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId
+from bot.cluster.group.service import GroupService
+from bot.cluster.untrusted.service import PbftService
 from bot.features.agents.runs.service.reports import ReportStore
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.sessions.yjs.service import SessionService
@@ -24,10 +26,6 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.webhooks.endpoint import LaggingMember
-
-if TYPE_CHECKING:
-    from bot.cluster.group.service import GroupService
-    from bot.cluster.untrusted.service import PbftService
 
 PageData = dict[str, Any]
 """The data of any page in the types of JSON, as templates get it. Pages themselves build typed records."""

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
 
+import jwt
 from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
@@ -169,8 +170,6 @@ class AppAuth:
                 "exp": (github_now + JWT_LIFETIME) // 1000,
                 "iss": self._app_id,
             }
-            import jwt  # noqa: PLC0415 slow to import, and a user's token needs none
-
             signed = jwt.encode(claims, jwt.Key.load(self._key, "RS256"), algorithm="RS256")
             self._jwt = BearerToken(signed, Instant(now + JWT_REUSE_TIME))
         return self._jwt

@@ -4,6 +4,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+if sys.platform == "win32":
+    from bot.system.windows_power import is_unplugged
+
 POWER_SUPPLIES = Path("/sys/class/power_supply")
 PMSET_TIMEOUT_SECONDS = 5
 
@@ -12,8 +15,6 @@ def is_on_battery() -> bool:
     """Return whether the system says that it has no mains power. If it cannot tell, the answer is no."""
     try:
         if sys.platform == "win32":
-            from bot.system.windows_power import is_unplugged  # noqa: PLC0415 only Windows can import it
-
             return is_unplugged()
         elif sys.platform == "darwin":  # noqa: RET505 mypy skips only the branches of other systems
             answer = subprocess.check_output(("/usr/bin/pmset", "-g", "ps"), timeout=PMSET_TIMEOUT_SECONDS)

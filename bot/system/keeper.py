@@ -2,9 +2,10 @@
 
 The keeper is started as a script, ``keeper.py SOCKET MARK COMMAND…``, and imports only the standard library.
 On the socket it reports the error number of the program's start, or 0. When the other end closes the socket,
-it ends the program. Its exit code is the program's, or 128 plus the signal that ended the program. It avoids
-``subprocess``, whose import would slow down each start.
+it ends the program. Its exit code is the program's, or 128 plus the signal that ended the program.
 """
+
+__lazy_modules__ = ["subprocess"]  # Only macOS needs it, and its import would slow down each start.
 
 import sys
 
@@ -14,6 +15,7 @@ import ctypes
 import os
 import select
 import signal
+import subprocess
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -52,8 +54,6 @@ def kill_marked_processes(mark: str) -> None:
             found_pids.difference_update([pid for pid in found_pids if _has_exited(pid)])
             return [*found_pids]
         else:  # noqa: RET505 mypy skips the other system's branch only in this form
-            import subprocess  # noqa: PLC0415
-
             command = ("/bin/ps", "-xEww", "-o", "pid=,command=")
             rows = subprocess.run(command, capture_output=True, check=False).stdout  # noqa: S603
             return [int(row[0]) for row in map(bytes.split, rows.splitlines()) if entry in row]

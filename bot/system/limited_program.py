@@ -4,6 +4,9 @@ import pickle
 import sys
 from contextlib import suppress
 
+if sys.platform == "linux":
+    import resource
+
 MAX_MEMORY_BYTES = 200_000_000
 """The memory that the process may take. Only Linux enforces it."""
 LENGTH_BYTES = 8
@@ -13,8 +16,6 @@ READY = b"ecos is ready\n"
 
 def _serve_calls() -> None:
     if sys.platform == "linux":
-        import resource  # noqa: PLC0415
-
         with suppress(ValueError):  # The limit is lower already.
             resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
         resource.setrlimit(resource.RLIMIT_CORE, (0, 0))

@@ -9,6 +9,8 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
+from filelock import lock_descriptor
+
 from bot.system.private_files import ensure_private_file
 
 SEAT_PATTERN = "seat-*.lock"
@@ -16,8 +18,6 @@ SEAT_PATTERN = "seat-*.lock"
 
 def lock_open_file(descriptor: int, *, wait: bool = False) -> bool:
     """Lock an open file until it is closed. Return False if somebody else has locked it. Raises OSError."""
-    from filelock import lock_descriptor  # noqa: PLC0415 most commands only read, and start faster without it
-
     return lock_descriptor(descriptor, blocking=wait, poll_interval=0.005)
 
 

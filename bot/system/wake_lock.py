@@ -5,7 +5,12 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from threading import Event, Thread
 
+from wakepy import keep
+
 from bot.system.clock import wall_clock
+
+if sys.platform == "win32":
+    from bot.system.windows_power import keep_power_requests
 
 RELEASE_TIMEOUT_SECONDS = 5
 TICK_SECONDS = 2
@@ -51,15 +56,11 @@ class WakeLock:
 @contextmanager
 def _take_system_lock() -> Iterator[bool]:
     """Hold the lock during the block, and yield whether the system granted it."""
-    from wakepy import keep  # noqa: PLC0415 most starts never need it
-
     with ExitStack() as stack:
         mode = stack.enter_context(keep.running(on_fail="pass"))
         is_granted = bool(mode.active)
         # In spite of wakepy's lock, Modern Standby pauses programs when the screen turns off.
         if sys.platform == "win32" and mode.result.real_success:
-            from bot.system.windows_power import keep_power_requests  # noqa: PLC0415 only Windows can import it
-
             is_granted = stack.enter_context(keep_power_requests("ecos has a run or a merge in progress"))
         yield is_granted
 

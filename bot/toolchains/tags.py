@@ -3,6 +3,8 @@
 import re
 from collections.abc import Collection
 
+from packaging.utils import canonicalize_version
+
 VERSION_PATTERN = r"[0-9][0-9A-Za-z.+_-]{0,63}"
 """Matches the version of a release or a pre-release. It is safe as an argument of a command."""
 _RELEASE_PATTERN = re.compile(r"[0-9]{1,12}(?:\.[0-9]{1,12})+")
@@ -30,6 +32,4 @@ def sort_releases(versions: Collection[str]) -> list[str]:
 
 def is_same_version(first: str, second: str) -> bool:
     """Return whether both name one version, as 1.1 and 1.1.0 do, or 2.0-rc.1 and 2.0rc1."""
-    from packaging.utils import canonicalize_version  # noqa: PLC0415 it takes long to import
-
     return canonicalize_version(first) == canonicalize_version(second)

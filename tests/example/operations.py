@@ -1,12 +1,11 @@
 """Defines the ``salute`` tool for agents and for the terminal."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.arguments import Arguments, Item, Outcome
+from bot.api.caller import Caller
+from bot.api.calls import Calls
 from bot.api.operation import Handler, HandlerParts, Tool
 
-if TYPE_CHECKING:
-    from bot.api.caller import Caller
+from .feature import SALUTES, SaluteCalled
 
 
 class Salute(Arguments, frozen=True):
@@ -23,10 +22,7 @@ class SaluteResult(Outcome):
 
 
 def _build_handler(parts: HandlerParts) -> Handler[Salute, SaluteResult]:
-    """Build the tool's handler. It imports here, since the command line loads this file without the bot."""
-    from bot.api.calls import Calls
-
-    from .feature import SALUTES, SaluteCalled
+    """Build the tool's handler."""
 
     async def handle_salute(caller: "Caller", arguments: Salute) -> SaluteResult:
         item = caller.resolve_workable_item(arguments.item)

@@ -1,5 +1,6 @@
 """Lazy imports, in processes of their own, since the tests' process imports everything at once."""
 
+import ast
 import re
 import subprocess
 import sys
@@ -7,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.operations import OPERATIONS
 from tests.tidy_harness import ROOT
 
 
@@ -54,3 +56,22 @@ print(*ALL_KINDS.rows)
     source = "\n".join(file.read_text("utf-8") for file in (ROOT / "bot").rglob("*.py"))
 
     assert set(run_python(program)) == set(re.findall(r'^@kind\("(.+)"\)', source, re.MULTILINE))
+
+
+@pytest.mark.slow
+def test_lazy_table_of_operations_is_complete() -> None:
+    assert run_python("from bot.app.operations import OPERATIONS; print(*OPERATIONS)") == [*OPERATIONS]
+
+
+def test_scripts_name_only_modules_that_they_import_as_lazy() -> None:
+    """The loader does not reach a file that is run as a script, so such a file has a list of its own."""
+    sources = {file: file.read_text("utf-8") for file in (ROOT / "bot").rglob("*.py")}
+    lists = {
+        file: re.search(r"^__lazy_modules__ = (\[.*?\])", text, re.MULTILINE | re.DOTALL)
+        for file, text in sources.items()
+    }
+    lazy_imports = [(file, name) for file, found in lists.items() if found for name in ast.literal_eval(found[1])]
+
+    assert lazy_imports
+    for file, name in lazy_imports:
+        assert re.search(rf"^(?:import|from) {re.escape(name)}(?: |$)", sources[file], re.MULTILINE), (file, name)

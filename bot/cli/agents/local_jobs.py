@@ -3,13 +3,14 @@
 import asyncio
 import secrets
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Mapping
-from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager, closing, contextmanager
+from contextlib import aclosing, asynccontextmanager, closing, contextmanager
 from functools import cache, partial
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured
 from bot.cli.agents.long_waits import tell_long_waits
+from bot.cli.agents.preload import preload_github_client
 from bot.cli.agents.runner_folder import locate_runner_folder
+from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.variables import read_variables_with_defaults
@@ -18,12 +19,10 @@ from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles
 from bot.runner.jobs.loop import JobLoop
+from bot.runner.parts import RunnerParts
 from bot.runner.profiles.renames import follow_renames_of_bot, keep_following_renames
 from bot.runner_api.jobs import TakeJob
 from bot.system.tasks import cancel_and_wait
-
-if TYPE_CHECKING:
-    from bot.runner.parts import RunnerParts
 
 _LASTING_RUNNER_NAME = "up"
 
@@ -42,13 +41,8 @@ def connect_as_operator(environment: Mapping[str, str]) -> BotConnection:
 async def _open_parts(
     environment: Mapping[str, str], folder: Folder, profile: AgentLaunchProfile
 ) -> AsyncIterator["RunnerParts"]:
-    def prepare_parts() -> AbstractAsyncContextManager["RunnerParts"]:
-        from bot.cli.agents.runner_parts import open_runner_parts  # noqa: PLC0415
-
-        return open_runner_parts(environment, profile, folder.create())
-
-    # The import takes long, and the dashboard must answer meanwhile.
-    async with await asyncio.to_thread(prepare_parts) as parts:
+    await preload_github_client()
+    async with open_runner_parts(environment, profile, await asyncio.to_thread(folder.create)) as parts:
         yield parts
 
 

@@ -3,9 +3,9 @@
 import asyncio
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import EcosError
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
 from bot.config.normalization import normalize_environment
@@ -16,9 +16,6 @@ from bot.runner_api.preflight import BaseTest, Preflight, PreflightObstacle, Pre
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.system.event_loop import new_event_loop
 from bot.system.tasks import cancel_and_wait
-
-if TYPE_CHECKING:
-    from bot.cli.agents.local_jobs import LocalJobs
 
 POLL_INTERVAL_SECONDS = 0.5
 
@@ -49,8 +46,6 @@ class PreflightClient:
             return Preflight(findings=(PreflightObstacle(Problem.NOT_CHECKED, "ecos", str(error)),))
 
     async def _check_here(self, request: PreflightRequest) -> Preflight:
-        from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415 the runner takes long to import
-
         settings = normalize_environment(merge_settings_file(self._environment))
         kinds = (PREFLIGHT_KIND, BASE_TEST_KIND) if request.test_bases else (PREFLIGHT_KIND,)
         jobs = LocalJobs(settings, lambda _: None, machine_kinds=kinds)

@@ -8,6 +8,7 @@ import click
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
+from bot.cli.agents.repository_commands import changing, naming, trying
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import align_columns, print_safe_text
 from bot.cli.terminal import Terminal, pass_settings
@@ -20,6 +21,7 @@ from bot.runner.agents.profiles import (
     load_accepted_tests,
     locate_accepted_tests,
 )
+from bot.runner.github.sender import RunnerGitHub
 from bot.runner.profiles.proposed_tests import ProposedTests, propose_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.system.terminal import has_terminal
@@ -57,8 +59,6 @@ def tests_command(
     A COMMAND is written as in "cd frontend && CI=true npm test", although no shell runs it. "none" empties a list.
     """
     named = [str(_parse_repository_name(word)) for word in repositories]
-    from bot.cli.agents.repository_commands import changing, naming, trying  # noqa: PLC0415 they take long to import
-
     if ask_agent or setup or test:
         request = changing.ChangeRequest(named, agent, setup, test, ask_agent=ask_agent, accept=accept)
         return changing.change_commands(environment, request)
@@ -97,8 +97,6 @@ def fetch_test_proposals(
     """Propose commands for ``repositories``, and note which of ``profiles`` would not run them. Raises Outage."""
 
     def open_github() -> AbstractAsyncContextManager[GitHub]:
-        from bot.runner.github.sender import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
-
         settings = read_settings(environment, complete=False)
         refuse_token_redirect(settings, terminal.environment)
         auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")

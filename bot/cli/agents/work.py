@@ -1,23 +1,23 @@
-"""Offers the agents' tools as commands: ``ecos ready``, ``ecos claim`` and so on. They exit with 1 if the bot refuses.
-
-An agent starts a process for each call, so a module that only some commands need is imported inside their
-functions.
-"""
+"""Offers the agents' tools as commands, such as ``ecos ready``. They exit with 1 if the bot refuses."""
 
 import asyncio
 import json
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from inspect import cleandoc
+from textwrap import indent
 from typing import Any, Final
 
 import click
 
 from bot.api.arguments import ItemRow, Outcome
+from bot.api.event_client import EventFollower
 from bot.api.operation import Operation
+from bot.app.operations import OPERATIONS
 from bot.basics.errors import Outage
 from bot.cli.agents.pull_lines import describe_pull_fields
 from bot.cli.client import remote
+from bot.cli.client.ledger import is_scanned, open_ledger_view
 from bot.cli.descriptions import AGENT_SETTINGS_HINT, DESCRIPTIONS
 from bot.cli.operations import build_click_parameters, build_operation_arguments, call_tool_and_show_result
 from bot.cli.output.formatting import (
@@ -29,9 +29,12 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_table
+from bot.cli.scan.offline import list_ready_offline
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.features.agents.tools import operations as claims
+from bot.messaging.events.event import FeedEvent
+from bot.messaging.events.inbox import summarize_event
 from bot.runner_api.agent_tools import ContextReport, Ready, ReadyList
 from bot.runner_api.operations import ASK, CONTEXT
 
@@ -75,8 +78,6 @@ def build_tool_command(name: str) -> click.Command | None:
 
 def _find_in_all_operations(name: str) -> Operation[Any, Any] | None:
     """Look up ``work.NAME`` in the table of all operations, which is imported only now."""
-    from bot.app.operations import OPERATIONS  # noqa: PLC0415
-
     return OPERATIONS.get(f"work.{name}")
 
 
@@ -118,12 +119,8 @@ def _fetch_ready(environment: Mapping[str, str], params: Ready) -> ReadyList:
     try:
         return _call_tool(environment, claims.READY, params)
     except Outage:
-        from bot.cli.client.ledger import is_scanned, open_ledger_view  # noqa: PLC0415
-
         if not (_is_operator(environment) and is_scanned(environment)):
             raise
-    from bot.cli.scan.offline import list_ready_offline  # noqa: PLC0415
-
     with open_ledger_view(environment) as ledger_view:
         return list_ready_offline(ledger_view, params)
 
@@ -134,8 +131,6 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[ItemRow]) -
     The titles of outsiders are withheld from agents, but a person may read them.
     """
     if untitled := [row for row in rows if row["title"] is None]:
-        from bot.cli.client.ledger import open_ledger_view  # noqa: PLC0415
-
         with open_ledger_view(environment, quiet=True) as ledger_view:
             for row in untitled:
                 row["title"] = ledger_view.build_audience().get_title_text(ledger_view.resolve_item(str(row["item"])))
@@ -143,9 +138,6 @@ def _fill_withheld_titles(environment: Mapping[str, str], rows: list[ItemRow]) -
 
 def _follow_inbox(environment: Mapping[str, str], after: str | None) -> None:
     """Print the events of the caller's inbox as they arrive, beginning after the cursor ``after``, or now."""
-    from bot.api.event_client import EventFollower  # noqa: PLC0415
-    from bot.messaging.events.event import FeedEvent  # noqa: PLC0415
-    from bot.messaging.events.inbox import summarize_event  # noqa: PLC0415
 
     def print_event(event: FeedEvent) -> None:
         if wants_json():
@@ -229,8 +221,6 @@ def _render_inbox(result: ToolResult) -> Iterator[str]:
 
 
 def _render_context(result: ContextReport) -> Iterator[str]:
-    from textwrap import indent  # noqa: PLC0415
-
     yield from _render_entry(result)
     yield "  ".join((result["url"], *map(collapse_whitespace, result.get("labels", ()))))
     if result["status"] or result.get("reasons"):

@@ -1,12 +1,11 @@
-"""Completes a bare ``12`` or ``#12`` to the issue of the repository whose git checkout is the current folder.
-
-Most commands import this module, so it imports little.
-"""
+"""Completes a bare ``12`` or ``#12`` to the issue of the repository whose git checkout is the current folder."""
 
 import re
 from collections.abc import Mapping
 
 from bot.basics.errors import Misconfigured
+from bot.cli.client.targets import find_checkout_repository
+from bot.config.settings import read_settings
 from bot.config.settings_file import merge_settings_file
 
 ITEM_PARAMETERS = ("item", "plan", "issue", "subject", "blocker", "pull", "pull_request")
@@ -25,8 +24,6 @@ def complete_item(reference: str, environment: Mapping[str, str]) -> str:
     number = BARE_NUMBER_PATTERN.fullmatch(reference.strip())
     if number is None:
         return reference
-    from bot.cli.client.targets import find_checkout_repository  # noqa: PLC0415
-
     try:
         checkout = find_checkout_repository(find_github_host(environment))
     except Misconfigured:
@@ -36,7 +33,5 @@ def complete_item(reference: str, environment: Mapping[str, str]) -> str:
 
 def find_github_host(environment: Mapping[str, str]) -> str:
     """Return the host name of the configured GitHub's web pages. Raises Misconfigured."""
-    from bot.config.settings import read_settings  # noqa: PLC0415
-
     api = merge_settings_file(environment).get("ECOS_GITHUB_API_URL", "")
     return read_settings({"ECOS_GITHUB_API_URL": api}, complete=False).github_host

@@ -6,6 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit, urlunsplit
 
 from bot.basics.errors import Misconfigured, Outage
+from bot.cli.client.ledger import find_pbft_member_name, is_scanned
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.config.folder import (
     find_ledger_to_read,
@@ -15,6 +16,7 @@ from bot.config.folder import (
     get_settings_path,
 )
 from bot.config.installation import find_installation
+from bot.config.pbft import EXECUTOR_NAME
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir
 
 _LOOPBACK_BY_WILDCARD = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
@@ -34,9 +36,6 @@ def read_terminal_token(environment: Mapping[str, str]) -> str:
 
 def _choose_start_advice(environment: Mapping[str, str]) -> str:
     """Return advice on how to start or find the bot, based on what the data folder contains."""
-    from bot.cli.client.ledger import find_pbft_member_name, is_scanned  # noqa: PLC0415 only this error needs the ledger
-    from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
-
     folder = get_data_dir(environment)
     installation = find_installation(environment)
     if installation == folder.resolve():

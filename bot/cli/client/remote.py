@@ -1,29 +1,25 @@
-"""Finds the bot for commands that also work from other machines, and sends their requests.
-
-httpx2 and the ledger are imported only where they are needed, since an agent starts ``ecos`` anew for each
-call.
-"""
+"""Finds the bot for commands that also work from other machines, and sends their requests."""
 
 import asyncio
 import os
 from collections.abc import Mapping
 from contextlib import aclosing
-from typing import TYPE_CHECKING
 
+from bot.api.masking import mask_outgoing
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation
 from bot.api.rpc.caller import BotAddress
+from bot.api.rpc.client import HttpxRpcClient
 from bot.api.rpc.local import LocalRpcClient
 from bot.basics.errors import EcosError, Misconfigured, UserMistake
 from bot.cli.client import local_bot
+from bot.cli.client.ledger import find_pbft_member_name
 from bot.cli.client.worktree import derive_worktree_name
 from bot.config.folder import get_ledger_path
 from bot.config.installation import add_installation_to_environment
 from bot.config.messaging import read_remote_settings
+from bot.config.pbft import EXECUTOR_NAME
 from bot.config.settings_file import read_settings_file
 from bot.config.variables import get_data_dir, read_variables_with_defaults
-
-if TYPE_CHECKING:
-    from bot.api.rpc.client import HttpxRpcClient
 
 
 def find_remote_url(environment: Mapping[str, str]) -> str:
@@ -58,8 +54,6 @@ def resolve_address(environment: Mapping[str, str]) -> BotAddress:
 
 
 def create_rpc_client(environment: Mapping[str, str]) -> "HttpxRpcClient":
-    from bot.api.rpc.client import HttpxRpcClient  # noqa: PLC0415
-
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
     if not find_remote_url(environment):
         _refuse_pbft_replica(environment)
@@ -68,9 +62,6 @@ def create_rpc_client(environment: Mapping[str, str]) -> "HttpxRpcClient":
 
 def _refuse_pbft_replica(environment: Mapping[str, str]) -> None:
     """Raise UserMistake if the data folder belongs to a PBFT replica, since only the executor takes requests."""
-    from bot.cli.client.ledger import find_pbft_member_name  # noqa: PLC0415
-    from bot.config.pbft import EXECUTOR_NAME  # noqa: PLC0415
-
     if (name := find_pbft_member_name(environment)) not in (None, EXECUTOR_NAME):
         raise UserMistake(f"{name} is a replica of a PBFT group: run this at the executor")
 
@@ -89,8 +80,6 @@ def mask_secrets_in_agent_run[Params](params: Params, environment: Mapping[str, 
     """Return ``params`` with secrets masked if ``ecos run`` started this agent, and otherwise unchanged."""
     if not is_started_by_runner(environment):
         return params
-    from bot.api.masking import mask_outgoing  # noqa: PLC0415
-
     return mask_outgoing(params, environment)
 
 

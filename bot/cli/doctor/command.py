@@ -44,6 +44,7 @@ from bot.cli.client.service import (
 from bot.cli.output.formatting import format_count, print_safe_text, show_result, wants_json
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import Terminal, json_option
+from bot.cli.trial.command import run_trial
 from bot.config.folder import get_ledger_path, get_settings_path
 from bot.config.pbft import EXECUTOR_NAME, PbftFile, read_member_file
 from bot.config.variables import get_data_dir
@@ -107,8 +108,6 @@ def doctor_command(
     if trial and (file or everything or quick):
         raise click.UsageError("--trial makes no other check: leave out --group, --all and --quick.")
     if trial:
-        from bot.cli.trial.command import run_trial  # noqa: PLC0415 it imports the whole bot
-
         return run_trial(terminal, trial, yes=yes)
     if yes:
         raise click.UsageError("--yes needs --trial.")

@@ -19,6 +19,7 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Permission
 from bot.cli.lab import sandbox_folder as files
+from bot.cli.lab.practice import run_practice
 from bot.cli.lab.stories import AUDITED_STORY, build_story_error, read_story, resolve_story_path
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group_path
@@ -118,8 +119,6 @@ def _start_practice(clones: tuple[Path, ...], agent: str | None, port: int) -> N
     for name in ("story", "data", "webhook", "secret_file"):
         if context.get_parameter_source(name) is not click.ParameterSource.DEFAULT:
             raise click.UsageError(f"--up has its own account and folder: leave out --{name.replace('_', '-')}.")
-
-    from bot.cli.lab.practice import run_practice  # noqa: PLC0415 it imports the whole bot
 
     run_practice(context.obj, clones, agent, port)
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import click
 
@@ -26,6 +26,7 @@ from bot.cli.client.running_demo import Demo, find_running_demo
 from bot.cli.orchestrate import folder
 from bot.cli.orchestrate.child import get_logs_dir
 from bot.cli.orchestrate.pbft import PbftSupervisor
+from bot.cli.orchestrate.simulated import SimulatedGitHub, run_simulated_github
 from bot.cli.orchestrate.supervisor import CHECK_INTERVAL_S, GroupSupervisor, add_local_member
 from bot.cli.output.dashboard import describe_dashboard_address
 from bot.cli.output.formatting import print_safe_text
@@ -41,9 +42,6 @@ from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE
 from bot.github.app_auth import load_private_key
 from bot.runner.agents.profiles import list_user_profile_names
 from bot.system.terminal import WINDOWS
-
-if TYPE_CHECKING:
-    from bot.cli.orchestrate.simulated import SimulatedGitHub
 
 REMOVAL_TIMEOUT_S = 120
 """The number of seconds that ``--remove`` waits for the member to stop."""
@@ -108,8 +106,6 @@ def orchestrate_command(terminal: Terminal, /, **options: Any) -> None:
             environment = terminal.load_settings()
             github = None
             if demo := _find_demo_if_no_app(environment):
-                from bot.cli.orchestrate.simulated import run_simulated_github  # noqa: PLC0415 only this needs the lab
-
                 hint = f"A simulated GitHub runs at {demo.url} and no App is set up: the group gets one of its own."
                 print_safe_text(hint, err=True)
                 github = stack.enter_context(run_simulated_github(environment, demo, runner))

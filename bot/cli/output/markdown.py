@@ -4,6 +4,7 @@ import sys
 from collections.abc import Iterable, Sequence
 
 from bot.cli.output.formatting import align_columns, print_safe_text, requote_code_spans
+from bot.cli.output.styled import print_markdown, print_table
 
 
 def is_stdout_terminal() -> bool:
@@ -13,8 +14,6 @@ def is_stdout_terminal() -> bool:
 def show_markdown(text: str) -> None:
     """Print Markdown that ecos would write on GitHub: rendered on a terminal, and as its source in a pipe."""
     if is_stdout_terminal():
-        from bot.cli.output.styled import print_markdown  # noqa: PLC0415
-
         print_markdown(text)
     else:
         print_safe_text(text)
@@ -32,8 +31,6 @@ def show_table(header: Sequence[str], rows: Sequence[Sequence[str]], piped_text:
     If ``piped_text`` is given, a pipe gets it in place of the columns.
     """
     if is_stdout_terminal() and rows:
-        from bot.cli.output.styled import print_table  # noqa: PLC0415
-
         print_table(header, rows)
     else:
         print_safe_text(piped_text or "\n".join(align_columns([header, *rows])))

@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 
 from rich.console import Console
+from rich.markdown import Markdown
 from rich.table import Table
 from rich.text import Text
 from rich.theme import Theme
@@ -47,8 +48,6 @@ def create_console(*, err: bool = False) -> Console:
 
 
 def print_markdown(text: str) -> None:
-    from rich.markdown import Markdown  # noqa: PLC0415 tables do not need its parser and highlighter
-
     unfolded = _DETAILS_TAGS.sub(
         lambda matched: f"{matched[1] or ''}\n", replace_hidden_characters(join_folded_rows(text))
     )

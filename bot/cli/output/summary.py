@@ -8,6 +8,7 @@ import click
 
 from bot.cli.output.formatting import replace_hidden_characters, requote_code_spans, wants_json
 from bot.cli.output.markdown import is_stdout_terminal
+from bot.cli.output.styled import print_highlighted
 from bot.system.terminal import get_program_name, shell_join
 
 MAX_LINE_CHARS = 120
@@ -44,8 +45,6 @@ def quote_command(*words: str) -> str:
 
 def print_wrapped(texts: Iterable[str], *, bold: bool = False) -> None:
     """Print ``texts`` without hidden characters, wrapped between words, and with their code in colour."""
-    from bot.cli.output.styled import print_highlighted  # noqa: PLC0415 a pipe does not need rich
-
     width = min(shutil.get_terminal_size().columns, MAX_LINE_CHARS)
     for text in texts:
         for line in replace_hidden_characters(requote_code_spans(text)).split("\n"):

@@ -17,6 +17,7 @@ from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
+from bot.cli.plans.script_check import check_script
 from bot.commands.parser import parse_terminal_command
 from bot.config.variables import PLANNER_VARIABLE, is_in_practice
 from bot.features.agents.proposals.comment import WrittenIssue, parse_proposal
@@ -87,8 +88,6 @@ def approve_draft(
         return send_approval(environment, words)
     read_bot_address(environment)  # raises if no bot runs, before anything is asked
     for script in split.scripts:
-        from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long
-
         check_script(environment, script)
     shows_checks = not (wants_json() or environment.get("ECOS_TOKEN"))
     is_person = shows_checks and has_terminal()

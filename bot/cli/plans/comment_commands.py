@@ -23,9 +23,11 @@ from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.summary import build_all_option, is_read_by_person, quote_command
+from bot.cli.plans import approval, split_command, workflow_approval
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.head_test import ask_for_test
 from bot.cli.plans.next_step import describe_step_of
+from bot.cli.plans.plan_summary import PlanSummary
 from bot.cli.plans.proposal_summary import read_open_proposals
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
@@ -128,16 +130,12 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
     )
     command.usage = USAGES.get(spec.name) or _format_usage(spec)
     if spec.name == "approve":
-        from bot.cli.plans import approval, workflow_approval  # noqa: PLC0415 no other command needs them
-
         approve_draft = partial(approval.approve_draft, run)
         command.callback = pass_environment(partial(workflow_approval.approve_workflows_or_draft, approve_draft))
         command.params += (approval.TOGETHER_OPTION, *workflow_approval.OPTIONS)
     if spec.name == "plan":
         command.params.append(build_all_option("Also show the commits, tests and reviews, or a proposal's texts."))
     if spec.name == "split":
-        from bot.cli.plans import split_command  # noqa: PLC0415 no other command needs it
-
         command.callback = pass_environment(partial(split_command.run_split, run))
         command.params += split_command.OPTIONS
     return json_option()(command)
@@ -211,8 +209,6 @@ def _answer_from_ledger(
             review, prediction = fetch_current_review(message.item, audience, report, environment)
             message = PlanShown(message.item, prediction)
             if is_read_by_person():
-                from bot.cli.plans.plan_summary import PlanSummary  # noqa: PLC0415 no other command needs it
-
                 PlanSummary(message, review, ledger, report).show(environment)
                 return None
             next_step = describe_step_of(message.item, ledger, report, prediction)

@@ -20,6 +20,7 @@ from bot.cli.output.formatting import print_safe_text, strip_github_markup, stri
 from bot.cli.output.markdown import show_markdown
 from bot.cli.output.summary import is_read_by_person
 from bot.cli.plans.draft_progress import DraftProgress
+from bot.cli.plans.planning_agent import run_planning_agent
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
 from bot.cli.plans.proposal_table import show_draft
@@ -129,8 +130,6 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         show_markdown(reply["message"])
     profile = _find_chosen_agent(environment, draft) if words[0] == "split" else ""
     if profile:
-        from bot.cli.plans.planning_agent import run_planning_agent  # noqa: PLC0415 it takes long
-
         print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
         run_planning_agent(
             environment, profile, draft, lambda: _find_decision(environment, make_report_cause(DraftId(draft)))

@@ -10,6 +10,7 @@ from functools import partial
 import click
 
 from bot.basics.errors import Outage, UserMistake
+from bot.cli.agents.local_jobs import do_own_jobs
 from bot.cli.agents.local_registrations import list_local_registrations
 from bot.cli.client.awake import SleepGuard
 from bot.cli.client.checkout import complete_item
@@ -377,8 +378,6 @@ def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> Abst
     """Return what does the tests and pins of a request on this machine, if it may have any."""
     if not any(row.pins or row.tester or row.tests_users or row.checks_files for row in merge_list.pulls):
         return nullcontext(lambda: None)
-    from bot.cli.agents.local_jobs import do_own_jobs  # noqa: PLC0415 the runner takes long to import
-
     return do_own_jobs(environment, partial(print_safe_text, err=True), (row.item for row in merge_list.pulls))
 
 

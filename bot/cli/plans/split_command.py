@@ -10,6 +10,8 @@ from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.summary import build_all_option
 from bot.cli.plans.drafting import parse_command_words, show_reply
 from bot.cli.plans.file_argument import is_file_argument, refuse_mistyped_name
+from bot.cli.plans.planning_agent import check_planning_agent
+from bot.cli.plans.script_check import check_script
 from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.cli.plans.split_file import SplitOptions, split_file
 from bot.cli.plans.split_sentence import split_sentence
@@ -114,8 +116,6 @@ def run_split(
         every=every or "",
     )
     if script:
-        from bot.cli.plans.script_check import check_script  # noqa: PLC0415 it takes long
-
         check_script(environment, options.script)
     is_one_word = len(words[0].split()) == 1
     is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
@@ -125,8 +125,6 @@ def run_split(
     if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
     if options.agent not in ("", NO_AGENT):
-        from bot.cli.plans.planning_agent import check_planning_agent  # noqa: PLC0415 it takes long
-
         check_planning_agent(environment, options.agent)
     if not is_one_word and (repositories or not _names_item(environment, words)):
         split = split_sentence if is_sentence_argument(words[0]) else split_file

@@ -10,6 +10,7 @@ from bot.cli.client.checkout import find_github_host
 from bot.cli.client.ledger import open_ledger_view
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
+from bot.cli.plans import local_neighbours
 from bot.cli.plans.drafting import CommandReply, request_draft
 from bot.cli.plans.file_argument import parse_file_argument
 from bot.cli.terminal import require_confirmation
@@ -90,8 +91,6 @@ def _read_neighbours(environment: Mapping[str, str], argument: str, file: FileNa
     """Read the neighbours of a local file if an agent plans. Return a function that keeps them for a master issue."""
     if not (file.local and choose_planning_profile(environment.get(PLANNER_VARIABLE, ""), file.agent)):
         return lambda _: None
-    from bot.cli.plans import local_neighbours  # noqa: PLC0415 it takes long
-
     neighbours = local_neighbours.collect_neighbours(argument, file.home)
     return lambda item: local_neighbours.keep_neighbours(environment, item, neighbours)
 

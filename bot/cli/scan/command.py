@@ -31,6 +31,7 @@ from bot.cli.scan.screen import (
     show_scan_summary,
 )
 from bot.cli.scan.session import ScanSession
+from bot.cli.scan.web import serve_scan_dashboard
 from bot.cli.terminal import Terminal, json_option
 from bot.config.dashboard import PORT_VARIABLE
 from bot.config.folder import get_bot_address_path, is_folder_of_server
@@ -214,12 +215,10 @@ def _describe_gaps(gaps: list[FileListGap]) -> list[str]:
 
 
 def _serve_dashboard(ledger: LedgerView, port: int, plans: Sequence[IssueId]) -> None:
-    from bot.cli.scan import web  # noqa: PLC0415 only --web needs the server
-
     ref = (
         get_issue_ref(ledger.state, plans[0])
         if len(plans) == 1 and plans[0] in find_master_issues(ledger.state)
         else None
     )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:
-        runner.run(web.serve_scan_dashboard(ledger, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"))
+        runner.run(serve_scan_dashboard(ledger, port, f"/masters/{ref.repo}/{ref.number}" if ref else "/"))

@@ -13,6 +13,7 @@ from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.config.repository_file import build_config_file_record
 from bot.features.upkeep.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
+from bot.features.upkeep.plan_finder.uses import manifests, updater
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
@@ -225,8 +226,6 @@ class Scanner:
 
     async def record_uses(self, repos: Iterable[RepoId]) -> None:
         """Log which libraries each of ``repos`` uses. Their files must have been listed."""
-        from bot.features.upkeep.plan_finder.uses import manifests, updater  # noqa: PLC0415 they load all toolchains
-
         traits = {}
         for repo in repos:
             found = self._scanned_repositories[repo]

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from threading import Thread
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.cli.client.loopback import send_operator_request
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_bot_address_path, get_dashboard_address_path
 from bot.config.programs import refuse_git_tracked_folder
@@ -54,8 +55,6 @@ def show_running_dashboard(environment: Mapping[str, str], *, in_browser: bool) 
 
 def _is_bot_answering(environment: Mapping[str, str]) -> bool:
     """Return whether a bot answers at the saved address, which may also be left over from a crash."""
-    from bot.cli.client.loopback import send_operator_request  # noqa: PLC0415 httpx2 takes long to import
-
     try:
         send_operator_request(environment, {"report": True}, timeout=5)
     except Outage:

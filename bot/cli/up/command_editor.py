@@ -4,20 +4,18 @@ import asyncio
 import json
 from collections.abc import Sequence
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName
+from bot.cli.agents.run_tests import fetch_test_proposals, load_likely_profiles
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.terminal import Terminal
 from bot.runner.agents.launch import format_proposed_command
 from bot.runner.agents.profiles import locate_accepted_tests
+from bot.runner.profiles.proposed_tests import ProposedTests
 from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
 from bot.runner_api.preflight import CommandChange, ProposedCommands
-
-if TYPE_CHECKING:
-    from bot.runner.profiles.proposed_tests import ProposedTests
 
 
 class LocalCommandEditor:
@@ -65,8 +63,6 @@ def _accept_commands(terminal: Terminal, repositories: Sequence[str], version: s
 
 def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "ProposedTests":
     """Call this in a thread: the runner's client of GitHub takes long to import."""
-    from bot.cli.agents.run_tests import fetch_test_proposals, load_likely_profiles  # noqa: PLC0415
-
     names = [RepoName(*name.split("/")) for name in repositories]
     settings = terminal.load_settings()
     profiles = load_likely_profiles(settings)

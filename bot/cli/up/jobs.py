@@ -4,15 +4,14 @@ import asyncio
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured
+from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.up.needs import print_with_time
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.record.looks import COPY_PROFILE
-
-if TYPE_CHECKING:
-    from bot.cli.agents.local_jobs import LocalJobs
+from bot.runner.agents.profiles import build_profile_loader
+from bot.runner.profiles.isolation import isolate_if_possible
 
 
 @dataclass(slots=True)
@@ -35,10 +34,6 @@ class JobWorker:
 
 def _create_local_jobs(environment: Mapping[str, str]) -> "LocalJobs":
     """Call this in a thread: the import takes long, and the dashboard must answer meanwhile."""
-    from bot.cli.agents.local_jobs import LocalJobs  # noqa: PLC0415
-    from bot.runner.agents.profiles import build_profile_loader  # noqa: PLC0415
-    from bot.runner.profiles.isolation import isolate_if_possible  # noqa: PLC0415
-
     # Jobs run tests before any runner has started, and also without an agent.
     agent = environment.get(AGENT_VARIABLE, "").strip()
     with suppress(Misconfigured):  # Whoever needs that profile reports it.

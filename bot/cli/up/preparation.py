@@ -1,20 +1,23 @@
-"""Prepares the start of ``ecos up``: runs the steps of ``ecos init``, and lets the user choose agent, model and tests.
-
-A later start imports none of the steps that it does not need.
-"""
+"""Prepares ``ecos up``: runs the steps of ``ecos init``, and lets the user choose agent, model and tests."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
+from bot.cli.init.command import UPDATES_HINT, set_up_installation
 from bot.cli.init.files import POLICY_FILE_NAME, save_settings
 from bot.cli.init.options import Options
+from bot.cli.notify.address import choose_addresses
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.questions import prompt_until_valid
 from bot.cli.terminal import Terminal
+from bot.cli.up.agent import parse_agent_choice
+from bot.cli.up.bubblewrap import offer_bubblewrap
 from bot.cli.up.data_folder import is_set_up
+from bot.cli.up.first_run import prepare_agent, prepare_reviewer
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
+from bot.cli.up.pull_request_tests import offer_pull_request_tests
 from bot.config.folder import make_data_folder
 from bot.config.settings import read_settings
 from bot.config.variables import (
@@ -61,9 +64,6 @@ def prepare_start(
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     accepted: list[str] = []
     if agent or (may_ask and is_first_time):
-        from bot.cli.up.bubblewrap import offer_bubblewrap  # noqa: PLC0415
-        from bot.cli.up.first_run import prepare_agent, prepare_reviewer  # noqa: PLC0415
-
         name, accepted = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask:
             _save_and_apply_settings(terminal, offer_bubblewrap(name, terminal.load_settings()))
@@ -77,8 +77,6 @@ def prepare_start(
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
     if may_ask and name != NO_MODEL and not is_tutorial:
-        from bot.cli.up.pull_request_tests import offer_pull_request_tests  # noqa: PLC0415
-
         settings = terminal.load_settings()
         offer_pull_request_tests(read_settings(settings, complete=False).policy_file, name, settings)
     return StartChoices(None if name == NO_MODEL else name, tuple(accepted))
@@ -90,8 +88,6 @@ def _validate_agent_and_model(settings: Mapping[str, str], agent: str | None, mo
     This happens before the scan, which may take minutes.
     """
     if agent:
-        from bot.cli.up.agent import parse_agent_choice  # noqa: PLC0415
-
         parse_agent_choice(agent, settings)
     return parse_model_choice(model, settings) if model else {}
 
@@ -101,8 +97,6 @@ def _choose_notify_settings(terminal: Terminal, notify: bool | None, *, may_ask:
     if notify is None:
         return {}
     if notify:
-        from bot.cli.notify.address import choose_addresses  # noqa: PLC0415
-
         addresses = choose_addresses(terminal.environment, terminal.load_settings(), may_ask=may_ask)
         print_safe_text("You get a message when it is your turn. --no-notify turns that off.")
         return {NOTIFY_VARIABLE: addresses}
@@ -113,8 +107,6 @@ def _choose_notify_settings(terminal: Terminal, notify: bool | None, *, may_ask:
 
 
 def _run_init_steps(terminal: Terminal, options: Options) -> None:
-    from bot.cli.init.command import UPDATES_HINT, set_up_installation  # noqa: PLC0415
-
     folder = get_data_dir(terminal.environment)
     if options.file is None and not terminal.load_settings().get("ECOS_ECOSYSTEM"):
         make_data_folder(folder)

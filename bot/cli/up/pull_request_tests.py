@@ -10,6 +10,7 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.output.formatting import print_safe_text
 from bot.config.plain_text import NotTextError, decode_text
 from bot.features.pulls.merging.policy_key import set_policy_flag
+from bot.runner.agents.profiles import load_profile
 
 KEY = "test_pull_requests"
 _NOTICE = (
@@ -38,8 +39,6 @@ def _lacks_key(file: Path) -> bool:
 
 
 def _has_test_commands(agent: str, settings: Mapping[str, str]) -> bool:
-    from bot.runner.agents.profiles import load_profile  # noqa: PLC0415 a start with an answer does not need it
-
     try:
         return any(pattern.has_tests for pattern in load_profile(agent, None, settings).list_test_patterns())
     except (Misconfigured, UserMistake):

@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping
 from importlib import import_module
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.cli.up.runner import run_script
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script
 from bot.state.model import State
 from bot.system.tasks import cancel_and_wait
@@ -45,8 +46,6 @@ class ScriptRunners:
     async def _keep_running(self, name: str) -> None:
         # The import takes long, and the dashboard must answer meanwhile.
         await asyncio.to_thread(import_module, "bot.cli.up.runner")
-        from bot.cli.up.runner import run_script  # noqa: PLC0415
-
         last_error = ""
         while True:
             try:

@@ -4,12 +4,14 @@ Ctrl-C stops the runner first, since the runner needs the bot to shut down clean
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Callable
 
 import click
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.admin.serve import prepare_settings, start_bot, wait_for_stop
+from bot.cli.agents.preload import preload_github_client
+from bot.cli.agents.repository_commands.trying import run_on_base_branches
 from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import print_safe_text
@@ -23,6 +25,7 @@ from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
 from bot.cli.up.needs import NeedsPrinter, print_with_time
 from bot.cli.up.preparation import StartChoices
+from bot.cli.up.runner import run_with_limit
 from bot.cli.up.scripts import ScriptRunners
 from bot.config.dashboard_memory import DashboardMemory
 from bot.config.folder import get_dashboard_address_path, get_dashboard_memory_path
@@ -116,20 +119,13 @@ async def _warn_of_model_problems(terminal: Terminal, settings: Settings) -> Non
 async def _try_new_commands(terminal: Terminal, choices: StartChoices, tell: Callable[[str], None]) -> None:
     """Try the commands that were accepted before the bot ran, beside all other work."""
     if choices.agent and choices.untried_repositories:
-        run_on_base_branches = await asyncio.to_thread(_import_base_test)
+        await preload_github_client()
 
         def show(text: str) -> None:
             for line in text.splitlines():
                 tell(line)
 
         await run_on_base_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=show)
-
-
-def _import_base_test() -> Callable[..., Awaitable[object]]:
-    """Call this in a thread: the import takes long, and the dashboard must answer meanwhile."""
-    from bot.cli.agents.repository_commands.trying import run_on_base_branches  # noqa: PLC0415
-
-    return run_on_base_branches
 
 
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
@@ -141,7 +137,7 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
     if agent is None:
         print_safe_text(substitute_program_name(f"No agent works on issues. `{start} --agent NAME` starts one."))
     else:
-        run_with_limit = await asyncio.to_thread(_import_runner)
+        await preload_github_client()
         try:
             await run_with_limit(terminal.load_settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
@@ -152,13 +148,3 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
         else:
             stop.set()
     await stop.wait()
-
-
-def _import_runner() -> Callable[[Mapping[str, str], str], Awaitable[None]]:
-    """Import and return ``run_with_limit``.
-
-    Call this in a thread: the import takes long, and the dashboard must answer meanwhile.
-    """
-    from bot.cli.up.runner import run_with_limit  # noqa: PLC0415
-
-    return run_with_limit

@@ -9,6 +9,8 @@ from dataclasses import asdict, replace
 from bot import __version__
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId
+from bot.cluster.group.status import render_group_summary
+from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies
 from bot.dashboard.operator_rows import (
     BacklogLists,
     GroupPage,
@@ -129,9 +131,6 @@ async def _show_replicas(_: Viewer, request: Request) -> ReplicasPage:
     if group is None:
         return {**own_status, "summary": message("ecos runs as a single replica."), "group": None}
     # Only a member of a group loads the code of replication.
-    from bot.cluster.group.status import render_group_summary  # noqa: PLC0415
-    from bot.cluster.untrusted.advice import HOW_TO_VERIFY, render_advice_on_lies  # noqa: PLC0415
-
     status = group.build_status()
     members = [
         asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}

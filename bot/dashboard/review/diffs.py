@@ -1,7 +1,4 @@
-"""Turns GitHub's patches into the lines that a page shows: cut, highlighted, and with nothing invisible.
-
-It imports unidiff and Pygments only when it needs them, so that the bot starts without them.
-"""
+"""Turns GitHub's patches into the lines that a page shows: cut, highlighted, and with nothing invisible."""
 
 from collections.abc import Iterator
 from functools import cache, lru_cache
@@ -9,16 +6,18 @@ from hashlib import sha256
 from itertools import islice
 from pathlib import PurePosixPath
 from threading import Lock
-from typing import TYPE_CHECKING
+
+from pygments.lexer import Lexer
+from pygments.lexers import get_lexer_for_filename
+from pygments.util import ClassNotFound
+from unidiff.errors import UnidiffParseError
+from unidiff.patch import PatchSet
 
 from bot.basics.bounded_cache import BoundedCache
 from bot.dashboard.hidden_characters import mark_hidden_characters, reveal_hidden_characters
 from bot.dashboard.review.diff_data import DiffLine, FileDiff, LineKind, Omission
 from bot.dashboard.review.word_changes import mark_changed_words
 from bot.github.files.comparison import ChangedFile
-
-if TYPE_CHECKING:
-    from pygments.lexer import Lexer
 
 MAX_LINES_PER_FILE = 1_000
 MAX_PARTS_PER_LINE = 200
@@ -77,8 +76,6 @@ def describe_file(file: ChangedFile, max_lines: int = MAX_LINES_PER_FILE) -> Fil
 
 def _read_patch(file: ChangedFile, max_lines: int) -> tuple[DiffLine, ...]:
     """Return the first lines of the file's patch, or none if it is malformed."""
-    from unidiff.errors import UnidiffParseError  # noqa: PLC0415
-
     key = sha256(ascii((file.filename, file.patch, max_lines)).encode()).digest()
     with _cache_lock:
         if cached := _cached_lines.get_and_renew(key):
@@ -94,8 +91,6 @@ def _read_patch(file: ChangedFile, max_lines: int) -> tuple[DiffLine, ...]:
 
 
 def _parse_patch_lines(path: str, patch: str) -> Iterator[DiffLine]:
-    from unidiff.patch import PatchSet  # noqa: PLC0415
-
     name = PurePosixPath(path)
     lexer = _find_lexer(f"file{name.suffix}" if name.suffix else name.name)
     for patched in PatchSet(f"--- a/file\n+++ b/file\n{patch}\n"):
@@ -145,9 +140,6 @@ def _choose_style(token: tuple[str, ...]) -> str:
 
 @lru_cache(maxsize=256)
 def _find_lexer(file_name: str) -> "Lexer | None":
-    from pygments.lexers import get_lexer_for_filename  # noqa: PLC0415
-    from pygments.util import ClassNotFound  # noqa: PLC0415
-
     try:
         lexer: Lexer = get_lexer_for_filename(file_name)
     except ClassNotFound:

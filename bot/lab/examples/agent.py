@@ -4,8 +4,6 @@ It plans, writes, repairs and reviews without a model. Work that the example lac
 To start fast, it imports nothing of ecos.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re
@@ -13,7 +11,7 @@ import sys
 import time
 from pathlib import Path
 
-TYPE_CHECKING = False
+TYPE_CHECKING = False  # A lazy import would fail on Python 3.14, since this script runs where it cannot find ecos.
 if TYPE_CHECKING:
     from bot.lab.examples.example import Example, ExampleIssue
 

@@ -3,18 +3,16 @@
 It uses no model. It edits real files as its script in FOLDER says. To start fast, it imports nothing of ecos.
 """
 
-from __future__ import annotations
+__lazy_modules__ = ["subprocess", "typing"]
 
 import json
 import os
 import re
+import subprocess
 import sys
 import time
 from pathlib import Path
-
-TYPE_CHECKING = False
-if TYPE_CHECKING:
-    from typing import Any
+from typing import Any
 
 MARKER = re.compile(r"^(?:<{7} |={7}$|>{7} ).*\n", re.MULTILINE)
 HEARTBEAT_S = 0.5
@@ -96,8 +94,6 @@ def _edit(step: dict[str, Any], item: str) -> None:
 
 
 def _run(*command: str) -> None:
-    import subprocess  # noqa: PLC0415 slow to import, and rarely needed
-
     environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[3])}
     subprocess.run(command, env=environment, check=True)  # noqa: S603
 

@@ -50,6 +50,7 @@ from bot.text.issue_commits import (
     has_closing_words,
     list_commits_in_effect,
 )
+from bot.toolchains.change_reach import find_change_reach
 
 MIN_KEPT_SHARE = 0.5
 """The share of its lines with which a commit's work counts as there, although the commit is reverted or gone."""
@@ -129,8 +130,6 @@ async def fetch_branch_work(pull: IssueId, state: State, send: Send) -> BranchWo
 
 def find_comparison_reach(comparison: CommitComparison | None) -> ChangeReach:
     """Return whom the changed files can reach. If GitHub may not have listed them all, that is all users."""
-    from bot.toolchains.change_reach import find_change_reach  # noqa: PLC0415 the bot starts without the toolchains
-
     if comparison is None or len(comparison.files) >= MAX_COMPARISON_FILES:
         return ChangeReach.ALL_USERS
     paths = (path for file in comparison.files for path in (file.filename, file.previous_filename))

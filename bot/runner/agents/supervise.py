@@ -13,8 +13,9 @@ from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import AbstractContextManager, closing, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from bot.runner.agents.acp_session import AcpSession
 from bot.runner.agents.activity import show_agent, show_command
 from bot.runner.agents.fence.bubblewrap import explain_failed_start
 from bot.runner.agents.gh_config import write_gh_config
@@ -48,9 +49,6 @@ from bot.system.process_tree import ProcessTree, kill_marked_trees
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.missing_programs import read_missing_program
 from bot.toolchains.project_command import Command, ProjectCommand
-
-if TYPE_CHECKING:
-    from bot.runner.agents.acp_session import AcpSession
 
 _POLL_SECONDS = 0.5
 """The time between two checks of a running program's limits."""
@@ -164,8 +162,6 @@ def _write_agent_file(path: Path, content: bytes) -> None:
 
 
 def _create_acp_session(write: Callable[[bytes], None]) -> "AcpSession":
-    from bot.runner.agents.acp_session import AcpSession  # noqa: PLC0415 it takes most of a second
-
     return AcpSession(write)
 
 

@@ -7,13 +7,10 @@ import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
-from typing import TYPE_CHECKING
 
 from bot.runner.git.program import split_nul_separated
+from bot.runner.git.tree import WorkingTree
 from bot.system.files import is_link, remove_file
-
-if TYPE_CHECKING:  # `ecos up` loads this module at its start, and a tree brings all of githubkit along.
-    from bot.runner.git.tree import WorkingTree
 
 MAX_SOURCE_BYTES = 2**20
 

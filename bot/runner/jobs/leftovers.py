@@ -4,7 +4,9 @@ import asyncio
 from collections.abc import Iterable, Mapping
 from contextlib import closing, suppress
 
+from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import Folder, IssueFiles
 from bot.system.files import remove_file, remove_tree
 
@@ -23,10 +25,6 @@ async def end_abandoned_jobs(
 
 async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
     """End what runs for the job that had ``files``, and remove its scratch folder. Call this with their lock."""
-    # The loop of jobs must stay quick to import.
-    from bot.runner.agents import launch, supervise  # noqa: PLC0415
-    from bot.runner.blame.probe import prepare_probe  # noqa: PLC0415
-
     folder = files.scratch
     job = launch.LaunchJob(
         profile=profile,

@@ -5,6 +5,8 @@ from collections.abc import Collection, MutableMapping
 from copy import deepcopy
 from typing import Any
 
+from tomlkit.exceptions import TOMLKitError
+
 from bot.basics.frozen import dataclass
 from bot.toolchains.cargo.versions import raise_lower_bound
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
@@ -82,8 +84,6 @@ def _replace_settings(manifest: Table, declaration: Declaration, settings: Table
 
 def move_declaration(text: str, declaration: Declaration, target: str) -> str:
     """Return the text of a manifest in which ``declaration`` has moved to ``target``, with its layout as it was."""
-    from tomlkit.exceptions import TOMLKitError  # noqa: PLC0415 only a runner writes TOML
-
     settings = _move_settings(declaration, target)
     if settings == declaration.settings:
         return text

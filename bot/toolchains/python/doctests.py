@@ -1,6 +1,7 @@
 """Puts the earlier doctests back into a module or a document."""
 
 import ast
+import doctest
 import warnings
 from collections import Counter
 from collections.abc import Iterator
@@ -63,8 +64,6 @@ def _keeps_examples(earlier: str, new: str) -> bool:
 
 
 def _list_examples(text: str) -> list[str]:
-    import doctest  # noqa: PLC0415 it loads the debugger, and few projects need it
-
     return [example.source + example.want for example in doctest.DocTestParser().get_examples(text)]
 
 

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import asdict
+from importlib import resources
 from itertools import pairwise
 
 from bot.basics.frozen import dataclass
@@ -124,8 +125,6 @@ def _list_locked_requirements(pins: Collection[tuple[str, str]], linked: Collect
 
 def _build_script_files(plan: Mapping[str, object]) -> dict[str, str]:
     """Return the copy of the script and the ``plan`` that it reads, by their paths from the working tree."""
-    from importlib import resources  # noqa: PLC0415 it takes long to import
-
     script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
     return {f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)}
 

@@ -6,6 +6,8 @@ from collections.abc import Collection, Iterable, Sequence
 from itertools import permutations
 from pathlib import PurePosixPath
 
+from tomlkit.exceptions import TOMLKitError
+
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.requirements import (
     Requirement,
@@ -21,8 +23,6 @@ from bot.toolchains.unchecked import parse_toml
 
 def rewrite_requirements(path: str, text: str, wanted: Sequence[str]) -> str:
     """Return the manifest ``text`` with a range or commit from ``wanted`` for each item of ``list_requirements``."""
-    from tomlkit.exceptions import TOMLKitError  # noqa: PLC0415 only a runner writes TOML
-
     if [item.wanted for item in list_requirements(path, text)] == [*wanted]:
         return text
     if PurePosixPath(path).name == "pyproject.toml":

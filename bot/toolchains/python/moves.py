@@ -4,6 +4,7 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from importlib import resources
 from itertools import pairwise
 from pathlib import Path, PurePath
 
@@ -167,8 +168,6 @@ def add_export(move: PinMove, export: Export, command: Command, preferred: str =
 
 def add_script(move: PinMove, python: Command, arguments: Command, files: Mapping[str, str]) -> PinMove:
     """Add a step of ``move_script.py``, and the ``files`` that it reads."""
-    from importlib import resources  # noqa: PLC0415 it takes long to import
-
     script = resources.files(__package__).joinpath("move_script.py").read_text("utf-8")
     command = (*python, _SCRIPT, *arguments)
     return replace(move, commands=(*move.commands, command), files={**move.files, **files, _SCRIPT: script})

@@ -9,6 +9,7 @@ from pathlib import PurePosixPath, PureWindowsPath
 from typing import Any
 from urllib.parse import parse_qs
 
+from packaging import requirements
 from packaging.version import InvalidVersion, Version
 
 from bot.basics.frozen import dataclass
@@ -178,8 +179,6 @@ def locate_lines(text: str) -> Iterator[Span]:
 
 def parse_requirement(text: str) -> Requirement | None:
     """Return the requirement in a string of a manifest, or in a line for pip."""
-    from packaging import requirements  # noqa: PLC0415 it takes long to import
-
     # Spaces take the place of what only pip knows, so that all else keeps its position.
     head, separator, marker = _PIP_SYNTAX.sub(lambda match: " " * len(match[0]), text).partition(";")
     head = head.rstrip()

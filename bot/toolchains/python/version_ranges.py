@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterable
 
+from packaging.specifiers import SpecifierSet
 from packaging.version import Version
 
 from bot.toolchains.python.requirements import Span, parse_version
@@ -23,8 +24,6 @@ def find_lower_bound(version_range: str) -> str:
 
 
 def excludes_version(version_range: str, version: str) -> bool:
-    from packaging.specifiers import SpecifierSet  # noqa: PLC0415 it takes long to import
-
     try:
         return not SpecifierSet(version_range).contains(Version(version), prereleases=True)
     except ValueError:

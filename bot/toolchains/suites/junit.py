@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from typing import BinaryIO, NoReturn
+from xml.parsers import expat
 
 from bot.basics.frozen import dataclass
 from bot.toolchains.suites.conventions import RunCounts, RunReport
@@ -16,8 +17,6 @@ CaseNamer = Callable[[Mapping[str, str]], str]
 
 def read_junit(file: BinaryIO, name_case: CaseNamer) -> RunReport:
     """Return the tests in a report. Raises ValueError if it is malformed or cut, or has a DTD."""
-    from xml.parsers import expat  # noqa: PLC0415 only a runner reads reports
-
     cases = _Cases(name_case)
     parser = expat.ParserCreate()
     parser.StartDoctypeDeclHandler = _refuse_doctype  # Only a DTD can declare entities.

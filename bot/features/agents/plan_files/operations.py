@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from bot.api.calls import Calls
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.agents.plan_files.arguments import (
     FileConfirmed,
@@ -11,32 +12,23 @@ from bot.features.agents.plan_files.arguments import (
     TypedPlanAnswer,
     TypedPlanConfirmed,
 )
+from bot.features.agents.plan_files.service.handlers import preview_file, write_confirmed_file
+from bot.features.agents.plan_files.service.typed import preview_typed_plan, write_typed_plan
 
 
 def _build_preview_handler(parts: HandlerParts) -> Handler[FileNamed, MasterIssuePreview]:
-    from bot.features.agents.plan_files.service.handlers import preview_file
-
     return preview_file
 
 
 def _build_write_handler(parts: HandlerParts) -> Handler[FileConfirmed, str]:
-    from bot.api.calls import Calls
-    from bot.features.agents.plan_files.service.handlers import write_confirmed_file
-
     return partial(write_confirmed_file, parts[Calls])
 
 
 def _build_typed_preview_handler(parts: HandlerParts) -> Handler[TypedPlan, TypedPlanAnswer]:
-    from bot.api.calls import Calls
-    from bot.features.agents.plan_files.service.typed import preview_typed_plan
-
     return partial(preview_typed_plan, parts[Calls])
 
 
 def _build_typed_write_handler(parts: HandlerParts) -> Handler[TypedPlanConfirmed, str]:
-    from bot.api.calls import Calls
-    from bot.features.agents.plan_files.service.typed import write_typed_plan
-
     return partial(write_typed_plan, parts[Calls])
 
 

@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from bot.api.calls import Calls
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.agents.reverts.tools.arguments import (
     FollowRevert,
@@ -10,24 +11,18 @@ from bot.features.agents.reverts.tools.arguments import (
     RevertPreview,
     RevertProgress,
 )
+from bot.features.agents.reverts.tools.service import follow_revert, list_revert, request_revert
 
 
 def _build_list_handler(parts: HandlerParts) -> Handler[ListRevert, RevertPreview]:
-    from bot.features.agents.reverts.tools.service import list_revert
-
     return list_revert
 
 
 def _build_request_handler(parts: HandlerParts) -> Handler[RequestRevert, RevertProgress]:
-    from bot.api.calls import Calls
-    from bot.features.agents.reverts.tools.service import request_revert
-
     return partial(request_revert, parts[Calls])
 
 
 def _build_follow_handler(parts: HandlerParts) -> Handler[FollowRevert, RevertProgress]:
-    from bot.features.agents.reverts.tools.service import follow_revert
-
     return follow_revert
 
 

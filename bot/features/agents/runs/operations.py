@@ -1,28 +1,22 @@
 """Defines the operations on runs that only the terminal calls. Those of runners are in ``bot/runner_api/``."""
 
 from functools import partial
-from typing import TYPE_CHECKING
 
+from bot.api.calls import Calls
 from bot.api.operation import CallerRight, Handler, HandlerParts, Operation, OperationEffect
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
+from bot.features.agents.runs.service.handlers import RunService
+from bot.features.agents.runs.service.jobs.head_tests import ask_for_head_test
 from bot.features.agents.runs.workflows import arguments as workflows
 from bot.runner_api import consent, drops
 from bot.runner_api import runs as types
 
-if TYPE_CHECKING:
-    from bot.features.agents.runs.service.handlers import RunService
-
 
 def _get_run_service(parts: HandlerParts) -> "RunService":
-    from bot.features.agents.runs.service.handlers import RunService
-
     return parts[RunService]
 
 
 def _make_test_handler(parts: HandlerParts) -> Handler[AskForHeadTest, bool]:
-    from bot.api.calls import Calls
-    from bot.features.agents.runs.service.jobs.head_tests import ask_for_head_test
-
     return partial(ask_for_head_test, parts[Calls])
 
 

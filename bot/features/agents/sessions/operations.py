@@ -1,17 +1,11 @@
 """Declares the tools with which agents and the terminal use sessions."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.operation import HandlerParts, OperationEffect, Tool
 from bot.features.agents.sessions.tools import arguments as types
-
-if TYPE_CHECKING:
-    from bot.features.agents.sessions.tools.service import SessionTools
+from bot.features.agents.sessions.tools.service import SessionTools
 
 
 def _get_session_tools(parts: HandlerParts) -> "SessionTools":
-    from bot.features.agents.sessions.tools.service import SessionTools
-
     return parts[SessionTools]
 
 

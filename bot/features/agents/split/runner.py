@@ -1,12 +1,8 @@
-"""Runs the crew or the agent of a split, from the request to the proposal.
-
-The planners and the writer are imported at the first split, since they would slow down each start of the bot.
-"""
+"""Runs the crew or the agent of a split, from the request to the proposal."""
 
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.crews import strict_json
@@ -18,11 +14,23 @@ from bot.features.agents.batches.drafting import is_for_existing_copies, survey_
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.proposals.repositories import list_chosen_repositories
 from bot.features.agents.proposals.verified import VerifiedProposal
+from bot.features.agents.split import writer
+from bot.features.agents.split.batch_proposal import render_batch_proposal
+from bot.features.agents.split.by_agent.planning import AgentPlanning
 from bot.features.agents.split.choice.rule import RepositoryChoice
 from bot.features.agents.split.choice.thread import add_choice_remarks, choose_for_draft
+from bot.features.agents.split.dependencies.section import add_dependency_section, describe_refused_dependencies
 from bot.features.agents.split.empty_plan import should_close_plan
+from bot.features.agents.split.lookups import SplitLookups
+from bot.features.agents.split.manual_steps import add_manual_steps
+from bot.features.agents.split.outdated.section import add_outdated_section
+from bot.features.agents.split.outside_users import propose_user_issues
 from bot.features.agents.split.planner_choice import choose_planning_profile
 from bot.features.agents.split.wish import read_wish
+from bot.features.agents.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
+from bot.features.agents.split.without_model.shares import FilesByRepo
+from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
+from bot.features.agents.split.writer import RenderedProposal
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported, make_step_cause
 from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import Draft
@@ -37,11 +45,6 @@ from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.payload import Received
 from bot.state.feature_tables.wishes import WishStage, find_wish_of_draft
-
-if TYPE_CHECKING:
-    from bot.features.agents.split.lookups import SplitLookups
-    from bot.features.agents.split.without_model.shares import FilesByRepo
-    from bot.features.agents.split.writer import RenderedProposal
 
 
 class SplitRunner(DraftRunner):
@@ -86,8 +89,6 @@ class SplitRunner(DraftRunner):
 
     async def _run_agent(self, draft_id: DraftId, profile: str) -> Finished:
         """Have the agent of ``profile`` plan in place of the crew."""
-        from bot.features.agents.split.by_agent.planning import AgentPlanning
-
         draft, brief = self._require_draft_and_brief(draft_id)
 
         async def log_step(step: str, words: str) -> None:
@@ -108,21 +109,12 @@ class SplitRunner(DraftRunner):
 
     async def _fetch_files(self, brief: Brief, lookups: "SplitLookups") -> "FilesByRepo":
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
-        from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
-
         audience = self._build_audience(brief.target)
         repos = await self._context.run_in_thread(lambda: UnitSplitter(brief, audience).list_repos_with_new_files())
         return {repo: tree.sizes for repo in repos if (tree := await lookups.list_files(repo))}
 
     async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
         """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text."""
-        from bot.features.agents.split import writer
-        from bot.features.agents.split.dependencies.section import add_dependency_section, describe_refused_dependencies
-        from bot.features.agents.split.lookups import SplitLookups
-        from bot.features.agents.split.manual_steps import add_manual_steps
-        from bot.features.agents.split.outdated.section import add_outdated_section
-        from bot.features.agents.split.outside_users import propose_user_issues
-
         context = self._context
         item = draft.item
         profile = choose_planning_profile(context.planning_profile, draft.agent)
@@ -174,8 +166,6 @@ class SplitRunner(DraftRunner):
 
     async def _write_batch(self, draft_id: DraftId, choice: RepositoryChoice) -> None:
         """Write the proposal of a split without planning, after a look if it needs one. Raises NoDraft."""
-        from bot.features.agents.split.batch_proposal import render_batch_proposal
-
         draft, brief = self._require_draft_and_brief(draft_id)
         survey = None
         if draft.copy or draft.looks_first:
@@ -202,8 +192,6 @@ class SplitRunner(DraftRunner):
 
     async def _log_wish_answer(self, draft_id: DraftId, finished: Finished, verified: VerifiedProposal | None) -> bool:
         """Log what the planner does about a wish, and return whether a proposal follows. Raises NoDraft."""
-        from bot.features.agents.split.wishes.planning import build_answer_step, check_answer
-
         context = self._context
         draft, brief = self._require_draft_and_brief(draft_id)
         plan = draft.item
@@ -223,8 +211,6 @@ class SplitRunner(DraftRunner):
 
     async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: "SplitLookups") -> RepositoryChoice:
         """Build the planner's brief, log it as the first step, and return its repositories. Raises NoDraft."""
-        from bot.features.agents.split.wishes.planning import add_issues_at_work
-
         context = self._context
         item = draft.item
         if draft.is_plan and context.catch_up_on_uses:

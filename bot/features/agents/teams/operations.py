@@ -1,20 +1,14 @@
 """Defines the API operations behind the commands ``ecos team`` and ``ecos crewai``."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.arguments import JsonObject, NameArguments
 from bot.api.operation import HandlerParts, Operation, OperationEffect
 from bot.features.agents.teams.model import AssignTasks, FormTeam, ProfileChange, RosterRow
+from bot.features.agents.teams.staffing import StaffingService
 from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import WorkerSkillProfile
 
-if TYPE_CHECKING:
-    from bot.features.agents.teams.staffing import StaffingService
-
 
 def _get_staffing(parts: HandlerParts) -> "StaffingService":
-    from bot.features.agents.teams.staffing import StaffingService
-
     return parts[StaffingService]
 
 

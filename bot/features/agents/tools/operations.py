@@ -3,28 +3,20 @@
 Runners call ``context`` and ``ask`` too, so these two are in ``bot/runner_api/operations.py``.
 """
 
-from typing import TYPE_CHECKING
-
 from bot.api.arguments import NameArguments, Outcome
 from bot.api.operation import HandlerParts, Operation, OperationEffect, Tool
+from bot.features.agents.tools.registry import AgentRegistry
+from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import agent_tools as types
 from bot.runner_api.agent_tools import AddAgentResult, AgentRow
 
-if TYPE_CHECKING:
-    from bot.features.agents.tools.registry import AgentRegistry
-    from bot.features.agents.tools.service import ClaimTools
-
 
 def _get_claim_tools(parts: HandlerParts) -> "ClaimTools":
-    from bot.features.agents.tools.service import ClaimTools
-
     return parts[ClaimTools]
 
 
 def _get_agent_registry(parts: HandlerParts) -> "AgentRegistry":
-    from bot.features.agents.tools.registry import AgentRegistry
-
     return parts[AgentRegistry]
 
 

@@ -1,26 +1,18 @@
 """Defines the operations of the preflight. All but one are only for the operator's terminal."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.operation import CallerRight, HandlerParts, Operation, OperationEffect
 from bot.features.oversight.preflight.server_report import ServerReport
+from bot.features.oversight.preflight.tools.server_checks import ServerChecks
+from bot.features.oversight.preflight.tools.service import PreflightService
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api.preflight import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
 
-if TYPE_CHECKING:
-    from bot.features.oversight.preflight.tools.server_checks import ServerChecks
-    from bot.features.oversight.preflight.tools.service import PreflightService
-
 
 def _get_service(parts: HandlerParts) -> "PreflightService":
-    from bot.features.oversight.preflight.tools.service import PreflightService
-
     return parts[PreflightService]
 
 
 def _get_server_checks(parts: HandlerParts) -> "ServerChecks":
-    from bot.features.oversight.preflight.tools.server_checks import ServerChecks
-
     return parts[ServerChecks]
 
 

@@ -1,14 +1,16 @@
 """The tool ``link``: what ``/ecos link`` does, for agents."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.arguments import Arguments, Item, Outcome, build_success
+from bot.api.caller import Caller
+from bot.api.calls import Calls
+from bot.api.link_limits import check_agent_may_link
 from bot.api.operation import Handler, HandlerParts, OperationEffect, Tool
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Relation
-
-if TYPE_CHECKING:
-    from bot.api.caller import Caller
+from bot.features.plans.links.handlers import LinkCalled, find_thread_for_link
+from bot.features.plans.links.texts import render_cycle_notice
+from bot.record import link as record
+from bot.work.pulls import has_pull_as_parent
 
 
 class Link(Arguments, frozen=True):
@@ -20,13 +22,6 @@ class Link(Arguments, frozen=True):
 
 
 def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
-    from bot.api.calls import Calls
-    from bot.api.link_limits import check_agent_may_link
-    from bot.features.plans.links.handlers import LinkCalled, find_thread_for_link
-    from bot.features.plans.links.texts import render_cycle_notice
-    from bot.record import link as record
-    from bot.work.pulls import has_pull_as_parent
-
     async def link(caller: "Caller", asked: Link) -> Outcome:
         source = caller.resolve_item(asked.source)
         target = caller.resolve_item(asked.target)

@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from bot.api.calls import Calls
 from bot.api.operation import Handler, HandlerParts, Operation, OperationEffect
 from bot.features.pulls.merging.request.arguments import (
     ClosePlan,
@@ -11,38 +12,33 @@ from bot.features.pulls.merging.request.arguments import (
     MergeList,
     RequestMerge,
 )
+from bot.features.pulls.merging.tools.closing import close_plan_for_terminal
+from bot.features.pulls.merging.tools.plan_pulls import list_plan_pulls
+from bot.features.pulls.merging.tools.service import (
+    judge_checks_for_terminal,
+    list_merge_for_terminal,
+    request_merge_for_terminal,
+)
 from bot.runner_api.plan_pulls import ListPlanPulls, PlanPulls
 
 
 def _make_list_handler(parts: HandlerParts) -> Handler[ListMerge, MergeList]:
-    from bot.features.pulls.merging.tools.service import list_merge_for_terminal
-
     return list_merge_for_terminal
 
 
 def _make_request_handler(parts: HandlerParts) -> Handler[RequestMerge, bool]:
-    from bot.api.calls import Calls
-    from bot.features.pulls.merging.tools.service import request_merge_for_terminal
-
     return partial(request_merge_for_terminal, parts[Calls])
 
 
 def _make_checks_handler(parts: HandlerParts) -> Handler[JudgeChecks, JudgedChecks]:
-    from bot.features.pulls.merging.tools.service import judge_checks_for_terminal
-
     return judge_checks_for_terminal
 
 
 def _make_close_handler(parts: HandlerParts) -> Handler[ClosePlan, bool]:
-    from bot.api.calls import Calls
-    from bot.features.pulls.merging.tools.closing import close_plan_for_terminal
-
     return partial(close_plan_for_terminal, parts[Calls])
 
 
 def _make_pulls_handler(parts: HandlerParts) -> Handler[ListPlanPulls, PlanPulls]:
-    from bot.features.pulls.merging.tools.plan_pulls import list_plan_pulls
-
     return list_plan_pulls
 
 

@@ -2,11 +2,12 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 from functools import cached_property, partial
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, HOUR, Duration, Instant, RepoId
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
+from bot.features.upkeep.plan_finder.uses import updater
+from bot.features.upkeep.plan_finder.uses.manifests import ManifestCache
 from bot.github import changes, listing, reader
 from bot.github.changes import PushedRepository
 from bot.github.objects import to_instant
@@ -19,9 +20,6 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import CommitsPushed, Inbound, InstallationChanged, RepositorySnapshot, Source
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
-
-if TYPE_CHECKING:
-    from bot.features.upkeep.plan_finder.uses.manifests import ManifestCache
 
 DELAY_KEY = "plan files and manifests"
 """The name under which this worker's delays after an outage are recorded."""
@@ -47,8 +45,6 @@ class PlanFinder(FeatureWorker):
 
     @cached_property
     def _manifests(self) -> "ManifestCache":
-        from bot.features.upkeep.plan_finder.uses.manifests import ManifestCache  # noqa: PLC0415 it loads all toolchains
-
         return ManifestCache(self._context, self._send_in_background)
 
     async def run(self) -> None:
@@ -114,8 +110,6 @@ class PlanFinder(FeatureWorker):
 
     async def _update_repositories(self, repositories: Mapping[RepoId, PushedRepository]) -> None:
         """List the files of each repository that was pushed to since they were listed, and then update the uses."""
-        from bot.features.upkeep.plan_finder.uses import updater  # noqa: PLC0415 it loads all toolchains
-
         context = self._context
         began = context.now
         traits = {}

@@ -1,21 +1,15 @@
 """Defines the released operations for jobs. The runner of this version calls none of them."""
 
-from typing import TYPE_CHECKING
-
 from bot.api.operation import HandlerParts, Operation
 from bot.features.agents.runs.operations import IDEMPOTENT, READS, RUNNER
 from bot.features.agents.runs.released import arguments as types
+from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
 from bot.runner_api.drops import ReportRevert
 from bot.runner_api.merge_tests import ReportMergeTest
 from bot.runner_api.pins import ReportPins
 
-if TYPE_CHECKING:
-    from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
-
 
 def _get_handlers(parts: HandlerParts) -> "ReleasedJobHandlers":
-    from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
-
     return parts[ReleasedJobHandlers]
 
 

@@ -6,6 +6,8 @@ from copy import copy
 from heapq import heappop, heappush
 from typing import Any
 
+from pycrdt import Doc, Map, Text
+
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import TextId
 from bot.features.agents.sessions.yjs.binary import BinaryReader, pack_values
@@ -47,8 +49,6 @@ class SessionDocument:
         self.low_surrogate_ids: set[YjsId] = set()
         """The ids of the second UTF-16 unit of each character that has two."""
         self._on_merged = on_merged
-        from pycrdt import Doc, Map, Text  # noqa: PLC0415 a bot without sessions does not load it
-
         self._pad = Text()
         self._doc: Doc[Any] = Doc({NOTES_MAP_NAME: Map(), PAD_TEXT_NAME: self._pad})
         self._waiting_updates: defaultdict[int, list[tuple[int, bytes]]] = defaultdict(list)

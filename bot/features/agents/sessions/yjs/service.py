@@ -6,10 +6,10 @@ from collections.abc import Callable, Collection, Sequence
 from hashlib import sha256
 from operator import attrgetter
 from time import monotonic
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Instant, TextId
+from bot.cluster.gossip import GossipDriver
 from bot.consensus.gossip.port import Health, Standing
 from bot.features.agents.sessions.yjs.document import RESERVED_CLIENT_IDS, SessionDocument
 from bot.features.agents.sessions.yjs.documents import SessionDocuments
@@ -23,9 +23,6 @@ from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKi
 from bot.state.feature_tables.sessions import SESSIONS, SessionContents, load_logged_notes, normalize_task_name
 from bot.state.model import State
 from bot.system.notifier import Notifier
-
-if TYPE_CHECKING:
-    from bot.cluster.gossip import GossipDriver
 
 MAX_SESSION_BYTES = 8_000_000
 """The most bytes of all edits of one session. Replicas that are cut off from one another each accept up to this."""
@@ -70,8 +67,6 @@ class SessionService:
 
     def join_gossip(self, peers: Peers, members: Callable[[], Collection[str]]) -> None:
         """Set up the gossip with the other members of the group."""
-        from bot.cluster.gossip import GossipDriver  # noqa: PLC0415 only a group loads it
-
         self.gossip = GossipDriver(
             peers, self.documents, members, self._handle_cursor_message, self._hash_with_origin("")
         )

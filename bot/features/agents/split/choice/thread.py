@@ -3,7 +3,6 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, RepoId, Visibility
@@ -32,6 +31,7 @@ from bot.features.agents.split.choice.selectors import (
     find_word_position,
     has_only_names,
 )
+from bot.features.agents.split.writer import RenderedProposal
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft, build_item_audience
 from bot.orchestrator.runtime.context import WorkerContext
@@ -42,9 +42,6 @@ from bot.runner_api.looks import LookFailure
 from bot.state.feature_tables.wishes import find_wish_of_draft
 from bot.state.model import State
 from bot.text.templates import Markdown
-
-if TYPE_CHECKING:
-    from bot.features.agents.split.writer import RenderedProposal
 
 
 async def choose_for_draft(draft_id: DraftId, draft: Draft, brief: Brief, context: WorkerContext) -> RepositoryChoice:

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from bot.api.attributed_text import TextTrustChecker
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemState, Permission, RepoId
+from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.planner_choice import has_planner
 from bot.features.agents.split.wishes import steps
 from bot.features.agents.split.wishes.inbounds import WishAdvanced
@@ -85,8 +86,6 @@ class WishWatcher(FeatureWorker):
         return wish.is_unanswered and any(read_span(other.words, context.words) == words for other in later)
 
     async def _route_without_planner(self, plan: IssueId, wish: Wish) -> WishAdvanced:
-        from bot.features.agents.split.lookups import SplitLookups  # noqa: PLC0415 a bot that never splits saves its memory
-
         context = self._context
         concerned = steps.list_default_recipients(plan, context.state)
         permitted = await fetch_permitted_repos(wish, concerned, SplitLookups(plan, context, self._gather_dependencies))

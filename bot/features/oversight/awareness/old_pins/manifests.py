@@ -3,6 +3,7 @@
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.record.pins import KeptPin
 from bot.toolchains.encoding import decode_manifest
+from bot.toolchains.table import find_pins, is_manifest
 from bot.toolchains.toolchain import Library, ProjectFiles
 
 MAX_MANIFESTS = 50
@@ -19,8 +20,6 @@ class ManifestReader:
 
     async def fetch_files(self, remote: RemoteRepository, base: str | None) -> ProjectFiles | None:
         """Return the files of ``base`` or else the default branch, or None if GitHub hides them. Raises Outage."""
-        from bot.toolchains.table import is_manifest  # noqa: PLC0415 it loads all toolchains
-
         entries = await remote.fetch_tree_entries(base or "HEAD")
         if entries is None:
             return None
@@ -43,8 +42,6 @@ class ManifestReader:
 
 def list_new_versions(kept: KeptPin, files: ProjectFiles, library: Library) -> list[str] | None:
     """List what ``files`` pin in place of ``kept``: nothing if the package is gone, ``None`` if the pin has stayed."""
-    from bot.toolchains.table import find_pins  # noqa: PLC0415 it loads all toolchains
-
     versions = {pin.current or pin.ref for pin in find_pins(files, library) if pin.package == kept.package}
     if versions:
         return sorted(versions) if versions.isdisjoint(("", kept.current)) else None

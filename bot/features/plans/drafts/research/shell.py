@@ -9,6 +9,7 @@ from threading import Thread
 from bot.basics.backoff import compute_backoff
 from bot.basics.bounded_cache import BoundedCache
 from bot.config.research import ResearchSettings
+from bot.features.plans.drafts.research.clients import fetch_papers
 from bot.orchestrator.runtime.paper_library import (
     REQUEST_INTERVAL_SECONDS,
     Paper,
@@ -86,8 +87,6 @@ class PaperServices:
 
         def fetch_into_future() -> None:
             try:
-                from bot.features.plans.drafts.research.clients import fetch_papers  # noqa: PLC0415 most replicas never need it
-
                 answer.set_result(fetch_papers(query, self._settings))
             except Exception as error:  # noqa: BLE001 raised where it is awaited
                 answer.set_exception(error)

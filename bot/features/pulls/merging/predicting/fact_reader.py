@@ -13,6 +13,7 @@ from bot.features.pulls.merging.landings.landing_inspection import inspect_landi
 from bot.features.pulls.merging.observed.dropped_work import fetch_dropped_issues
 from bot.features.pulls.merging.observed.later_words import judge_unread_words
 from bot.features.pulls.merging.outside.guard import judge_user_tests
+from bot.features.pulls.merging.pins.pin_commit import fetch_package_changes
 from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered
 from bot.features.pulls.merging.remote.base_merge import merges_only_base
 from bot.features.pulls.merging.remote.remote_repository import (
@@ -183,8 +184,6 @@ async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: Remo
     result = find_commit_result(pinned.pull, commit, candidate.audience.state)
     if result is None or result.moved_from != pinned.head or not pinned.pins:
         return False
-    from bot.features.pulls.merging.pins.pin_commit import fetch_package_changes  # noqa: PLC0415 it loads all toolchains
-
     packages = [(pin.toolchain, pin.package) for pin in pinned.pins]
     changes = await fetch_package_changes(remote, pinned.head, commit, packages, pinned.base)
     return changes is not None and await are_changes_covered(changes, pinned, candidate.audience.state, remote.send)
