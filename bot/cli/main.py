@@ -34,7 +34,6 @@ from bot.cli.plans.comment_commands import catalogue_command
 from bot.cli.terminal import Terminal
 from bot.commands.hints import is_safe_hint, suggest_reading_command
 from bot.system.lost_interrupts import repeat_lost_interrupts
-from bot.system.optional_packages import hide_packages
 from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
 
 EXIT_OK = 0
@@ -44,9 +43,9 @@ EXIT_INTERNAL_ERROR = 70
 EXIT_INTERRUPTED = 130
 HELP_WIDTH = 100
 _QUOTED_ITEM = re.compile(r"'([\w./-]*#[0-9]+)'")
-_SERVERS = ("serve", "executor")
+_COMMANDS_WITHOUT_LOGS = ("status", "brief")
 _MODULES_WITHOUT_LOGS = (AGENT_TOOLS_MODULE, ABOUT_MODULE)
-"""The modules for whose commands logging is not set up.
+"""The commands, and the modules of further ones, for which logging is not set up.
 
 They log nothing, and the logging library takes longer to import than they take to run.
 """
@@ -170,11 +169,6 @@ def _format_examples(lines: Sequence[str]) -> str:
 
 def _import_command(entry: Entry) -> click.Command:
     """Import the module of ``entry``, and return its command."""
-    if entry.name in _SERVERS:
-        # httpx2 and structlog load these packages if they find them, which a server never needs.
-        with hide_packages(("rich", "pygments")):
-            import_module("httpx2")
-            import_module("structlog")
     module = import_module(entry.import_path)
     command: click.Command = getattr(module, f"{entry.name}_command")
     return command
@@ -207,7 +201,7 @@ def ecos(context: click.Context) -> None:
     get_terminal: Callable[[], Terminal] = context.obj
     entry = COMMANDS_BY_NAME.get(context.invoked_subcommand or "")
     context.obj = get_terminal()
-    if entry is None or entry.module not in _MODULES_WITHOUT_LOGS:
+    if entry is None or not (entry.name in _COMMANDS_WITHOUT_LOGS or entry.module in _MODULES_WITHOUT_LOGS):
         context.obj.start_logs()
 
 

@@ -15,6 +15,7 @@ from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
+from bot.system.optional_packages import hide_packages
 from bot.system.terminal import has_terminal
 
 COMMANDS_WITH_OWN_FOLDER = frozenset(("up", "demo", "sandbox", "mcp", "executor", "group init"))
@@ -73,7 +74,9 @@ class Terminal:
         return self._redaction
 
     def start_logs(self) -> None:
-        configure_logs(self.redaction)
+        # structlog loads rich if it finds it, for tracebacks that ecos does not show.
+        with hide_packages(("rich",)):
+            configure_logs(self.redaction)
 
 
 def pass_environment[**CommandParams, CommandResult](

@@ -5,9 +5,11 @@ one that contains every name. ``sys.set_lazy_imports("all")`` would change the l
 tell their own lazy imports from the others. Python 3.14 ignores ``__lazy_modules__``, and imports everything at once.
 """
 
+import os
 import sys
 from collections.abc import Sequence
-from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
+from importlib.machinery import ModuleSpec, SourceFileLoader
+from importlib.util import spec_from_file_location
 from types import ModuleType
 
 
@@ -27,10 +29,14 @@ class _LazyImportLoader(SourceFileLoader):
 class _LazyImportFinder:
     @staticmethod
     def find_spec(name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        spec = PathFinder.find_spec(name, path) if name.startswith("bot.") else None
-        if spec is not None and isinstance(spec.loader, SourceFileLoader):
-            spec.loader = _LazyImportLoader(name, spec.loader.path)
-        return spec
+        if not (name.startswith("bot.") and path):
+            return None
+        # Python's own finder would list each of several hundred folders first.
+        stem = os.path.join(path[0], name.rpartition(".")[2])  # noqa: PTH118 pathlib is slower
+        for file in (f"{stem}.py", f"{stem}{os.sep}__init__.py"):
+            if os.path.isfile(file):  # noqa: PTH113
+                return spec_from_file_location(name, file, loader=_LazyImportLoader(name, file))
+        return None
 
 
 def enable_lazy_imports() -> None:

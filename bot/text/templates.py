@@ -39,7 +39,7 @@ class TemplateMacros:
         source = file.read_text("utf-8")
         self._definitions = {found["name"]: found[0] for found in _MACRO_DEFINITION.finditer(source)}
         self._compiled: dict[str, Callable[..., Markdown]] = {}
-        constants = vars(_ENVIRONMENT.from_string(_MACRO_DEFINITION.sub("", source)).module)
+        constants = vars(_get_environment().from_string(_MACRO_DEFINITION.sub("", source)).module)
         self._globals = constants | {name: partial(self._render_macro, name) for name in self._definitions}
 
     def __getattr__(self, name: str) -> Callable[..., Markdown]:
@@ -49,7 +49,7 @@ class TemplateMacros:
 
     def _render_macro(self, name: str, /, *arguments: object, **values: object) -> Markdown:
         if name not in self._compiled:
-            template = _ENVIRONMENT.from_string(self._definitions[name], self._globals)
+            template = _get_environment().from_string(self._definitions[name], self._globals)
             self._compiled[name] = getattr(template.module, name)
         return self._compiled[name](*arguments, **values)
 
@@ -103,12 +103,19 @@ def _name_account_in_french(login: str, *, starts_sentence: bool = False) -> str
     return Markdown(format_inline_code(login))  # noqa: S704 escaped here
 
 
-# Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
-_ENVIRONMENT = Environment(
-    autoescape=True, finalize=_escape_template_value, undefined=StrictUndefined, trim_blocks=True, lstrip_blocks=True
-)
-_ENVIRONMENT.globals["unknown_case"] = refuse_unknown_case
-_ENVIRONMENT.filters["with_code"] = lambda words: Markdown(escape_keeping_code(words))  # noqa: S704 escaped here
-_ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
-_ENVIRONMENT.filters["person"] = _name_person_in_french
-_ENVIRONMENT.filters["account"] = _name_account_in_french
+@cache
+def _get_environment() -> Environment:
+    # Escaping is on, so that macros return Markdown. _escape_template_value decides what is escaped, and how.
+    environment = Environment(
+        autoescape=True,
+        finalize=_escape_template_value,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+    )
+    environment.globals["unknown_case"] = refuse_unknown_case
+    environment.filters["with_code"] = lambda words: Markdown(escape_keeping_code(words))  # noqa: S704 escaped here
+    environment.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
+    environment.filters["person"] = _name_person_in_french
+    environment.filters["account"] = _name_account_in_french
+    return environment

@@ -13,6 +13,13 @@ from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_b
 pytestmark = pytest.mark.slow
 
 HEAVY = {"apprise", "wakepy", "httpx2", "structlog", "rich", "yaml", "apsw", "jinja2", "bot.state.model"}
+NOT_FOR_READING = {
+    *("asyncio", "cryptography", "githubkit", "httpx2", "markdown_it", "pygments", "starlette", "structlog", "yaml"),
+    *("bot.app", "bot.cluster", "bot.lab", "bot.replica", "bot.runner", "bot.toolchains", "bot.webhooks"),
+}
+"""What ``ecos status`` must not load. It is set up without logs, so it must never need structlog."""
+MAX_MODULES_FOR_READING = 1050
+"""Each module takes about half a millisecond. ``python -X importtime -m bot status`` shows who imports one."""
 
 
 def test_python_m_bot_runs_the_cli_and_exits_2_on_unknown_command() -> None:
@@ -44,6 +51,23 @@ async def test_cli_call_to_running_bot_imports_no_heavy_modules(tmp_path: Path) 
 
     assert "h11" in found
     assert found & HEAVY == set()
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize("command", ["status", "brief"])
+async def test_reading_the_ledger_loads_neither_server_nor_runner_nor_logs(tmp_path: Path, command: str) -> None:
+    async with open_live_sandbox(tmp_path) as life:
+        folder = life.environment["ECOS_DATA_DIR"]
+        async with run_bot_in_sandbox(life) as replica:
+            await wait_until_bot_idle(life, replica)
+            beside_bot = await asyncio.to_thread(imported, command, ECOS_DATA_DIR=folder)
+        without_bot = await asyncio.to_thread(imported, command, ECOS_DATA_DIR=folder)
+
+    assert "http.client" in beside_bot
+    for found in (beside_bot, without_bot):
+        assert "bot.state.model" in found
+        assert found & NOT_FOR_READING == set()
+        assert len(found) <= MAX_MODULES_FOR_READING
 
 
 @pytest.mark.long

@@ -29,8 +29,6 @@ from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.system.signals import create_stop_event
 from bot.system.terminal import format_program_invocation
 
-log = structlog.get_logger()
-
 
 @click.command("serve")
 @click.option("--group", metavar="FILE", help="Run as a member of a group, with its file from `ecos group init`.")
@@ -83,10 +81,10 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
     if isinstance(file, GroupFile):
         settings = replace(settings, group=file)
     for name, advice in find_misspelt_variables(environment):
-        log.warning(name, doubt=advice)
+        structlog.get_logger().warning(name, doubt=advice)
     if settings.policy:
         for doubt in find_policy_warnings(settings.policy):
-            log.warning("ECOS_ECOSYSTEM", doubt=doubt)
+            structlog.get_logger().warning("ECOS_ECOSYSTEM", doubt=doubt)
     return settings
 
 

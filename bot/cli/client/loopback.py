@@ -1,43 +1,44 @@
-"""Sends requests to the bot that runs on this machine: never to another machine, nor through a proxy."""
+"""Sends requests to the bot that runs on this machine: never to another machine, nor through a proxy.
+
+It uses the standard library, since importing httpx2 would take a fifth of the time of ``ecos status``.
+"""
 
 import getpass
+import json
 from collections.abc import Mapping
-from contextlib import suppress
+from contextlib import closing, suppress
+from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlsplit
 
-import httpx2
-
 from bot.basics.errors import Outage, UserMistake
+from bot.basics.frozen import dataclass
 from bot.cli.client.local_bot import read_bot_address, read_terminal_token
 
 REQUEST_TIMEOUT_SECONDS = 40.0
 """The time to wait for the bot's answer. It is longer than the bot itself waits for a decision."""
 
 
+@dataclass(frozen=True, slots=True)
+class BotResponse:
+    status_code: int
+    text: str
+
+
 def post_to_bot(
     url: str, body: bytes, headers: Mapping[str, str], timeout: float = REQUEST_TIMEOUT_SECONDS
-) -> httpx2.Response:
+) -> BotResponse:
     """Send one request to the running bot. Raises Outage if it does not answer."""
-    try:
-        return httpx2.post(
-            url, content=body, headers=dict(headers), timeout=timeout, trust_env=False, verify=_uses_tls(url)
-        )
-    except httpx2.TransportError as error:
-        raise _build_no_answer_error(url, error) from None
+    return _send_request("POST", url, body, headers, timeout)
 
 
 def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mapping[str, Any]]:
     """Return the results of the running bot's own readiness checks, by name. Raises Outage if the bot does not run."""
     url = f"{read_bot_address(environment)}/readyz"
-    try:
-        response = httpx2.get(url, timeout=REQUEST_TIMEOUT_SECONDS, trust_env=False, verify=_uses_tls(url))
-    except httpx2.TransportError as error:
-        raise _build_no_answer_error(url, error) from None
-    with suppress(ValueError):
-        match response.json():
-            case {"checks": dict(checks)} if checks:
-                return checks
+    response = _send_request("GET", url, None, {}, REQUEST_TIMEOUT_SECONDS)
+    match _parse_json_object(response):
+        case {"checks": dict(checks)} if checks:
+            return checks
     raise Outage(f"what answers at {url} (with {response.status_code}) is not ecos: does `ecos serve` run?")
 
 
@@ -50,9 +51,9 @@ def send_operator_request(
     """
     url = f"{read_bot_address(environment)}/operator"
     headers = {"authorization": f"Bearer {read_terminal_token(environment)}", "content-type": "application/json"}
-    body = httpx2.Request("POST", url, json={**request, "operator": _get_operator_name()}).content
+    body = json.dumps({**request, "operator": _get_operator_name()}, ensure_ascii=False).encode()
     response = post_to_bot(url, body, headers, timeout)
-    document: Mapping[str, Any] = response.json() if _is_json(response) else {}
+    document = _parse_json_object(response)
     match response.status_code:
         case 202:
             return document
@@ -62,21 +63,29 @@ def send_operator_request(
             raise Outage(f"the bot answered {response.status_code}: {document.get('error', 'see its log')}")
 
 
-def _uses_tls(url: str) -> bool:
-    """Return whether ``url`` is an HTTPS address.
+def _send_request(method: str, url: str, body: bytes | None, headers: Mapping[str, str], timeout: float) -> BotResponse:
+    """Send one request to an address that the bot wrote itself. Raises Outage if nothing answers there."""
+    parts = urlsplit(url)
+    try:
+        if parts.scheme != "http" or not parts.hostname:
+            raise HTTPException("that is no address of a bot")
+        with closing(HTTPConnection(parts.netloc, timeout=timeout)) as connection:
+            connection.connect()
+            with suppress(ConnectionError):  # The bot refuses a body that is too large before it has read it all.
+                connection.request(method, parts.path, body, headers)
+            response = connection.getresponse()
+            return BotResponse(response.status, response.read().decode(errors="replace"))
+    except (OSError, ValueError, HTTPException) as error:
+        reason = str(error) or type(error).__name__
+        raise Outage(f"the bot does not answer at {url} ({reason}): does `ecos serve` run?") from None
 
-    Only then are the certificate authorities loaded, which takes longer than the request itself.
-    """
-    return urlsplit(url).scheme == "https"
 
-
-def _build_no_answer_error(url: str, error: Exception) -> Outage:
-    reason = str(error) or type(error).__name__
-    return Outage(f"the bot does not answer at {url} ({reason}): does `ecos serve` run?")
-
-
-def _is_json(response: httpx2.Response) -> bool:
-    return str(response.headers.get("content-type", "")).startswith("application/json")
+def _parse_json_object(response: BotResponse) -> Mapping[str, Any]:
+    """Return the JSON object in ``response``, or an empty one if it has anything else."""
+    with suppress(ValueError):
+        if isinstance(document := json.loads(response.text), dict):
+            return document
+    return {}
 
 
 def _get_operator_name() -> str:

@@ -263,7 +263,7 @@ def test_third_party_libraries_get_same_proxy_and_certificate_settings(environme
 @pytest.mark.slow
 def test_only_allowlisted_modules_create_their_own_httpx_clients():
     root = Path(authorities.__file__).parents[2]
-    own_client = re.compile(r"httpx2?\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(")
+    own_client = re.compile(r"httpx2?\.(?:(?:Async)?(?:Client|HTTPTransport)|get|post)\(|HTTPS?Connection\(")
     files = {path: path.read_text("utf-8") for path in root.rglob("*.py")}
     makers = {
         path.relative_to(root).as_posix()
