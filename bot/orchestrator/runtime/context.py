@@ -154,6 +154,8 @@ class WorkerContext:
         self._render_executor = ThreadPoolExecutor(1, thread_name_prefix="renderer")
         self.rendered_at: dict[RefreshItemAspect, Instant] = {}
         """When each slow text was last rendered for a write."""
+        self.postponed_at: dict[RefreshItemAspect, Instant] = {}
+        """When a worker last had each text wait, since it was about to log a change to that text."""
         self.advanced = Notifier()
         """Notifies API requests after each batch of log entries. Workers use :meth:`watch_state` instead."""
         self._signals_by_index: dict[Index, WakeSignal] = {}

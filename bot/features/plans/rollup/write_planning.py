@@ -34,6 +34,8 @@ GAP_AFTER_SLOW_RENDER = Duration(10_000)
 
 A rendering may lead to no write, because the text is the same, GitHub refuses it, or a change replaces it.
 """
+POSTPONEMENTS_PER_GAP = 6
+"""A postponed roll-up waits this many times less than the gap between two of its edits."""
 IMPORT_STALL_TIMEOUT = Duration(2 * HOUR)
 """How long the proposal waits for the next page of an import. GitHub's rate limit may stop an import for an hour."""
 
@@ -92,13 +94,30 @@ def compute_earliest_write_time(action: RefreshItemAspect, context: WorkerContex
     rendered_at = context.rendered_at.get(action)
     if own_comment is None and _must_wait_for_import(action.item, context):
         return Instant(context.now + IMPORT_CHECK_INTERVAL)
-    gaps = ((own_comment.at if own_comment else None, context.limits.roll_up_gap), (rendered_at, GAP_AFTER_SLOW_RENDER))
+    gaps = (
+        (own_comment.at if own_comment else None, context.limits.roll_up_gap),
+        (rendered_at, GAP_AFTER_SLOW_RENDER),
+        (context.postponed_at.get(action), _compute_postponement(context)),
+    )
     gap_ends = (
         started_at + gap
         for started_at, gap in gaps
         if started_at is not None and not is_beyond_clock_skew(started_at, context.now)
     )
     return Instant(max(gap_ends, default=0))
+
+
+def postpone_roll_up(item: IssueId, context: WorkerContext) -> None:
+    """Let the roll-up of ``item`` wait a moment, so that a change that is about to be logged is written with it."""
+    action = RefreshItemAspect(item, ROLL_UP_ASPECT)
+    postponed_at = context.postponed_at.get(action)
+    # Otherwise a stream of changes would put the write off for ever.
+    if postponed_at is None or not is_recent(postponed_at, context.now, Duration(2 * _compute_postponement(context))):
+        context.postponed_at[action] = context.now
+
+
+def _compute_postponement(context: WorkerContext) -> Duration:
+    return Duration(context.limits.roll_up_gap // POSTPONEMENTS_PER_GAP)
 
 
 def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:

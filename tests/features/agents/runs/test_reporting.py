@@ -96,6 +96,20 @@ def test_long_agent_run_in_a_plan_makes_at_most_eight_github_writes() -> None:
     assert len(made) <= 8, made
 
 
+def test_roll_up_does_not_ask_for_a_review_after_the_last_merge():
+    harness = RunHarness()
+    harness.comment_and_settle("anna", harness.plan, "/ecos track")
+    harness.end(job := harness.job(), AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
+    harness.act(harness.build_open_pull_act(job))
+    harness.wait(10 * MINUTE)
+    before = len([*harness.iter_app_writes()])
+
+    harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
+
+    edits = [write.content for write in [*harness.iter_app_writes()][before:]]
+    assert [text.partition("\n")[0] for text in edits] == ["### Merged"]
+
+
 @long
 def test_single_run_comment_is_updated_with_each_attempt_until_attempts_run_out() -> None:
     harness = RunHarness()

@@ -14,6 +14,8 @@ from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOu
 from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanStage
 from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
 from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.features.plans.rollup.write_planning import postpone_roll_up
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding, list_comment_findings
@@ -29,6 +31,7 @@ from bot.orchestrator.runtime.context import MANY_LINKS, WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.action import RefreshItemAspect
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound
 from bot.record.payload import Decided, Done, Received
 from bot.record.text import TextLookup
@@ -87,6 +90,10 @@ class OutlookWatcher(FeatureWorker):
     def on_decision(self, decided: Decided) -> None:
         if decided.facts and not decided.cause.startswith(CAUSE_PREFIX):
             self._note_news()
+            # Written at once, a roll-up would open with the outlook from before this decision.
+            for plan in PLAN_OUTLOOKS.of(self._context.state):
+                if RefreshItemAspect(plan, ROLL_UP_ASPECT) in decided.actions:
+                    postpone_roll_up(plan, self._context)
 
     def on_receipt(self, done: Done) -> None:
         """Look again, since a write can pass the turn to a person, as that of a proposal does."""
