@@ -1,6 +1,6 @@
 # The tests and measurements that make test and make test-slow leave out. CONTRIBUTING.md says when to run which.
 
-.PHONY: test-long test-windows types-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
+.PHONY: test-daily test-long test-windows types-windows test-faults test-sessions test-browser test-redis test-agents test-action test-install check-tag
 .PHONY: links matching theory related references fuzz reach
 
 # The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
@@ -27,6 +27,12 @@ REST = $(addprefix --ignore=,$(sort $(foreach part,$(LONG_PARTS),$(call PATHS,$(
 PARTS ?= $(LONG_PARTS)
 FIND_PARTS = $(or $(filter $(1) $(1)-%,$(LONG_PARTS)),$(error $(1) is no part or area. The parts are: $(LONG_PARTS)))
 CHOSEN_PARTS = $(foreach name,$(PARTS),$(call FIND_PARTS,$(name)))
+
+DAY ?= $(shell date -u +%F)
+
+test-daily: setup clients ## the long tests of today (UTC), each with one seed; DAY=2027-01-08 for those of another day
+	@$(TRY_SERVERS)
+	@MAKEFLAGS= $(PYTEST) --day $(DAY)
 
 test-long: setup clients ## all tests, with more seeds, faults and crashes; PARTS=replica for one area, PARTS=replica-2 for one part
 	@$(TRY_SERVERS)

@@ -10,6 +10,7 @@ import socket
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
+from datetime import date
 from functools import cache
 from itertools import count
 from pathlib import Path
@@ -34,6 +35,7 @@ from tests.choice import list_redundant_cases
 from tests.cluster import etcd_servers
 from tests.conformance.github_schema import GitHubSchema
 from tests.conformance.observer import GitHubObserver
+from tests.daily import describe_day, list_tests_of_day
 from tests.data_folders import CONFORMANCE
 from tests.lab.sandbox.client import private_key
 from tests.lab.simulation.tally import PROPERTY, told
@@ -78,6 +80,7 @@ register_features()
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--tier", choices=[tier.value for tier in Tier], help="run only the quick or only the slow tests")
     parser.addoption("--slice", type=parse_slice, metavar="K/N", help="run only every Nth test, from the Kth on")
+    parser.addoption("--day", type=date.fromisoformat, metavar="YYYY-MM-DD", help="run only the long tests of that day")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -94,19 +97,22 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Print the random seed at the start too, in case the test run hangs and never prints its summary."""
+    """Print how to repeat the run at its start too, in case it hangs and never prints its summary."""
     if reporter := session.config.pluginmanager.get_plugin("terminalreporter"):
-        _print_seed(reporter)
+        _print_how_to_repeat(reporter)
 
 
-def _print_seed(reporter: pytest.TerminalReporter) -> None:
+def _print_how_to_repeat(reporter: pytest.TerminalReporter) -> None:
     if LONG:
         seed = reporter.config.option.hypothesis_seed
         reporter.write_line(f"Properties draw their examples from SEED={seed}.")
+    if day := reporter.config.option.day:
+        for line in describe_day(day):
+            reporter.write_line(line)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    _print_seed(terminalreporter)
+    _print_how_to_repeat(terminalreporter)
     simulated: defaultdict[str, Counter[str]] = defaultdict(Counter)
     for report in terminalreporter.getreports("passed"):
         counts = dict(report.user_properties).get(PROPERTY)
@@ -154,10 +160,16 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Deselect the tests of other tiers and slices, and outside the long run long tests and redundant combinations."""
+    """Deselect the tests of other tiers, days and slices, and outside the long run redundant combinations.
+
+    Only the long run and a day have long tests.
+    """
     left_out: set[pytest.Item] = set()
     if not LONG:
         left_out.update(list_redundant_cases(items))
+    if config.option.day:
+        left_out.update(set(items) - set(list_tests_of_day(items, config.option.day)))
+    elif not LONG:
         left_out.update(item for item in items if item.get_closest_marker("long"))
     if config.option.tier:
         left_out.update(item for item in items if find_tier_of_test(item) != config.option.tier)
@@ -165,6 +177,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         left_out.update(set(items) - set(items[config.option.slice]))
     config.hook.pytest_deselected(items=[item for item in items if item in left_out])
     items[:] = [item for item in items if item not in left_out]
+
+
+@pytest.hookimpl(wrapper=True, tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    """Fail a day's test that is skipped, since it could stay broken without anybody noticing."""
+    report = yield
+    if item.config.option.day and isinstance(report.longrepr, tuple):
+        _file, _line, reason = report.longrepr
+        report.outcome = "failed"
+        report.longrepr = f"{reason}\nInstall what it needs in .ci/run, or name it in LEFT_OUT of tests/daily.py."
+    return report
 
 
 @pytest.fixture(scope="session")

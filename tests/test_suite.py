@@ -29,7 +29,7 @@ def test_hanging_test_fails_with_stack_trace(tmp_path: Path) -> None:
 
 @pytest.mark.long
 def test_long_tests_are_deselected_rather_than_skipped_by_default(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.delenv("ECOS_LONG")
+    monkeypatch.delenv("ECOS_LONG", raising=False)
     words = [sys.executable, "-m", "pytest", "-q", "--collect-only", __file__]
 
     done = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=False)

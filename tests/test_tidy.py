@@ -306,7 +306,7 @@ def test_ci_workflow_and_ci_script_both_run_the_quick_and_the_slow_tests() -> No
     assert "make test test-slow" in [step.get("run") for step in steps]
     assert workflow["permissions"] == {"contents": "read"}
     assert all(re.search(r"@[0-9a-f]{40}$", step["uses"]) for step in steps if "uses" in step)
-    assert (ROOT / ".ci/run").read_text("utf-8").endswith("\nmake test\nexec make test-slow\n")
+    assert (ROOT / ".ci/run").read_text("utf-8").endswith("\nmake test\nmake test-slow\nexec make test-daily\n")
     assert os.access(ROOT / ".ci/run", os.X_OK)
 
 

@@ -1,4 +1,4 @@
-# The same as `.ci/run`, once for each Python that ecos promises to run on.
+# The quick and the slow tests of `.ci/run`, once for each Python that ecos promises to run on.
 name: ci
 
 on:

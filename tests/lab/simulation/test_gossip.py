@@ -61,9 +61,9 @@ def outcome(seed: int) -> RunResult:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", range(1, 101, 10))
-def test_seeds_hold(first: int) -> None:
-    for one in map(outcome, range(first, first + 10)):
+@pytest.mark.parametrize("first_seed", range(1, 101, 10))
+def test_seeds_hold(first_seed: int) -> None:
+    for one in map(outcome, range(first_seed, first_seed + 10)):
         assert one.has_passed, "\n".join((*one.story, *one.lines("gossip")))
 
 

@@ -42,9 +42,9 @@ def test_each_size_holds(replicas: int) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", range(1, SEEDS, PART))
-def test_seeds_hold(first: int) -> None:
-    setups = (drawn(seed, seconds=SECONDS) for seed in range(first, first + PART))
+@pytest.mark.parametrize("first_seed", range(1, SEEDS, PART))
+def test_seeds_hold(first_seed: int) -> None:
+    setups = (drawn(seed, seconds=SECONDS) for seed in range(first_seed, first_seed + PART))
     counts = sum(map(counts_of, setups), Counter[str]())
 
     assert [one for one in EVENTS if not counts[one]] == []

@@ -39,9 +39,9 @@ def test_the_log_and_its_reads_hold_for_the_first_seeds(record_property: Record)
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", range(1, SEEDS, PART))
-def test_the_log_and_its_reads_hold_whatever_fails(first: int, record_property: Record) -> None:
-    counts = tally("registers", outcomes(first, first + PART - 1), record_property)
+@pytest.mark.parametrize("first_seed", range(1, SEEDS, PART))
+def test_the_log_and_its_reads_hold_whatever_fails(first_seed: int, record_property: Record) -> None:
+    counts = tally("registers", outcomes(first_seed, first_seed + PART - 1), record_property)
 
     expected = {*FAULTS, *EVENTS, *READS} - {*WAYS}
     assert sorted(what for what in expected if not counts[what]) == []
