@@ -37,7 +37,7 @@ MAX_NAMED_ITEMS = 5
 LIST_STATUSES = ("waiting", "in progress", "on hold", "ready", "done", "dropped")
 """The names of the lists of ``/work``, which are also the values of a row's ``status``.
 
-Both were released before the seven statuses of ``WorkStatus``, so they differ from those.
+They are coarser than ``WorkStatus``: work in review is listed as in progress.
 """
 INDIRECT_LIST = "indirect"
 """The name of the list of open items that are not work of the master issue, but that its work waits for."""
@@ -136,19 +136,6 @@ class PlanPresenter:
             "since": format_iso_time(self._waiting_since.get(item)),
             "awaited_by": self.rollup.awaited[item],
         }
-
-    def build_rows(self, items: Sequence[IssueId]) -> FirstRows[WorkRow]:
-        """Return the rows of the first ``items``, and the number of those that are left out."""
-        return {"rows": [*map(self.build_row, items[:MAX_PLAN_ROWS])], "more": len(items[MAX_PLAN_ROWS:])}
-
-    def build_ready_rows(self) -> FirstRows[WorkRow]:
-        return self.build_rows(self.rollup.ready)
-
-    def build_taken_rows(self) -> FirstRows[WorkRow]:
-        """Return the rows of the items that somebody has taken, among the plan's work and all that it waits for."""
-        return self.build_rows(
-            sorted(item for item in self.rollup.open if find_taken_reason(item, self.audience.state))
-        )
 
     def build_silence_rows(self) -> FirstRows[SilenceRow]:
         """Return the rows that say which awareness rules are silenced for items of the plan, by whom and until when."""

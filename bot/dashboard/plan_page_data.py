@@ -1,6 +1,6 @@
 """Defines the data of a plan's pages. The names of the fields are the keys of their JSON."""
 
-from typing import Literal, TypedDict
+from typing import TypedDict
 
 from bot.dashboard.filters import FilterForm
 from bot.dashboard.graphs.plan import PlanGraph
@@ -29,46 +29,28 @@ class PlanHead(TypedDict):
     """The time that a view of the past shows."""
     known: bool
     """Whether ecos knew the plan at that time."""
-    erased: Literal[False]
-    """A released field that stays for programs. Counts need no texts."""
-
-
-class SignalsByRule(TypedDict):
-    rows: list[SignalRow]
-    more: dict[str, int]
-    """The number of further signals of each rule."""
 
 
 class ChosenView(TypedDict, total=False):
-    """One of the three views. The JSON version always has the graph too."""
+    """One of the three views."""
 
     graph: PlanGraph
     tree: PlanTree
     board: Board
 
 
-class JsonOnlyLists(TypedDict, total=False):
-    """The lists that only the JSON version has."""
-
-    ready: FirstRows[WorkRow]
-    tasks: FirstRows[str]
-    working: FirstRows[WorkRow]
-
-
 class PresentDetails(TypedDict, total=False):
     """What a view of the past lacks."""
 
     advice: FirstRows[SignalRow]
-    others: FirstRows[SignalRow]
     has_work_to_run: bool
     open_pull_requests: int
     checks: FirstRows[CheckRow]
     silences: FirstRows[SilenceRow]
     drafts: list[DraftRow]
-    signals: SignalsByRule
 
 
-class PlanBody(ChosenView, JsonOnlyLists, PresentDetails):
+class PlanBody(ChosenView, PresentDetails):
     """The part of a plan's page that is the same for all who see the same repositories."""
 
     view: str
@@ -84,15 +66,11 @@ class HistoryLink(TypedDict):
     at: str | None
 
 
-TimeSlider = TypedDict("TimeSlider", {"min": int, "max": int, "step": int, "value": int, "from": str | None})
-
-
 class PlanControls(TypedDict, total=False):
-    """A view of the past has no ``needs`` and ``buttons``, and only the JSON version has ``slider``."""
+    """A view of the past has no ``needs`` and ``buttons``."""
 
     needs: Needs
     buttons: StartButtons
-    slider: TimeSlider
 
 
 class PlanPage(PlanHead, PlanBody, PlanControls):

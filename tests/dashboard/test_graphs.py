@@ -58,11 +58,9 @@ def test_graph_layout_has_no_overlapping_nodes_and_no_edges_through_nodes(cycles
 
 
 def get_graph_edges(harness: AgentHarness, query: str = "") -> set[tuple[int, str, int, bool]]:
-    graph = Visitor(harness).json(PAGE + query)["graph"]
+    graph = Visitor(harness).json(f"{PAGE}?view=graph{query}")["graph"]
     at = [node["item"]["number"] for node in graph["nodes"]]
-    assert "met" not in {edge["kind"] for edge in graph["edges"]}, "programs read these as waits"
-    edges = graph["edges"] + graph["met"]
-    return {(at[edge["from"]], edge["kind"], at[edge["to"]], edge["critical"]) for edge in edges}
+    return {(at[edge["from"]], edge["kind"], at[edge["to"]], edge["critical"]) for edge in graph["edges"]}
 
 
 def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None:
@@ -73,15 +71,15 @@ def test_plan_graph_draws_items_with_dependencies_and_lists_the_others() -> None
     harness.create_issue("anna", "WAZAA", "A part", "Part of #31")
     harness.settle()
     assert get_graph_edges(harness) == {(35, "part", 31, True), (31, "waits", 33, True), (33, "waits", 34, True)}
-    assert get_graph_edges(harness, "?q=34") == {(33, "waits", 34, True)}
+    assert get_graph_edges(harness, "&q=34") == {(33, "waits", 34, True)}
     assert "n1 --> n0" in "".join(harness.list_roll_up_texts("WAZAA#29")), "the roll-up names what waits first"
 
     for item in ("WAZAA#35", "WAZAA#31"):
         harness.act_and_settle(acts.CloseIssue, "anna", item)
     assert get_graph_edges(harness) == {(31, "met", 33, False), (33, "waits", 34, True)}
-    graph = Visitor(harness).json(PAGE)["graph"]
+    graph = Visitor(harness).json(f"{PAGE}?view=graph")["graph"]
     assert [row["item"]["name"] for row in graph["others"]["rows"]] == ["WAZAA#32"]
-    assert [node["item"]["number"] for node in graph["nodes"]] == [31, 33, 34, 32]
+    assert [node["item"]["number"] for node in graph["nodes"]] == [31, 33, 34]
     assert Visitor(harness).html(f"{PAGE}?view=graph").count("data-node=") == 3
 
 
@@ -91,8 +89,8 @@ def test_large_graph_is_truncated_and_counts_the_omitted_items() -> None:
     for nth in range(70):
         last = harness.create_issue("anna", "WAZAA", f"Step {nth}", f"Part of #29\n\nDepends on {last}")
         harness.settle()
-    graph = Visitor(harness).json(PAGE)["graph"]
+    graph = Visitor(harness).json(f"{PAGE}?view=graph")["graph"]
 
     assert (graph["left_out"], graph["critical_path"]) == (11, 71)
-    assert [node["count"] for node in graph["nodes"]] == [1] * 60 + [11]
+    assert len(graph["nodes"]) == 60
     assert graph["nodes"][0]["item"]["name"] == "WAZAA#31"

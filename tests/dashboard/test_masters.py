@@ -29,8 +29,8 @@ def harness() -> AgentHarness:
 
 
 def get_node_statuses(visitor: Visitor, query: str = "") -> dict[str, str]:
-    graph = visitor.json(PAGE + query)["graph"]
-    return {node["item"]["name"]: node["status"] for node in graph["nodes"]}
+    graph = visitor.json(f"{PAGE}?view=graph&{query.removeprefix('?')}")["graph"]
+    return {row["item"]["name"]: row["status"] for row in graph["nodes"] + graph["others"]["rows"]}
 
 
 def build_query_for_now(harness: AgentHarness) -> str:
@@ -45,7 +45,7 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
     harness.act_and_settle(acts.EditIssue, "anna", "FLUENCE#20", "</text>\x08 & more")
     harness.comment_and_settle("anna", PLAN, "/ecos docs --summary")
     visitor = Visitor(harness)
-    page = visitor.json(PAGE)
+    page = visitor.json(f"{PAGE}?view=graph")
 
     assert "1 of 4" in "".join(harness.list_roll_up_texts(PLAN))
     assert "1 of 4" in visitor.html("/")
@@ -53,7 +53,7 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
     assert "0 of 3" in Visitor(harness, "anna").html("/")
     assert get_node_statuses(visitor) == {"FLUENCE#20": "ready", "WAZAA#31": "waiting"}
     assert [(edge["from"], edge["to"], edge["critical"]) for edge in page["graph"]["edges"]] == [(0, 1, True)]
-    assert [(row["by"], row["stage"]) for row in page["working"]["rows"]] == [("@tom", "in review")]
+    assert [(node["by"], node["stage"]) for node in page["graph"]["nodes"] if node["by"]] == [("@tom", "in review")]
     assert "FLUENCE#20" in page["checks"]["rows"][0]["dependencies"]
     for words in ("Lint</bdi> failed", "Announce it", "Read on GitHub"):
         assert words in visitor.html(PAGE)
@@ -67,9 +67,9 @@ def test_plan_pages_show_graph_work_and_checks_with_the_same_progress_as_the_rol
     assert visitor.get("/masters/gerivdb/WAZAA/31").status_code == 404
 
 
-def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(harness: AgentHarness) -> None:
-    def listed(name: str) -> list[str]:
-        return [row["item"]["name"] for row in Visitor(harness).json(PAGE)[name]["rows"]]
+def test_indirectly_linked_items_appear_in_the_lists_of_work(harness: AgentHarness) -> None:
+    def listed(status: str) -> list[str]:
+        return [row["item"]["name"] for row in Visitor(harness).json(f"{PAGE}/work?status={status}")["rows"]]
 
     assert listed("ready") == ["FLUENCE#20"], "only a checklist names it"
     harness.comment("anna", "WAZAA#31", "Part of #29")
@@ -78,7 +78,7 @@ def test_indirectly_linked_items_appear_in_the_ready_and_working_lists(harness: 
     assert listed("ready") == [part]
     harness.comment_and_settle("anna", part, "/ecos claim")
     assert not listed("ready")
-    assert listed("working") == ["WAZAA#31", part]
+    assert listed("in progress") == [part, "FLUENCE#20"]
 
 
 def test_silenced_warnings_are_shown_only_to_viewers_with_access_to_the_item(harness: AgentHarness) -> None:

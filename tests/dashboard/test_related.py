@@ -37,14 +37,11 @@ def post_answer(harness: AgentHarness, login: str, answer: str, pair: str = PAIR
     return Visitor(harness, login).post(PAGE, pair=pair, verdict=answer).status_code
 
 
-def test_related_page_and_its_old_url_suggest_similar_items_without_existing_links(harness: AgentHarness) -> None:
-    html, earlier = Visitor(harness).html(PAGE), Visitor(harness).json("/suggestions")
+def test_related_page_suggests_similar_items_without_existing_links(harness: AgentHarness) -> None:
+    html = Visitor(harness).html(PAGE)
 
     assert "Login &lt;script&gt;" in html
-    assert 'href="/suggestions"' not in html
     assert list_suggested_items(harness) == ["ECOYSTEM#237"]
-    words = {suggestion["pair"]: suggestion["words"] for suggestion in earlier["suggestions"]}
-    assert (earlier["status"], words[PAIR]) == ("shown", TITLE.split())
 
 
 @pytest.mark.guard
@@ -58,7 +55,6 @@ def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harnes
     assert post_answer(harness, "tom", "duplicate") == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
     assert list_suggested_items(harness, "tom") == []
-    assert Visitor(harness).json("/suggestions")["record"]["accepted"] == 1
     harness.comment_and_settle("anna", "FLUENCE#21", "/ecos why")
     assert "tom" in harness.list_reply_texts("FLUENCE#21")[-1]
 
@@ -90,20 +86,6 @@ def test_rejected_suggestion_stays_rejected_after_an_issue_transfer_and_a_restar
     issues = Visitor(harness).json(PAGE)["issues"]
     assert [issue["similar"] for issue in issues if issue["item"]["title"] == TITLE] == [[], []]
     assert harness.list_links() == links
-    assert Visitor(harness).json("/suggestions")["record"]["rejected"] == 1
-
-
-def test_suggestion_statistics_omit_answers_on_items_hidden_from_the_viewer(harness: AgentHarness) -> None:
-    harness.create_issue("anna", "Vault", TITLE)
-    harness.create_issue("anna", "DevTools", TITLE)
-    harness.settle()
-    pairs = [suggestion["pair"] for suggestion in Visitor(harness, "anna").json("/suggestions")["suggestions"]]
-    pair = next(
-        candidate for candidate in pairs if "DevTools" in candidate.split()[0] and "Vault" in candidate.split()[1]
-    )
-    assert post_answer(harness, "anna", "reject", pair) == 303
-    records = (Visitor(harness, who).json("/suggestions")["record"] for who in ("anna", None))
-    assert [record["rejected"] for record in records] == [1, 0]
 
 
 def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(harness: AgentHarness) -> None:

@@ -1,7 +1,7 @@
-"""The names that users, other programs and other releases see, compared with the files in ``surface/``.
+"""The names that users and other programs see, compared with the files in ``surface/``, so that a change is seen.
 
-``REWRITE=1`` writes the files. A line that vanishes from one breaks whoever relied on it. The fields of the log are in
-``tests/record/golden``, and the formats of events in ``tests/messaging/golden``.
+``REWRITE=1`` writes the files. No line may vanish from ``stored.txt`` or ``files.txt``, since data folders have it.
+The fields of the log are in ``tests/record/golden``, and the formats of events in ``tests/messaging/golden``.
 """
 
 import inspect
@@ -14,6 +14,7 @@ from typing import Any
 
 import click
 import pytest
+from prometheus_client import CollectorRegistry, generate_latest
 
 from bot.app.operations import OPERATIONS
 from bot.basics.vocabulary import Language
@@ -21,7 +22,8 @@ from bot.cli.main import ecos
 from bot.cluster import frame
 from bot.cluster.etcd import layout
 from bot.cluster.group.reports import Report
-from bot.cluster.group.status import GroupStatus
+from bot.cluster.group.status import GroupMetricsCollector, GroupStatus
+from bot.cluster.untrusted.status import DroppedMessagesCollector
 from bot.commands.catalogue import list_command_specs
 from bot.consensus.gossip import messages as gossip
 from bot.consensus.pbft import messages as pbft
@@ -45,7 +47,6 @@ from bot.record.leaving import LeaveThreadRequested
 from bot.state import snapshot, tables
 from tests.promises.shapes import describe_type
 from tests.promises.visit import BotProbe, start_probed_bot
-from tests.promises.what_was_offered_harness import _render_group_metrics
 
 GOLDEN = Path(__file__).parent / "surface"
 SENT: dict[str, Any] = {
@@ -219,6 +220,15 @@ async def right_lines(bot: BotProbe) -> list[str]:
     return lines
 
 
+def render_group_metrics() -> str:
+    """Return the Prometheus text of the metrics that only a member of a group exports."""
+    status = GroupStatus("group", "pbft", "a", "a", 1, True, 1, True, None, ())
+    registry = CollectorRegistry()
+    registry.register(GroupMetricsCollector(lambda: status))
+    registry.register(DroppedMessagesCollector(dict))
+    return generate_latest(registry).decode()
+
+
 def metric_lines(text: str) -> Iterator[str]:
     yield from re.findall(r"(?m)^# (?:TYPE|HELP) (ecos_.*)", text)
     for name, labels in re.findall(r"(?m)^(ecos_\w+)\{(.*)\}", text):
@@ -234,6 +244,6 @@ async def test_mcp_tools_rights_json_metrics_and_files_of_running_bot_match_gold
         await bot.use_terminal()
         await bot.use_routes()
         await bot.use_dashboard()
-        metrics = (await bot.client.get("/metrics")).text + _render_group_metrics()
+        metrics = (await bot.client.get("/metrics")).text + render_group_metrics()
 
     compare(mcp=tools, rights=rights, json=bot.lines, metrics=metric_lines(metrics), files=bot.describe_data_files())

@@ -150,7 +150,6 @@ PAGES = (
     "/related",
     "/replicas",
     "/sessions/{session}",
-    "/suggestions",
 )
 
 

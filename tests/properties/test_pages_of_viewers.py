@@ -80,6 +80,7 @@ NAMING = (
     ),
     "/masters/gerivdb/WAZAA/29?under={owner}/{name}%23{number}",
     "/masters/gerivdb/WAZAA/29?view=board&repository={name}",
+    "/masters/gerivdb/WAZAA/29?view=graph&repository={name}",
 )
 """Addresses in which a viewer can try the name of a repository."""
 FAR = RepoName("far", "lib")

@@ -150,7 +150,8 @@ def check_what_is_asked(play: Play) -> None:
     page = Visitor(harness).json(PAGE)
     keys = ("ready", "in_progress", "waiting", "on_hold", "done", "total")
     assert [page["summary"][key] for key in keys] == counts + progress, "dashboard"
-    assert [row["item"]["name"] for row in page["ready"]["rows"]] == ready, "dashboard"
+    ready_rows = Visitor(harness).json(f"{PAGE}/work?status=ready")["rows"]
+    assert [row["item"]["name"] for row in ready_rows] == ready, "dashboard"
     assert [*page["summary"]["trend"][-1].values()] == progress, "forecast"
 
     harness.comment_and_settle("anna", "ECOYSTEM#236", f"/ecos status {plan}")

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from typing import cast
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import DAY, Instant
 from bot.cli.client.loopback import send_operator_request
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
@@ -25,19 +25,17 @@ report too.
 def fetch_bot_report(environment: Mapping[str, str]) -> BotReport:
     """Fetch what only the running bot knows: its delays, its limits, and what GitHub refused.
 
-    The result is :data:`STOPPED_BOT_REPORT` if the bot does not run, and empty for an older bot that has no report.
+    The result is :data:`STOPPED_BOT_REPORT` if the bot does not run.
     """
     try:
         # The bot builds this type. It is not validated, so that another version's report stays readable.
         return cast("BotReport", send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS))
-    except UserMistake:  # an older one, which has no report
-        return {}
     except (Outage, Misconfigured):
         return STOPPED_BOT_REPORT
 
 
 def read_live_facts(report: BotReport | None) -> LiveFacts:
-    """Return what the bot's ``report`` says about runners. A stopped or older bot says nothing."""
+    """Return what the bot's ``report`` says about runners. A stopped bot says nothing."""
     if not report or "turns" not in report:
         return NO_LIVE_FACTS
     return from_plain(LiveFacts, report["turns"])

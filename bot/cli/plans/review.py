@@ -65,7 +65,7 @@ def fetch_current_review(
     try:
         judged = call_as_operator(environment, CHECKS_OPERATION, arguments)
     except (Outage, Misconfigured, UserMistake):
-        return review, None  # The stored results stay, and are marked as such. An older bot lacks the operation.
+        return review, None  # The stored results stay, and are marked as such.
     return describe_judged_review(item, audience, live, pulls, judged)
 
 

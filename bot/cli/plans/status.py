@@ -245,8 +245,7 @@ def _render_overview(
         yield f"  waits       {sentence}", True
     for cycle in totals.circles:
         path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
-        label = "cycle " if is_stdout_terminal() else "circle"  # Scripts may look for the word "circle".
-        yield f"  {label}      {path} ({cycle.relation.value})", True
+        yield f"  cycle       {path} ({cycle.relation.value})", True
     outbox = ", ".join(f"{number} {kind}" for kind, number in totals.outbox)
     yield f"  to be done  {outbox or 'nothing'}", False
     yield f"  batched     {totals.saved} roll-up edits so far were merged into later ones", False
@@ -267,7 +266,6 @@ def _render_overview(
     time = format_timestamp(totals.recorded_at)
     position = f"entry {totals.applied}, {time}, term {totals.term}"
     yield f"  as of       {time if is_summary else position}", stopped
-    # Scripts read the lines above, so these keep their words and their order.
     yield f"  help        `{get_program_name()} status --help` explains these figures, which are for operators", False
 
 

@@ -11,7 +11,6 @@ from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
 from bot.dashboard.signals import build_draft_row, build_entry_row
-from bot.dashboard.submitting import format_item_path
 from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.wording import StepDescription, describe_step
@@ -23,7 +22,7 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence, is_pull
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeStage, find_request_to_show
+from bot.state.feature_tables.merges import MergeCause, MergeStage, find_request_to_show
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
 from bot.work.plan import find_contained_work
 
@@ -40,11 +39,7 @@ NEED_GROUPS: dict[str, str] = {
     NeedKind.REVIEW: "reviews",
     NeedKind.PROPOSAL: "drafts",
 }
-"""Maps a kind of need to the list of the page's data that has it. All other needs are in ``obstacles``.
-
-The released fields ``signals`` and ``others`` also have those other needs. Pages show ``advice`` instead of
-these two fields.
-"""
+"""Maps a kind of need to the list of the page's data that has it. All other needs are in ``obstacles``."""
 _CAUSES_THAT_PASS = (
     MergeCause.CHECKS_RUNNING,
     MergeCause.TURN,
@@ -185,10 +180,7 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
     if found is None:
         return None
     request, pinned = found
-    item = next(item for item, stored in MERGE_REQUESTS.of(state).items() if stored == request)
-    is_visible = viewer.audience.can_see_item(item)
     return MergeRow(
-        page=f"/merge/{format_item_path(viewer, item)}" if is_visible else None,
         by=request.by.login,
         stage=pinned.stage.value,
         words=str(describe_stage(pinned, viewer.audience, state.policy.language)),

@@ -33,8 +33,6 @@ class Group[Row]:
 class MergeRow:
     """What has become of the request to merge a pull request."""
 
-    page: str | None
-    """The path of the merge page of the item at which the merge was requested. Only programs read it."""
     by: str
     stage: str
     words: str
@@ -146,7 +144,6 @@ class Overview(TypedDict):
     stands_back: str | None
     out_of_reach: str | None
     advice: list[SignalRow]
-    signals: list[SignalRow]
     claims: Group[ExternalClaimRow]
     plans_to_review: list[PlanToReview]
     masters: list[PlanRow]

@@ -7,7 +7,7 @@ from typing import TypedDict
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.home.failures import count_failures
-from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, NEED_GROUPS, add_viewer_actions, group_needs
+from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, add_viewer_actions, group_needs
 from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summarize_plans
 from bot.dashboard.home.rows import ExternalClaimRow, FoundNeeds, Group, HomeActions, HomePage, Overview
 from bot.dashboard.page import Page, Request, Viewer
@@ -74,7 +74,6 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:
     plans = [*summarize_plans(viewer, as_json=as_json)]
     all_signals = list_signals(audience, viewer.habits)
     advice = select_brief_lines([signal for signal in all_signals if signal.rule not in BLOCKING_CONCERNS])
-    others = select_brief_lines([signal for signal in all_signals if signal.rule not in NEED_GROUPS])
     entries = collect_needs(all_signals, audience, viewer.live)
     lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(all_signals))
     steps = StepFinder(audience, viewer.live)
@@ -83,7 +82,6 @@ def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:
         stands_back=_describe_wait(NeedKind.STANDS_BACK, entries, viewer),
         out_of_reach=_describe_wait(NeedKind.OUT_OF_REACH, entries, viewer),
         advice=[build_signal_row(line.signal, viewer, line.more) for line in advice],
-        signals=[build_signal_row(line.signal, viewer, line.more) for line in others],
         claims=_list_external_agent_claims(viewer),
         plans_to_review=list_plans_to_review((summarized.plan for summarized in plans), entries, steps),
         masters=[build_plan_row(plan, all_signals, steps) for plan in plans],

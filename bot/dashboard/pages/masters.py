@@ -1,6 +1,5 @@
 """The pages of a master issue: its main page, its graph as an SVG file, and the lists of its work."""
 
-from collections import Counter
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -10,16 +9,15 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
-from bot.dashboard.graphs.plan import build_plan_graph, extend_graph_for_json
-from bot.dashboard.home.needs import NEED_GROUPS, add_viewer_actions, find_open_pulls, group_plan_needs
+from bot.dashboard.graphs.plan import build_plan_graph
+from bot.dashboard.home.needs import add_viewer_actions, find_open_pulls, group_plan_needs
 from bot.dashboard.home.rows import FoundNeeds
 from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format_iso_time
-from bot.dashboard.paging import FirstRows, parse_page_number
+from bot.dashboard.paging import parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
 from bot.dashboard.plan import INDIRECT_LIST, LIST_STATUSES, MAX_PLAN_ROWS, PlanPresenter
 from bot.dashboard.plan_page_data import (
     ChosenView,
-    JsonOnlyLists,
     PlanBody,
     PlanControls,
     PlanHead,
@@ -35,13 +33,13 @@ from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.runs.activities import list_plan_rows
-from bot.dashboard.signals import SignalRow, build_draft_rows, build_signal_row
+from bot.dashboard.signals import build_draft_rows, build_signal_row
 from bot.dashboard.starting.buttons import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.translation import message
 from bot.features.agents.claims.barriers import find_runner_barrier
 from bot.features.oversight.awareness.ranking import list_plan_signals
-from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS, AwarenessSignal
+from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
@@ -55,8 +53,6 @@ WORK_ROWS_PER_PAGE = 100
 WORK_LISTS = (*LIST_STATUSES, INDIRECT_LIST)
 HISTORY_LINK_DAYS = (1, 7, 30)
 """How many days back the links under "History" lead. Their targets move once an hour."""
-SLIDER_STEP_SECONDS = (86_400, 3_600, 60)
-"""The possible distances between the times that the released field ``slider`` offers."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,8 +64,6 @@ class _ViewOptions:
     under: IssueId | None
     """The item whose parts the tree shows."""
     page: int
-    twin: bool
-    """Whether the page is read as JSON."""
 
 
 async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
@@ -79,22 +73,11 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
     card = StageCard() if as_of else await build_stage_card(viewer, request.parts, item)
     start = max(viewer.audience.state.items[item].created_at, request.parts.get_shared(_read_log_start_time)) // 1000
     now = request.parts.now() // 1000
-    step = next((seconds for seconds in SLIDER_STEP_SECONDS if now - start > 7 * seconds), SLIDER_STEP_SECONDS[-1])
-    low, high = ((seconds // step + 1) * step for seconds in (min(start, now), now))
-    value = high if as_of is None else as_of // 1000
     controls = PlanControls()
     if needs is not None:
         controls["needs"] = await add_viewer_actions(needs, viewer, request.parts)
         has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
         controls["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
-    if options.twin:
-        controls["slider"] = {
-            "min": low,
-            "max": high,
-            "step": step,
-            "value": value,
-            "from": format_iso_time(low * 1000),
-        }
     return {
         **head,
         **body,
@@ -126,9 +109,7 @@ def _parse_view_options(viewer: Viewer, request: Request) -> _ViewOptions:
     repository, _, item_number = (under or "").partition("#")
     owner, _, repo = repository.partition("/")
     root = viewer.find_item(owner, repo, item_number) if under else None
-    return _ViewOptions(
-        view, ItemFilters.from_query(request.query), root, parse_page_number(request, "page", 1), request.twin
-    )
+    return _ViewOptions(view, ItemFilters.from_query(request.query), root, parse_page_number(request, "page", 1))
 
 
 def _read_log_start_time(parts: BotParts) -> Instant:
@@ -152,7 +133,6 @@ def _build_plan_data(
         "counts": count_plan_contents(contents),
         "burn_up": build_burn_up_chart(plan),
         **_build_view_data(options, contents, as_of),
-        **(_build_json_only_lists(plan, as_of) if options.twin else JsonOnlyLists()),
         **(PresentDetails() if as_of else _build_present_details(plan)),
     }
     return data, None if as_of else group_plan_needs(plan)
@@ -160,51 +140,30 @@ def _build_plan_data(
 
 def _build_present_details(plan: PlanPresenter) -> PresentDetails:
     plan_signals = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
+    advice = [signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS]
+    advice_rows = [build_signal_row(signal, plan.viewer) for signal in advice[:MAX_PLAN_ROWS]]
     return {
-        "advice": _list_signals([signal for signal in plan_signals if signal.rule not in BLOCKING_CONCERNS], plan),
-        "others": _list_signals([signal for signal in plan_signals if signal.rule not in NEED_GROUPS], plan),
+        "advice": {"rows": advice_rows, "more": len(advice) - len(advice_rows)},
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "open_pull_requests": len(find_open_pulls(plan)),
         "checks": plan.build_check_rows(),
         "silences": plan.build_silence_rows(),
         "drafts": build_draft_rows(plan.master, plan.viewer),
-        "signals": {
-            "rows": [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]],
-            "more": dict(Counter(signal.rule.value for signal in plan_signals[MAX_PLAN_ROWS:])),
-        },
     }
 
 
-def _list_signals(plan_signals: list[AwarenessSignal], plan: PlanPresenter) -> FirstRows[SignalRow]:
-    rows = [build_signal_row(signal, plan.viewer) for signal in plan_signals[:MAX_PLAN_ROWS]]
-    return {"rows": rows, "more": len(plan_signals) - len(rows)}
-
-
 def _build_view_data(options: _ViewOptions, contents: PlanContents, as_of: str | None) -> ChosenView:
-    """Build the data of the chosen view: the graph, the tree or the board. The JSON version always has the graph."""
+    """Build the data of the chosen view: the graph, the tree or the board."""
     data = ChosenView()
     filters = options.filters
-    plan = contents.plan
-    if options.view == "graph" or options.twin:
+    if options.view == "graph":
         query = filters.query | ({"at": as_of} if as_of else {})
-        drawn = build_plan_graph(contents, query)
-        data["graph"] = extend_graph_for_json(drawn, plan, query, contents.passes_filters) if options.twin else drawn
+        data["graph"] = build_plan_graph(contents, query)
     if options.view == "tree":
         data["tree"] = build_tree(contents, options.under, options.page)
     if options.view == "board":
         data["board"] = build_board(contents, options.page)
     return data
-
-
-def _build_json_only_lists(plan: PlanPresenter, as_of: str | None) -> JsonOnlyLists:
-    """Build the lists of ready items, tasks and taken items, which only the JSON version has."""
-    rollup = plan.rollup
-    tasks = [] if as_of else rollup.list_task_texts(plan.audience)[1][:MAX_PLAN_ROWS]
-    return {
-        "ready": plan.build_ready_rows(),
-        "tasks": {"rows": tasks, "more": rollup.count_by_status()["tasks"] - len(tasks)},
-        "working": plan.build_taken_rows(),
-    }
 
 
 async def show_work_list(viewer: Viewer, request: Request) -> WorkListPage:
@@ -250,7 +209,6 @@ async def _compute_cached_plan_page[Body](
             "path": plan.path,
             "as_of": format_iso_time(as_of),
             "known": is_known,
-            "erased": False,
         }
         return head, build_data(plan, format_iso_time(as_of))
 

@@ -1,7 +1,6 @@
 """The page that lists the newest open issues, each with its most similar items and its likely master issue."""
 
 import heapq
-from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from typing import TypedDict
@@ -19,19 +18,12 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
 from bot.record.link import Link
 from bot.state.visibility import may_link_items
-from bot.text.words import extract_keywords
 
 MAX_LISTED_ISSUES = 20
 _RELATION_BY_ANSWER = {"related": Relation.RELATES, "duplicate": Relation.DUPLICATES, "reject": Relation.RELATES}
 _NO_RIGHT_TEXT = message(
     "As for /ecos link, you need triage rights in one item's repository, where the other may be named."
 )
-_LEGACY_RECORD_FIELDS: dict[str, int | None] = {
-    **dict.fromkeys(("threshold", "precision", "lower_bound")),
-    **dict.fromkeys(("tuned", "tested", "answered", "right", "answers_needed", "bound_needed"), 0),
-    **dict.fromkeys(("searched", "days")),
-}
-"""Empty values for the released fields about a test of the search, which is not made any more."""
 
 
 class SimilarRow(TypedDict):
@@ -51,20 +43,6 @@ class NewIssueRow(TypedDict):
 
 class RelatedPage(TypedDict):
     issues: list[NewIssueRow]
-
-
-class LinkablePair(SimilarRow):
-    item: NamedItem
-
-
-class LegacySuggestion(LinkablePair):
-    words: list[str]
-
-
-class LegacySuggestionsPage(RelatedPage):
-    status: str
-    record: dict[str, int | None]
-    suggestions: list[LegacySuggestion]
 
 
 async def _show_related(viewer: Viewer, request: Request) -> RelatedPage:
@@ -112,39 +90,14 @@ def _build_similar_row(item: IssueId, other: IssueId, score: float, viewer: View
     return {"other": ends[1], "score": round(score, 3), "linked": is_linked, "pair": pair}
 
 
-def _list_linkable_pairs(data: RelatedPage) -> Iterator[LinkablePair]:
-    for issue in data["issues"]:
-        yield from (LinkablePair(item=issue["item"], **similar) for similar in issue["similar"] if similar["pair"])
-
-
-async def _show_legacy_suggestions(viewer: Viewer, request: Request) -> LegacySuggestionsPage:
-    """Return the data of the page of related issues, with the further fields that were released for
-    ``/suggestions``.
-    """
-    data = await _show_related(viewer, request)
-    answers = SUGGESTION_ANSWERS.of(viewer.audience.state).values()
-    accepted = [answer.accepted for answer in answers if all(map(viewer.audience.can_see_item, answer.pair))]
-    return {
-        **data,
-        "status": "shown",
-        "record": {**_LEGACY_RECORD_FIELDS, "accepted": accepted.count(True), "rejected": accepted.count(False)},
-        "suggestions": [{**pair, "words": _list_shared_title_words(pair)} for pair in _list_linkable_pairs(data)],
-    }
-
-
-def _list_shared_title_words(pair: LinkablePair) -> list[str]:
-    """Return the words of the first item's title that the other item's title has too."""
-    other_keys = {*extract_keywords(pair["other"].title)}
-    return [word for word in pair["item"].title.split() if other_keys.intersection(extract_keywords(word))]
-
-
 async def _handle_answer_form(viewer: Viewer, request: Request) -> None:
     """Record the viewer's answer about a pair of similar items. Only a pair that the page offers is accepted."""
     pair = request.form.get("pair", "")
     answer = request.form.get("verdict", "")
     if answer not in _RELATION_BY_ANSWER:
         raise UserMistake(message("The verdict must be one of: related, duplicate, reject."))
-    if pair not in (suggestion["pair"] for suggestion in _list_linkable_pairs(await _show_related(viewer, request))):
+    issues = (await _show_related(viewer, request))["issues"]
+    if not any(similar["pair"] == pair for issue in issues for similar in issue["similar"]):
         raise UserMistake(message("This pair is not suggested at present. Load the page again."))
     source, target = (viewer.find_item(*end.split("/")) for end in pair.split())
     assert viewer.user is not None
@@ -177,5 +130,4 @@ PAGES = (
         on_laptop=False,
         action=_handle_answer_form,
     ),
-    Page("/suggestions", message("Related"), "related.html", _show_legacy_suggestions, action=_handle_answer_form),
 )

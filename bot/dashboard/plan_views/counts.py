@@ -15,8 +15,6 @@ class CountBreakdown(TypedDict):
     count: int
     own: int
     shared: int
-    repeated: int
-    """Always 0, since no item counts twice. Scripts may still read it."""
     below: int
     outside: int
 
@@ -55,7 +53,6 @@ def _break_down_count(count: int, first_level_count: int, progress_count: int, o
         "count": count,
         "own": progress_count,
         "shared": max(first_level_count - progress_count, 0),
-        "repeated": 0,
         "below": count - first_level_count - outside,
         "outside": outside,
     }

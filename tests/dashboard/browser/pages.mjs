@@ -15,7 +15,6 @@ async function crawl(page, prefix, paths, first) {
   const views = ["board", "graph"].map((view) => `${first}?view=${view}`);
   const ahead = ["/", "/search?q=the", ...views];
   found.set("/search", ahead[1]); // a form leads there
-  found.set("/suggestions", "/suggestions"); // an earlier address of /related
   for (const address of ahead) {
     await page.goto(address);
     const addresses = await page.locator('a[href^="/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));

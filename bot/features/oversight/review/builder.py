@@ -71,7 +71,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.holds import find_open_question, find_unconfirmed_no_change
+from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merges import find_request_to_show
 from bot.state.feature_tables.pull_tests import (
@@ -279,7 +279,6 @@ def _describe_pull(
         waits_for=[_describe_dependency(wait, audience) for wait in step.waits],
         unknown_dependencies=step.unread,
         changes_requested=bool(flaws & {RepairReason.CHANGES, RepairReason.ASKED}),
-        has_question=any(find_open_question(issue, state) for issue in issues),
         has_conflict=RepairReason.CONFLICTS in flaws,
         needs_retest=RepairReason.DEPENDENCY_CHANGED in flaws,
         repairable=may_offer_repair(pull, state),

@@ -155,8 +155,6 @@ class PullReview:
     waits_for: list[AwaitedItem]
     unknown_dependencies: int
     changes_requested: bool
-    has_question: bool
-    """Whether one of its issues waits for an answer, so that no repair comes by itself. Only programs read it."""
     has_conflict: bool
     needs_retest: bool
     repairable: bool

@@ -140,8 +140,6 @@ class MergeListRow:
     """The sentence that announces a merge of the base into the branch, if it may get one."""
     test: str = ""
     """The sentence that says whether ecos tests the merge."""
-    awaits_repair: bool = False
-    """Whether its merge has stopped, and a repair is due or running. Only programs read it."""
     tester: str = ""
     """The profile that tests the merge if something has moved, if there is one."""
     steps: tuple[MergeStepRow, ...] = ()
@@ -226,8 +224,6 @@ class MergeList:
     """It is None while a merge runs, and before anything is merged."""
     waits_for_runner: bool = False
     """Whether the last request goes on only once a runner takes a job that none of the connected ones may."""
-    to_fix: tuple[str, ...] = ()
-    """The pull requests at which the request has stopped for a conflict or a failure. Only programs read it."""
     is_stored: bool = False
     """Whether GitHub was not asked for this list."""
 

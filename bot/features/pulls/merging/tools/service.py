@@ -17,7 +17,6 @@ from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
     drop_repeated_omissions,
-    find_pending_change,
     find_rerun_by_hand,
     list_warnings,
 )
@@ -60,7 +59,6 @@ from bot.features.pulls.merging.request.facts import MergeCalled
 from bot.features.pulls.merging.request.list_size import fits_into_one_entry
 from bot.features.pulls.merging.request.pin_choice import digest_side_effects, may_keep_pins
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
-from bot.features.pulls.merging.request.repair_advice import needs_fix
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.rules import list_cancellations
 from bot.features.pulls.merging.testing.tested_texts import announce_test, announce_update, find_merged_gap
@@ -93,7 +91,6 @@ from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
-from bot.work.repairs import will_be_repaired
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
@@ -265,19 +262,7 @@ def describe_merge(
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience, reader),
         waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
-        to_fix=_name_pulls_to_fix(request, audience) if request else (),
     )
-
-
-def _name_pulls_to_fix(request: MergeRequest, audience: Audience) -> tuple[str, ...]:
-    state = audience.state
-    pulls = (drop_outdated_stop(pinned, request, state) for pinned in request.pulls)
-    broken = (pinned.pull for pinned in pulls if needs_fix(pinned) and audience.can_see_item(pinned.pull))
-    return tuple(str(get_issue_ref(state, pull)) for pull in broken)
-
-
-def _awaits_repair(pull: IssueId, audience: Audience) -> bool:
-    return find_pending_change(pull, audience.state) is not None and will_be_repaired(pull, audience.work)
 
 
 def _describe_request(request: MergeRequest, reader: PinReader, command: str) -> tuple[MergeListRow, ...]:
@@ -295,7 +280,6 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
             note=f"{note} {name_unshown_side_effects(current, reader)}".rstrip(),
             short_note=_shorten_note(current, state, language),
             steps=list_merge_steps(current, request, audience, language),
-            awaits_repair=pinned.has_stopped and _awaits_repair(pinned.pull, audience),
         )
         rows.append(row)
     return tuple(rows)
