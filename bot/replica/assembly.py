@@ -23,7 +23,7 @@ from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import get_entry_time, load_waiting_inbounds, recover_state
 from bot.orchestrator.shell import Shell
-from bot.orchestrator.sync.log_upgrade import is_log_older_than_rules
+from bot.orchestrator.sync.log_upgrade import build_reimport_request
 from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.orchestrator.verify_decision import DecisionVerifier, SendCalls
 from bot.orchestrator.why.bot_report import AllowanceReport, PendingWorkReport, PollingProgress
@@ -46,8 +46,6 @@ from bot.webhooks.translate.table import has_translator
 
 MIN_REPORTED_PAUSE_MS = Duration(5_000)
 """Calls to GitHub are reported as held back only if they wait longer than this. Shorter pauses are usual."""
-FULL_IMPORT_RULES_VERSION = 8
-"""The first version of the rules in which an import reads assignees, labels and GitHub's own relations."""
 DEDUPLICATED_KINDS = frozenset({codec.get_kind_name(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
 _FINAL_KINDS = DEDUPLICATED_KINDS | {codec.get_kind_name(WebhookDeliveriesReconciled)}
@@ -253,12 +251,8 @@ class Replica:
         await self._ports.log.append([codec.encode_as_proposal(adopted, adopted.hash)])
 
     async def reimport_if_outdated(self) -> None:
-        """Have all issues listed again, once, if the log began before imports read assignees, labels and relations."""
-        history = self._ports.history
-        key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
-        if is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) and not history.find_entries_by_key(key):
-            reimport_request = WebhookDeliveriesReconciled(self.state.reconciled_until, lost=self.state.recorded_at)
-            await self._ports.log.append([codec.encode_as_proposal(reimport_request, key)])
+        if request := build_reimport_request(self._ports.history, self.state):
+            await self._ports.log.append([request])
 
     def build_webhook_endpoint(
         self,

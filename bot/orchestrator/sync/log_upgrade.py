@@ -1,6 +1,6 @@
-"""Reads stored texts again after an upgrade of ecos, since earlier versions logged less of them.
+"""Adds to an older log what earlier versions did not record: it imports issues again, and reads stored texts again.
 
-Their links stay as they are, so nothing is added to GitHub's own relations or removed from them. Without an
+The texts' links stay as they are, so nothing is added to GitHub's own relations or removed from them. Without an
 upgrade, the worker reads only pull requests that have become master issues: the descriptions of other pull
 requests have no entries.
 """
@@ -17,10 +17,11 @@ from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans, match_parts_to_entries
 from bot.record import codec
+from bot.record.entry import Proposal
 from bot.record.fact import PlanEntriesParsed
 from bot.record.inbound import ItemPollDue, ItemRefreshSweepDue, ItemSnapshot
 from bot.record.link import Origin
-from bot.record.payload import Decided, Received
+from bot.record.payload import Decided, Received, WebhookDeliveriesReconciled
 from bot.record.text import TextLookup
 from bot.state.events import get_item_state
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries
@@ -29,6 +30,8 @@ from bot.state.repo_settings import find_master_issues
 from bot.text.entries import PlanOutline
 from bot.text.outline import may_list_work
 
+FULL_IMPORT_RULES_VERSION = 8
+"""The first version of the rules in which an import reads assignees, labels and GitHub's own relations."""
 ENTRIES_RULES_VERSION = 9
 """The first version of the rules that logs plan entries as they are read today."""
 UPGRADE_MARKER_CAUSE = f"entries-{ENTRIES_RULES_VERSION}:all"
@@ -40,6 +43,14 @@ def is_log_older_than_rules(rules_version: int, history: HistoryReader) -> bool:
     decisions = (committed for committed in history.read() if committed.entry.kind == codec.get_kind_name(Decided))
     first = next((codec.decode(committed.entry) for committed in decisions), None)
     return isinstance(first, Decided) and first.rules < rules_version
+
+
+def build_reimport_request(history: HistoryReader, state: State) -> Proposal | None:
+    """Return the entry that has all issues listed again, if the log began before full imports and lacks that entry."""
+    key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
+    if not is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) or history.find_entries_by_key(key):
+        return None
+    return codec.encode_as_proposal(WebhookDeliveriesReconciled(state.reconciled_until, lost=state.recorded_at), key)
 
 
 def lacks_plan_entries(history: HistoryReader, state: State) -> bool:
