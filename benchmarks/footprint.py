@@ -6,7 +6,6 @@ import statistics
 import subprocess
 import tempfile
 import time
-from collections import Counter
 from pathlib import Path
 from typing import Any
 
@@ -17,9 +16,10 @@ from benchmarks.harness.process import TIMEOUT, Process, free_port
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox as town
-from bot.basics.vocabulary import Instant
+from benchmarks.reply import Watch, beside
+from bot.basics.vocabulary import Instant, RepoName
 from bot.lab import sandbox
-from bot.lab.sandbox import shell
+from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.journal import Delivered
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
@@ -30,9 +30,10 @@ STORY = Path(sandbox.__file__).parent / "stories/first.yml"
 QUIET = 3.0
 """Seconds without a request to GitHub after which the story counts as finished; comments are a second apart."""
 GLANCE = 0.005
-BIGGEST = 15
 CLICK = "python -c 'import click'"
-COMMANDS = {"ecos --help": ("-m", "bot", "--help"), "ecos ready": ("-m", "bot", "ready")}
+COMMANDS = {f"ecos {word}": ("-m", "bot", word) for word in ("--help", "ready", "status")}
+FIRST_COMMAND = "first command"
+STATUS_WITHOUT_BOT = "ecos status, bot stopped"
 ROUNDS = 9
 
 
@@ -42,12 +43,13 @@ def run(size: Size) -> dict[str, Any]:
     for _ in range(size.repetitions):
         with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
             rows.add("ecos serve", asyncio.run(_ecos(Path(name), size, rows)))
+            rows.add(FIRST_COMMAND, asyncio.run(_time_first_command(Path(name))))
             if peers.probot() is not None:
                 rows.add("probot", _probot(Path(name)))
     missing = {} if peers.probot() else {"probot": peers.MISSING}
     return {
         "name": "footprint",
-        "ecos": rows.table(["ecos serve", *COMMANDS]),
+        "ecos": rows.table(["ecos serve", FIRST_COMMAND, *COMMANDS, STATUS_WITHOUT_BOT]),
         "peers": rows.table(["probot"]) | missing,
         "floor": {"python -c pass": {"ready_s": round(_seconds("-c", "pass"), 3)}} | rows.table([CLICK]),
         "ratios": {
@@ -55,7 +57,7 @@ def run(size: Size) -> dict[str, Any]:
             for measure in ("ready_s", "resident_mb")
         }
         | {f"{name} / {CLICK}": rows.ratio(name, CLICK, "run_s") for name in COMMANDS},
-        "notes": {"imports_ms": imports(), "story": STORY.stem, "environment": peers.as_deployed()[1]},
+        "notes": {"story": STORY.stem, "environment": peers.as_deployed()[1]},
     }
 
 
@@ -81,8 +83,29 @@ async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
             await asyncio.to_thread(_commands, folder / "data", rows)
         finally:
             await asyncio.to_thread(server.__exit__, None, None, None)
+        stopped = [_seconds(*COMMANDS["ecos status"], data=folder / "data") for _ in range(ROUNDS)]
+        rows.add(STATUS_WITHOUT_BOT, {"run_s": statistics.median(stopped)})
         told = [entry.status for entry in world.journal if isinstance(entry, Delivered)]
         return measures | {"deliveries": len(told), "taken": sum(status < 300 for status in told)}
+
+
+async def _time_first_command(folder: Path) -> Measures:
+    """Comment ``/ecos help`` as soon as a new bot is ready. Code that it has not loaded yet delays the reply."""
+    watch = Watch()
+    there = town.found(town.private_key(), watch, empty=["api"], plans=True)
+    async with shell.running(there.world, None, None, _now) as box:
+        port = free_port()
+        box.webhook_url = f"http://127.0.0.1:{port}/webhooks"
+        environment = there.environment(box.api_url, folder / "first", port)
+        start = time.perf_counter()
+        async with beside(Process([peers.as_deployed()[0], "-m", "bot", "serve"], environment, says_ready=False)):
+            await wait_until_ready(f"http://127.0.0.1:{port}/readyz")
+            there.world.act(acts.Comment(town.SPEAKER, RepoName(town.SPEAKER, "api"), 1, "/ecos help"), _now())
+            box.touched()
+            async with asyncio.timeout(TIMEOUT):
+                while not watch.answered:  # noqa: ASYNC110 what is waited for has no event
+                    await asyncio.sleep(GLANCE)
+    return {"webhook_to_reply_s": watch.answered[1] - watch.asked[1], "start_to_reply_s": watch.answered[1] - start}
 
 
 async def _play(story: Story, box: shell.Sandbox, size: Size) -> None:
@@ -138,19 +161,6 @@ def _seconds(*arguments: str, data: Path | None = None) -> float:
     command = [peers.as_deployed()[0], *arguments]
     subprocess.run(command, check=True, capture_output=True, env=environment)
     return time.perf_counter() - start
-
-
-def imports() -> dict[str, float]:
-    """Milliseconds that ``ecos`` takes to import each package, without what that imports in turn; the slowest first."""
-    program = "from bot.cli.main import ecos; ecos.get_command(None, 'serve')"
-    command = [peers.as_deployed()[0], "-X", "importtime", "-c", program]
-    told = subprocess.run(command, capture_output=True, text=True, check=True).stderr
-    spent: Counter[str] = Counter()
-    for line in told.splitlines()[1:]:
-        own, _, name = line.removeprefix("import time:").split("|")
-        spent[name.strip().partition(".")[0]] += int(own)
-    spent["all"] = spent.total()
-    return {name: round(us / 1000, 1) for name, us in spent.most_common(BIGGEST)}
 
 
 def _now() -> Instant:

@@ -105,7 +105,14 @@ ROWS = {
         for viewer in ("", ", hidden repositories")
     },
     "scan": {"first scan", "second scan", "scan with delay", "2 repositories", "4 repositories"},
-    "footprint": {"ecos serve", "ecos --help", "ecos ready"},
+    "footprint": {
+        "ecos serve",
+        "first command",
+        "ecos --help",
+        "ecos ready",
+        "ecos status",
+        "ecos status, bot stopped",
+    },
     "reading": set(TEXTS),
     "checks": {"first checks of all", "the issue is closed: checks of its dependants"},
     "growth": {"after 1,000 events", "roll-up of 2,000 children"},
