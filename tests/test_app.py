@@ -1,8 +1,6 @@
 """Tests of a whole running replica, for behaviour that no test of a smaller part can show."""
 
 import asyncio
-import subprocess
-import sys
 from itertools import count
 from pathlib import Path
 
@@ -115,27 +113,3 @@ async def test_slow_snapshot_delays_next_snapshot_but_not_the_shutdown_snapshot(
 
     assert last is not None
     assert last.index > first.index
-
-
-def test_bot_starts_without_toolchains_planners_and_jwt() -> None:
-    program = "import sys, bot.cli.admin.serve; print(*sys.modules)"
-    loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
-    unwanted = {"bot.toolchains.table", "bot.features.agents.split.lookups", "bot.crews.split.planner_task", "jwt"}
-
-    assert unwanted.intersection(loaded) == set()
-
-
-def test_bot_that_reads_manifests_loads_nothing_to_write_them_or_for_websockets() -> None:
-    program = "import sys, bot.cli.admin.serve, bot.features.upkeep.plan_finder.uses.updater; print(*sys.modules)"
-    loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
-
-    assert {"tomlkit", "websockets"}.intersection(loaded) == set()
-
-
-def test_one_machine_loads_neither_replication_nor_redis() -> None:
-    program = "import sys, bot.cli.up.together, bot.dashboard.service; print(*sys.modules)"
-    output = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8")
-    engines = [f"bot.{package}.{name}" for package in ("cluster", "consensus") for name in ("raft", "pbft")]
-    unwanted = (*engines, "bot.cluster.etcd", "bot.cluster.mesh", "redis", "pycrdt")
-
-    assert [module for module in output.split() if module.startswith(unwanted)] == []

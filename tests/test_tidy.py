@@ -46,7 +46,6 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         {f"bot.runner.jobs.kinds.{kind}" for kind in ALL_KINDS},
         "`ecos up` starts without the code of jobs",
     ),
-    "bot.cli.up.scripts": ({"bot.cli.up.runner"}, "a thread imports it while the dashboard answers"),
     "bot.runner.jobs.offered_profiles": (set(), "it only lists the names of those modules"),
 }
 

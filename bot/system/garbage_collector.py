@@ -12,11 +12,13 @@ def pause_garbage_collector() -> Iterator[None]:
     Log entries and the state contain no reference cycles, and looking for some would take a fifth of the
     time.
     """
+    was_enabled = gc.isenabled()
     gc.disable()
     try:
         yield
     finally:
-        gc.enable()
+        if was_enabled:
+            gc.enable()
 
 
 YOUNG_GENERATION_THRESHOLD = 20_000

@@ -4,6 +4,7 @@ import asyncio
 import os
 import subprocess
 import sys
+from itertools import takewhile
 from pathlib import Path
 
 import pytest
@@ -18,6 +19,11 @@ NOT_FOR_READING = {
     *("bot.app", "bot.cluster", "bot.lab", "bot.replica", "bot.runner", "bot.toolchains", "bot.webhooks"),
 }
 """What ``ecos status`` must not load. It is set up without logs, so it must never need structlog."""
+NOT_FOR_SINGLE_BOT = (
+    *("bot.cluster.etcd", "bot.cluster.mesh", "bot.cluster.pbft", "bot.cluster.raft", "bot.consensus.pbft"),
+    *("bot.consensus.raft", "bot.crews.split.planner_task", "bot.features.agents.split.lookups", "bot.lab"),
+    *("bot.toolchains.table", "githubkit", "pycrdt", "pygments", "redis", "rich.", "tomlkit", "websockets"),
+)
 MAX_MODULES_FOR_READING = 1050
 """Each module takes about half a millisecond. ``python -X importtime -m bot status`` shows who imports one."""
 
@@ -68,6 +74,24 @@ async def test_reading_the_ledger_loads_neither_server_nor_runner_nor_logs(tmp_p
         assert "bot.state.model" in found
         assert found & NOT_FOR_READING == set()
         assert len(found) <= MAX_MODULES_FOR_READING
+
+
+@pytest.mark.anyio
+async def test_single_bot_starts_without_replication_planners_and_terminal_libraries(tmp_path: Path) -> None:
+    def list_modules_at_start(environment: dict[str, str]) -> list[str]:
+        command = [sys.executable, "-X", "importtime", "-m", "bot", "serve"]
+        with subprocess.Popen(
+            command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment
+        ) as bot:
+            lines = list(takewhile(lambda line: not line.startswith("ecos listens on"), bot.stdout))
+            bot.kill()
+        return [line.rpartition("|")[2].strip() for line in lines]
+
+    async with open_live_sandbox(tmp_path) as life:
+        found = await asyncio.to_thread(list_modules_at_start, os.environ | life.environment)
+
+    assert "uvicorn" in found
+    assert [module for module in found if module.startswith(NOT_FOR_SINGLE_BOT)] == []
 
 
 @pytest.mark.long

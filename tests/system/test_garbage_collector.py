@@ -19,3 +19,12 @@ def test_garbage_collector_is_reenabled_after_fold_raises() -> None:
         _fold_what_cannot_be_read()
 
     assert gc.isenabled()
+
+
+def test_inner_pause_does_not_end_outer_pause() -> None:
+    with pause_garbage_collector():
+        with pause_garbage_collector():
+            pass
+        assert not gc.isenabled()
+
+    assert gc.isenabled()

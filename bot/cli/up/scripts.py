@@ -2,9 +2,9 @@
 
 import asyncio
 from collections.abc import Callable, Mapping
-from importlib import import_module
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.cli.agents.preload import preload_github_client
 from bot.cli.up.runner import run_script
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script
 from bot.state.model import State
@@ -44,8 +44,7 @@ class ScriptRunners:
             await cancel_and_wait(*tasks.values(), repeat_seconds=STOP_SECONDS)
 
     async def _keep_running(self, name: str) -> None:
-        # The import takes long, and the dashboard must answer meanwhile.
-        await asyncio.to_thread(import_module, "bot.cli.up.runner")
+        await preload_github_client()
         last_error = ""
         while True:
             try:
