@@ -11,6 +11,7 @@ from pathlib import Path
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
 from bot.app.wiring import Bot, OpenedResources, ReplicaAdapters, ReplicaTimeouts
+from bot.cluster.group import policy
 from bot.config.dashboard import derive_dashboard_key, format_sign_in_url
 from bot.config.folder import (
     get_agent_output_path,
@@ -21,6 +22,7 @@ from bot.config.folder import (
     renew_operator_token,
 )
 from bot.config.settings import Settings
+from bot.dashboard import page, service
 from bot.features.feature_list import register_features
 from bot.log.snapshots import SnapshotSaver
 from bot.messaging.bus.factory import open_bus
@@ -137,8 +139,6 @@ async def _start_dashboard(
     """Start the dashboard if one is configured, and return its address and its access key."""
     if (dashboard_settings := bot.settings.dashboard) is None:
         return None, ""
-    from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
-
     dashboard_settings = replace(dashboard_settings, key=derive_dashboard_key(dashboard_settings, token))
     settings = replace(bot.settings, dashboard=dashboard_settings)
     messaging = bot.messaging
@@ -203,8 +203,6 @@ def _list_essential_tasks(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None,
     if bot.pbft is not None:
         yield "member", bot.pbft.run(bot.take_leadership)
     if bot.member is not None:
-        from bot.cluster.group import policy  # noqa: PLC0415 only a group loads it
-
         yield "member", bot.member.run(bot.replica, bot.apply_policy_and_upgrade)
         yield "policy", policy.keep_policy_in_sync(bot.member, bot.replica, bot.settings.policy)
         yield "freshness", bot.relay.run()

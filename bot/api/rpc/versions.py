@@ -5,6 +5,8 @@ Each command of the terminal imports this module, so keep it quick to import.
 
 from contextlib import suppress
 
+from packaging.version import InvalidVersion, Version
+
 from bot import __version__
 from bot.basics.frozen import dataclass
 
@@ -49,8 +51,6 @@ def needs_same_version(method: str) -> bool:
 
 def parse_version(sent: object) -> str:
     """Return the version that the other side has sent, or "" if it has sent none, as ecos did up to 0.6.0."""
-    from packaging.version import InvalidVersion, Version  # noqa: PLC0415
-
     if isinstance(sent, str) and len(sent) <= _MAX_VERSION_CHARS:
         with suppress(InvalidVersion):
             return str(Version(sent))
@@ -59,8 +59,6 @@ def parse_version(sent: object) -> str:
 
 def is_newer(version: str, other: str) -> bool:
     """Compare two results of ``parse_version``."""
-    from packaging.version import Version  # noqa: PLC0415
-
     return Version(version or "0") > Version(other or "0")
 
 

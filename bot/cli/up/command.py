@@ -10,6 +10,8 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_running_dashboard
 from bot.cli.up.data_folder import choose_data_folder, is_hidden_by_scan, is_set_up
+from bot.cli.up.preparation import prepare_start
+from bot.cli.up.together import run_bot_and_runner
 from bot.config.installation import remember_installation
 from bot.config.variables import DEFAULT_DATA_DIR, NOTIFY_VARIABLE
 from bot.system.terminal import substitute_program_name
@@ -59,12 +61,8 @@ def up_command(
     verb = "Starting" if is_set_up(terminal.load_settings()) else "Setting up"
     print_safe_text(f"{verb} ecos in {folder}")
 
-    from bot.cli.up.preparation import prepare_start  # noqa: PLC0415
-
     choices = prepare_start(terminal, options, agent, model, notify=notify)
     remember_installation(terminal.environment, folder)
-
-    from bot.cli.up.together import run_bot_and_runner  # noqa: PLC0415
 
     run_bot_and_runner(terminal, choices, in_browser=not no_browser)
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
