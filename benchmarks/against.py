@@ -73,6 +73,7 @@ def checked_out(revision: str) -> Iterator[Path]:
         subprocess.run([*git, "add", "--quiet", "--detach", str(place), revision], check=True)
         try:
             (place / PEERS.name).symlink_to(PEERS)
+            (place / "tests/__init__.py").touch()  # Without it, Python would prefer the tests of this tree.
             yield place
         finally:
             subprocess.run([*git, "remove", "--force", str(place)], check=True)
