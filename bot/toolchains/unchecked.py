@@ -6,7 +6,6 @@ import yaml
 
 from bot.basics.toml import load_toml
 
-_LOADER = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
 _MAX_DEPTH = 20
 
 Table = Mapping[str, object]
@@ -26,14 +25,17 @@ def parse_documents(text: str) -> list[Table]:
 
     A file with aliases or deep nesting counts as malformed, since reading it could take all memory.
     """
+    if not text:  # Most repositories lack the file, and PyYAML need not be loaded for them.
+        return []
+    loader = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
     try:
         depth = 0
-        for event in yaml.parse(text, _LOADER):
+        for event in yaml.parse(text, loader):
             depth += isinstance(event, yaml.CollectionStartEvent)
             depth -= isinstance(event, yaml.CollectionEndEvent)
             if depth > _MAX_DEPTH or isinstance(event, yaml.AliasEvent):
                 return []
-        return [as_table(document) for document in yaml.load_all(text, _LOADER)]
+        return [as_table(document) for document in yaml.load_all(text, loader)]
     except (yaml.YAMLError, ValueError):
         return []
 
