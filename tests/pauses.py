@@ -5,6 +5,8 @@ both pauses.
 """
 
 import asyncio
+import time
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from types import SimpleNamespace
@@ -32,6 +34,14 @@ def shorten_pauses_of_uvicorn() -> None:
 
 HASTE = "TEST_HASTE"
 """The environment variable that makes the bot of a forked command poll and write many times a second."""
+CLOCK_SHIFT = "TEST_CLOCK_SHIFT_MS"
+"""The environment variable that moves the wall clock of a forked command."""
+
+
+def build_shifted_clock(shift_ms: int) -> Callable[[], int]:
+    """Return a replacement for ``time.time_ns`` that is ``shift_ms`` ahead."""
+    read_clock = time.time_ns
+    return lambda: read_clock() + shift_ms * 1_000_000
 
 
 def shorten_bot_intervals() -> None:

@@ -11,6 +11,7 @@ import signal
 import socket
 import sys
 import threading
+import time
 from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
@@ -22,7 +23,7 @@ from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.main import main
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.text.templates import MessageTemplates
-from tests.pauses import HASTE, shorten_bot_intervals, shorten_pauses_of_uvicorn
+from tests.pauses import CLOCK_SHIFT, HASTE, build_shifted_clock, shorten_bot_intervals, shorten_pauses_of_uvicorn
 
 
 def serve_forks(address: str) -> int:
@@ -95,6 +96,8 @@ def run_client_command(
     os.environ.update(environment)
     if HASTE in environment:
         shorten_bot_intervals()
+    if CLOCK_SHIFT in environment:
+        time.time_ns = build_shifted_clock(int(environment[CLOCK_SHIFT]))
     return main(arguments)
 
 

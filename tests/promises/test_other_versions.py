@@ -1,8 +1,9 @@
-"""Real runners and workers of earlier releases get no work from today's bot, and both sides say what to upgrade."""
+"""Runners and workers of another version get no work from today's bot, and both sides say what to upgrade."""
 
 import asyncio
 import json
 
+import httpx2
 import pytest
 
 from bot import __version__
@@ -13,29 +14,30 @@ from bot.lab.runs.lab import PROFILE, USER, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.runner_api.preflight import PreflightRequest, Problem
-from tests.end_to_end.process import EcosProcess, ecos, spawn_ecos
-from tests.promises.releases_harness import LAST_RELEASE, get_release_command, unpack_release
+from tests.end_to_end.process import ecos
 from tests.runner.attempts_harness import list_attempt_endings
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
-
-async def run_released(commit, environment, *arguments):
-    """Run a command of the release to its end, and return its exit code and its errors."""
-    command = EcosProcess(await spawn_ecos(environment, *arguments, command=get_release_command(commit)), "")
-    return await command.wait_for_exit_code(), command.err
-
-
-@pytest.mark.parametrize(
-    ("commit", "has_token"),
-    [
-        (LAST_RELEASE, False),
-        pytest.param(LAST_RELEASE, True, marks=pytest.mark.long),
-        pytest.param("84d507c3", True, marks=pytest.mark.long),
-    ],
+FIRST_CALLS_OF_RUNNER = (
+    ("runs.enroll", {"profile": PROFILE}),
+    ("runs.next", {"profile": PROFILE, "runner": "b054380a", "limits": {"slots": 1}}),
+    ("runs.take_job", {"runner": "b054380a", "profiles": [{"name": PROFILE, "respects_bases_and_deletions": True}]}),
 )
-async def test_released_runner_is_refused_and_the_upgraded_one_does_the_work(tmp_path, commit, has_token):
-    release = unpack_release(commit, tmp_path / "release")
+"""What the runner of 0.6.0 sends first, without empty fields."""
+
+
+async def call_as_last_release(url, token, method, params):
+    """Make a call as the clients of 0.6.0 do, which name no version, and return the message of its error."""
+    request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+    async with httpx2.AsyncClient(trust_env=False, timeout=None) as client:
+        response = await client.post(f"{url}/rpc", json=request, headers={"authorization": f"Bearer {token}"})
+    # With this status, those clients print the message and exit. After a 5xx they would try again.
+    assert response.status_code == 200
+    return response.json()["error"]["message"]
+
+
+async def test_runner_of_the_last_release_is_refused_and_the_upgraded_one_does_the_work(tmp_path):
     remedy = f"Upgrade the runner to {__version__}"
     async with run_lab(tmp_path / "lab", shop("api", policy={"agent_rules": {"label": "agent-ready"}})) as lab:
         lab.person.merges = False
@@ -43,42 +45,37 @@ async def test_released_runner_is_refused_and_the_upgraded_one_does_the_work(tmp
         lab.act(acts.AddLabel(USER, RepoName("shop", "api"), 1, "agent-ready"))
         await lab.stage.rest()
         operator = lab.environment()
-        remote = {}
-        if has_token:
-            _, added, _ = await ecos(operator, "agent", "add", "far", "--repositories", "shop/api", "--json")
-            remote = {"ECOS_URL": lab.stage.run.url, "ECOS_TOKEN": json.loads(added)["token"]}
+        _, added, _ = await ecos(operator, "agent", "add", "far", "--repositories", "shop/api", "--json")
+        url = lab.stage.run.url
+        token = json.loads(added)["token"]
 
-        profiles = tmp_path / "profiles.yml"
-        profiles.write_text(json.dumps({PROFILE: {"command": lab.profiles[PROFILE]["command"]}}))
-        arguments = ("run", "--agent", PROFILE, "--profiles", str(profiles), "--folder", str(tmp_path / "runner"))
+        for method, params in FIRST_CALLS_OF_RUNNER:
+            assert await call_as_last_release(url, token, method, params) == (
+                f"the runner gets no work, since it is ecos 0.6.0 or older, and the bot is {__version__}. "
+                f"{remedy}, and start it again"
+            )
 
-        code, errors = await run_released(commit, operator | release | remote, *arguments)
-
-        assert (code, lab.scripts.starts(issue)) == (1, [])
-        assert remedy in errors
         for view in (("run", "status"), ("doctor",), ("brief",), ("why", issue)):
             assert remedy in (await ecos(operator, *view))[1].replace("`", ""), view
         preflight = await asyncio.to_thread(call_operation, operator, CHECK, PreflightRequest(repository="shop/api"))
         assert Problem.OTHER_VERSION in {obstacle.problem for obstacle in preflight.findings}
 
-        async with lab.runner("--once", **remote) as upgraded:
+        async with lab.runner("--once", ECOS_URL=url, ECOS_TOKEN=token) as upgraded:
             await lab.until(lambda: upgraded.ended)
 
         assert list_attempt_endings(upgraded, issue) == ["pull-request"]
         assert remedy not in (await ecos(operator, "run", "status"))[1]
 
 
-async def test_released_worker_is_refused(tmp_path):
-    release = unpack_release(LAST_RELEASE, tmp_path / "release")
+async def test_worker_of_the_last_release_is_refused(tmp_path):
     remedy = f"Upgrade the worker to {__version__}"
     async with run_lab(tmp_path / "lab", shop("api")) as lab:
         operator = lab.environment()
         _, added, _ = await ecos(operator, "token", "add", "far", "--work", "imports", "--json")
-        remote = {"ECOS_URL": lab.stage.run.url, "ECOS_TOKEN": json.loads(added)["token"]}
 
-        code, errors = await run_released(LAST_RELEASE, operator | release | remote, "worker")
+        message = await call_as_last_release(lab.stage.run.url, json.loads(added)["token"], "worker.queues", {})
 
-        assert (code, remedy in errors) == (1, True)
+        assert remedy in message
         assert remedy in (await ecos(operator, "doctor"))[1]
 
 

@@ -170,28 +170,33 @@ def make_world(names):
     return World(replace(store, user_tokens=Map({TOKEN: store.logins[USER]}), installations=Map()))
 
 
-@pytest.fixture
-async def laptop(tmp_path, monkeypatch):
-    """A laptop whose user has the private repositories ``core`` and ``app``.
+def set_up_laptop(folder, box, git, monkeypatch):
+    """Return a laptop in ``folder`` that has git and the scripted agent.
 
-    The laptop's browser writes each URL into the file ``opened``.
+    Its browser writes each URL into the file ``opened``.
     """
     for name in ("home", "bin", "here"):
-        (tmp_path / name).mkdir()
-    (tmp_path / "bin/git").symlink_to(shutil.which("git"))
-    monkeypatch.chdir(tmp_path / "here")
+        (folder / name).mkdir(exist_ok=True)
+    (folder / "bin/git").symlink_to(shutil.which("git"))
+    monkeypatch.chdir(folder / "here")
+    machine = Laptop(folder, box, git)
+    machine.install(AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{machine.scripts.folder}'")
+    machine.install("browser", f"echo \"$1\" >> '{folder}/opened'")
+    machine.environment = {
+        "HOME": str(folder / "home"),
+        "XDG_STATE_HOME": "",
+        "PATH": str(folder / "bin"),
+        "BROWSER": "browser",
+        "GH_TOKEN": TOKEN,
+        "ECOS_GITHUB_API_URL": box.api_url,
+        "ECOS_BUBBLEWRAP": "no",  # Or the questions and the results would depend on this machine.
+        HASTE: "yes",
+    }
+    return machine
+
+
+@pytest.fixture
+async def laptop(tmp_path, monkeypatch):
+    """A laptop whose user has the private repositories ``core`` and ``app``."""
     async with shell.running(make_world(["core", "app"]), None, None, wall_clock) as box:
-        machine = Laptop(tmp_path, box, serve_git(box, tmp_path / "github"))
-        machine.install(AGENT, f"exec '{sys.executable}' -I -S '{agent.__file__}' '{machine.scripts.folder}'")
-        machine.install("browser", f"echo \"$1\" >> '{tmp_path}/opened'")
-        machine.environment = {
-            "HOME": str(tmp_path / "home"),
-            "XDG_STATE_HOME": "",
-            "PATH": str(tmp_path / "bin"),
-            "BROWSER": "browser",
-            "GH_TOKEN": TOKEN,
-            "ECOS_GITHUB_API_URL": box.api_url,
-            "ECOS_BUBBLEWRAP": "no",  # Or the questions and the results would depend on this machine.
-            HASTE: "yes",
-        }
-        yield machine
+        yield set_up_laptop(tmp_path, box, serve_git(box, tmp_path / "github"), monkeypatch)
