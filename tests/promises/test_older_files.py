@@ -66,7 +66,8 @@ def test_attempts_workspaces_and_name_of_a_released_runner_are_read_whole(data):
         files = folder.get_issue_files(name)
         record_file = folder.work_folder / f"{issue.repo}/{issue.number}.json"
         assert list_losses(files.scratch.with_suffix(".json"), files.read_saved_attempt()) == []
-        assert list_losses(record_file, read_record(record_file)) == []
+        # This version has no such list, and moves its entries into ``unpublished``.
+        assert list_losses(record_file, read_record(record_file)) == [".undone_edits: [] became missing"]
         assert files.get_report_path(0).exists()
 
 

@@ -7,10 +7,10 @@ from pathlib import Path
 import msgspec
 
 from bot.basics.vocabulary import IssueRef
-from bot.record.proof import UnpublishedReason
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.unpublished_ledger import UnpublishedLedger
 from bot.runner.github.remote import RemoteRepository
+from bot.runner.older_files import read_undone_edits
 from bot.system.files import replace_file
 
 
@@ -73,8 +73,6 @@ class WorkspaceRecord:
     """The commits of the sibling repositories that are copied beside the workspace."""
     stand_ins: tuple[str, ...] = ()
     """Those of ``siblings`` that stand in for pinned packages."""
-    undone_edits: tuple[str, ...] = ()
-    """Where earlier versions kept the edited files of siblings. Reading moves them into ``unpublished``."""
     unpublished: UnpublishedLedger = field(default_factory=UnpublishedLedger)
     intent: WorkIntent = field(default_factory=WorkIntent)
     submodule_heads: dict[str, str] | None = None
@@ -109,9 +107,9 @@ def read_record(path: Path) -> WorkspaceRecord | None:
     A power loss may damage the file. The work is then found in the clone.
     """
     with suppress(FileNotFoundError, msgspec.DecodeError):
-        record = msgspec.json.decode(path.read_bytes(), type=WorkspaceRecord)
-        record.unpublished.undone |= dict.fromkeys(record.undone_edits, UnpublishedReason.OTHER_REPOSITORY)
-        record.undone_edits = ()
+        content = path.read_bytes()
+        record = msgspec.json.decode(content, type=WorkspaceRecord)
+        record.unpublished.undone |= read_undone_edits(content)
         return record
     return None
 

@@ -1,24 +1,21 @@
 """Keeps the report of each push on disk, so that it can be written on GitHub after its attempt has ended."""
 
 import time
-from collections.abc import Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import msgspec
 
-from bot.basics import frozen
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.findings.kinds import Verdict
 from bot.record.plain import to_plain_json
-from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.github.comments import post_comment_once
 from bot.runner.github.description_edits import edit_description
+from bot.runner.older_files import complete_proof
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.description import (
     Report,
@@ -34,7 +31,6 @@ from bot.system.files import remove_file
 
 MAX_PUSH_SECONDS = 600
 """A commit that GitHub still lacks this long after its report was saved will not arrive."""
-_EARLIER_LISTS = {"ignored": UnpublishedReason.IGNORED, "undone_edits": UnpublishedReason.OTHER_REPOSITORY}
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,21 +56,10 @@ def read_report(path: Path) -> SavedReport | None:
     with suppress(OSError, msgspec.DecodeError):
         content = path.read_bytes()
         saved = msgspec.json.decode(content, type=SavedReport)
-        return replace(saved, report=_complete_older_report(saved, msgspec.json.decode(content)["report"]))
+        # Earlier releases kept the commit only beside the report.
+        report = replace(saved.report, commit=saved.commit, proof=complete_proof(saved.report.proof, content))
+        return replace(saved, report=report)
     return None
-
-
-def _complete_older_report(saved: SavedReport, fields: Mapping[str, Any]) -> Report:
-    """Return the report with what earlier releases kept elsewhere: its commit, and ``fields`` beside its proof."""
-    proof = saved.report.proof
-    if fields.get("broke_off"):
-        proof = frozen.replace(proof, broke_off=True)
-    changes = tuple(
-        UnpublishedChange(name, reason) for key, reason in _EARLIER_LISTS.items() for name in fields.get(key, ())
-    )
-    if changes:
-        proof = frozen.replace(proof, unpublished=changes)
-    return replace(saved.report, commit=saved.commit, proof=proof)
 
 
 async def post_report(
