@@ -23,6 +23,8 @@ from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.wording import explain_failed_run
+from bot.runner_api.operations import SIBLINGS
+from bot.runner_api.runs import SiblingRepositories
 from bot.toolchains.project_command import place_in_root
 
 REPOSITORY = "acme/app"
@@ -38,10 +40,10 @@ INVENTED_FILES = {
 
 
 class _AbsentBot:
-    """Stands in for a bot that offers nothing, so that a repository has no siblings."""
+    """Stands in for a bot that knows no siblings and no private dependencies."""
 
-    async def call_if_offered(self, _operation: object, _request: object) -> None:
-        return None
+    async def call_or_raise_outage(self, operation: object, _request: object) -> object:
+        return SiblingRepositories() if operation is SIBLINGS else ()
 
 
 def run(size: Size) -> dict[str, Any]:

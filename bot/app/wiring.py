@@ -38,7 +38,6 @@ from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.settings import EXTRACTIVE
-from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
 from bot.features.agents.runs.service.activities import list_running_programs
 from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
@@ -349,7 +348,6 @@ class Bot:
             calls,
             self.claims,
             self.runs,
-            ReleasedJobHandlers(self.runs, leader),
             self.preflight,
             ServerChecks(self.runs, self.preflight, messaging.tokens, leader),
             self.staffing,

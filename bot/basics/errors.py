@@ -4,7 +4,6 @@
 
     EcosError
     ├── UserMistake      somebody asked for what cannot be done  → one friendly reply
-    │   └── UnknownOperation the bot is of another version       → do without that call
     ├── Misconfigured    the operator's settings are wrong       → refuse to start, name the setting
     ├── Outage           GitHub, disk or network does not work   → try again later, nothing is lost
     │   └── OperationFailed  the bot has failed at one call      → try a few times, then give that work up
@@ -20,10 +19,6 @@ class EcosError(Exception):
 
 class UserMistake(EcosError):
     """A person asked for something that cannot be done; the message is the reply."""
-
-
-class UnknownOperation(UserMistake):
-    """The bot does not have the operation that was called, since it is of another version."""
 
 
 class Misconfigured(EcosError):

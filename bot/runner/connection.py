@@ -8,7 +8,7 @@ from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS, Operation
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
 from bot.basics.backoff import compute_backoff
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
+from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api.operations import BASE_BRANCHES
@@ -85,24 +85,19 @@ class BotConnection:
         """
         return await retry_until_answered(lambda: self.call(operation, params, token))
 
-    async def call_if_offered[Params, Result](
+    async def call_or_raise_outage[Params, Result](
         self, operation: Operation[Params, Result], params: Params
-    ) -> Result | None:
-        """Call ``operation`` with retries, or return ``None`` if the bot is too old for it.
-
-        Any other refusal is raised as an Outage, so that it does not stop the runner's other work.
-        """
+    ) -> Result:
+        """Call ``operation`` with retries. A refusal is raised as an Outage, so that it stops no other work."""
         try:
             return await self.call_with_retry(operation, params)
-        except UnknownOperation:
-            return None
         except (Misconfigured, UserMistake) as refusal:
             raise Outage(str(refusal)) from None
 
     async def fetch_configured_base(self, repository_id: int) -> str:
         """Fetch the base that the policy names for a repository, or "" if it names none. Raises Outage."""
-        bases = await self.call_if_offered(BASE_BRANCHES, Nothing())
-        return bases.by_repository.get(repository_id, "") if bases else ""
+        bases = await self.call_or_raise_outage(BASE_BRANCHES, Nothing())
+        return bases.by_repository.get(repository_id, "")
 
     async def _send[Params, Result](self, operation: Operation[Params, Result], params: Params, token: str) -> Result:
         bot_address = self._find_address()

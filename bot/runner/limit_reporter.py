@@ -22,6 +22,6 @@ async def report_rate_limits(parts: RunnerParts) -> None:
             parts.report(RunnerEvent(event="notice", detail=describe_limit_wait(scope, until)))
             seconds = min(max(0, until - wall_clock()) / SECOND, MAX_RATE_LIMIT_SECONDS)
             with suppress(Outage):  # The bot then learns of the limit from its own next write.
-                await parts.bot.call_if_offered(REPORT_RATE_LIMIT, ReportRateLimit(seconds))
+                await parts.bot.call_or_raise_outage(REPORT_RATE_LIMIT, ReportRateLimit(seconds))
     finally:
         parts.limit_gate.on_limit = None

@@ -26,7 +26,7 @@ from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.loop import POLL_INTERVAL_SECONDS, JobLoop
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.limit_reporter import report_rate_limits
-from bot.runner.named_people import describe_named_people, fetch_named_people
+from bot.runner.named_people import fetch_named_people
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.profiles.changes import reload_accepted_commands
 from bot.runner.publishing.saved_reports import post_overdue_reports
@@ -69,9 +69,7 @@ class AgentRunner:
         """
         self._parts = parts
         self._once = once
-        self._work_request = replace(
-            work_request, lasting=CLAIM_LIFETIME_SECONDS, works_for=describe_named_people(parts.profile, None)
-        )
+        self._work_request = replace(work_request, lasting=CLAIM_LIFETIME_SECONDS)
         self._wanted_slots = work_request.limits.slots or 1
         self._last_idle_reason = ""
         self._tasks: dict[int, asyncio.Task[None]] = {}
@@ -89,7 +87,6 @@ class AgentRunner:
         self._cleaner = FolderCleaner(parts)
         self._attempt_ended = asyncio.Event()
         self._disk_guard = DiskGuard(parts, self._cleaner)
-        self._takes_disk_space = False
         self._repositories_without_tests: set[str] = set()
         self._dollar_warnings: set[str] = set()
         self._told_requesters: set[str] = set()
@@ -208,42 +205,19 @@ class AgentRunner:
             self.change_profile(self._parts.profile.with_accepted(accepted), self._work_request)
 
     async def _ask_for_work(self, slot: int, wait_seconds: int) -> runs.NextResult:
-        """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one.
-
-        The request says what this runner can do, or that it lacks disk space, only once the bot has shown that it
-        accepts that field.
-        """
+        """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one."""
         shortage = await self._disk_guard.make_room()
         try:
             works_for = await fetch_named_people(self._parts)
         except Outage as outage:
             return await self._pause_after_failure(outage, wait_seconds)
         self._work_request = replace(self._work_request, works_for=works_for)
-        work_request = replace(self._work_request, slot=slot, wait=wait_seconds)
-        asks_for_no_slots = bool(shortage) and not self._takes_disk_space
-        if asks_for_no_slots:  # Then no bot starts an attempt, however old it is.
-            work_request = replace(work_request, limits=replace(work_request.limits, slots=0))
-        elif shortage:
-            work_request = replace(work_request, lacks_disk_space=True)
+        work_request = replace(self._work_request, slot=slot, wait=wait_seconds, lacks_disk_space=bool(shortage))
         try:
             answer = await self._fallbacks.ask_for_work(self._parts, work_request)
         except OperationFailed as failure:
             return await self._pause_after_failure(failure, wait_seconds)
         self._advise_naming(answer.requesters)
-        self._takes_disk_space = answer.takes_disk_space
-        can_say_more = asks_for_no_slots and answer.takes_disk_space
-        if answer.takes_can_join and not work_request.can_join:
-            self._work_request = replace(
-                self._work_request,
-                can_join=True,
-                can_repair_persons_pulls=answer.takes_persons_pulls,
-                respects_bases_and_deletions=answer.takes_bases_and_deletions,
-            )
-            can_say_more = True
-        if can_say_more and answer.job is None:
-            return await self._ask_for_work(slot, wait_seconds)
-        if asks_for_no_slots:
-            answer = replace(answer, slots=self._wanted_slots, reason=_DISK_REASON)
         if shortage and answer.reason == _DISK_REASON:
             return replace(answer, message=shortage)
         return answer

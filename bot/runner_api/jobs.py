@@ -30,6 +30,7 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     """A profile with which a runner does the jobs of these ``kinds``. The bot never learns its commands."""
 
     name: ProfileName
+    works_for: WorksFor
     kinds: Annotated[tuple[RunnerName, ...], Meta(max_length=100)] = ()
     limits: ProfileLimits = ProfileLimits()
     has_wrapper: bool = False
@@ -38,13 +39,6 @@ class OfferedProfile(Struct, frozen=True, kw_only=True):
     fault: Output = ""
     """Why the profile cannot be used. The jobs for which a person has chosen it fail with these words."""
     is_script: bool = False
-    works_for: WorksFor | None = None
-    """For whom the profile works. Without that, it takes the jobs of everybody who has the right to ask."""
-    respects_bases_and_deletions: bool = False
-    """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
-
-    An older bot ignores this field.
-    """
 
 
 class TakeJob(Arguments, frozen=True, kw_only=True):
@@ -83,8 +77,6 @@ class LeasedJob(Struct, frozen=True, kw_only=True):
     seconds: float = 0
     """The time that all runs of its agent may use together. A job without an agent has none."""
     dollars: float | None = None
-    takes_activity: bool = False
-    """Whether the bot accepts ``ReportJob.activity``."""
 
 
 class WaitingJob(Struct, frozen=True, kw_only=True):

@@ -13,8 +13,6 @@ class LookFailure(StrEnum):
 
     NO_RUNNER = "no-runner"
     """No runner is there that may see all its repositories, and has its script."""
-    OLD_RUNNER = "old-runner"
-    """The only such runners are too old for a copy."""
     UNKNOWN_SCRIPT = "unknown-script"
     """No script has that name, or its profile cannot be read."""
     SCRIPT_PAUSED = "script-paused"

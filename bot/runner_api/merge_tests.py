@@ -20,7 +20,7 @@ from bot.runner_api.runs import SiblingRepository
 
 MAX_NAMED_FAILURES = 5
 
-ReportedOutcome = Literal["passed", "failed", "conflict", "base-fails", "no-command", "fault"]
+ReportedOutcome = Literal["passed", "failed", "conflict", "no-command", "fault"]
 
 
 class PullHead(Struct, frozen=True):
@@ -53,8 +53,6 @@ class MergeTestJob(PullJob, frozen=True, kw_only=True):
     awaits_pins: bool = False
     """Whether the request waits for these pins."""
     tried_locks: LockPatches = LockPatches()
-    takes_proof: bool = False
-    """Whether the report may have a proof. An older bot would refuse that."""
     judges_foreign_commits: bool = False
     """Whether it has commits that no runner made, for which the earlier tests must run."""
     runner_commits: tuple[str, ...] = ()
@@ -98,7 +96,7 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     is_script_outdated: bool = False
     """Whether the outcome is ``conflict`` because the script gives another result on the base than the merge would."""
     needs_no_tests: bool = False
-    """Whether commands have checked nothing, which is no gap, since only documents change. It needs ``takes_proof``."""
+    """Whether commands have checked nothing, which is no gap, since only documents change."""
 
 
 class UserTestJob(PullJob, frozen=True, kw_only=True):

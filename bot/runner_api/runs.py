@@ -48,11 +48,6 @@ HOLD_REASON_TEXTS = {
     "stopped": "a person stopped it",
 }
 """The wording of each reason for which an agent run waits for a person."""
-SUBSTITUTES_FOR_BUG_ENDINGS = {
-    AgentAttemptEnding.BUG: AgentAttemptEnding.CLONE_FAILED,
-    AgentAttemptEnding.BUG_AFTER_WORK: AgentAttemptEnding.PUSH_FAILED,
-}
-"""For each ending by a bug, an ending with the same effects that older bots and runners can read."""
 _PAUSE_MESSAGES: dict[str, str] = {
     AgentAttemptEnding.AGENT_FAILED: (
         "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
@@ -192,6 +187,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     """The agent that the terminal acts as. With an agent's token, it is that agent in all operations."""
     runner: RunnerName
     """The runner's name, which is the same after a restart, and different for each process."""
+    works_for: WorksFor
     slot: Annotated[int, Meta(ge=1, le=MAX_SLOTS)] = 1
     plan: Item | None = None
     skills: Skills = ()
@@ -202,31 +198,14 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     wait: Annotated[int, Meta(ge=0, le=MAX_WAIT_SECONDS)] = 0
     issue: Item | None = None
     """The single issue that a person has named, in place of ``plan``."""
-    can_join: bool = False
-    """Whether the runner understands ``RunnerJob.joint``. An older bot refuses this field: see
-    ``NextResult.takes_can_join``.
-    """
     together: bool | None = None
     """Only for a preview: assume that the operator has made this choice about a joint run of ``plan``."""
     lacks_disk_space: bool = False
-    """Whether the runner has too little room for a new attempt. An older bot refuses this field: see
-    ``NextResult.takes_disk_space``.
-    """
+    """Whether the runner has too little room for a new attempt."""
     fallbacks: Annotated[tuple[Fallback, ...], Meta(max_length=MAX_FALLBACKS)] = ()
-    """The profile's fallback, that one's, and so on. Only the operator may name them. An older bot refuses them."""
+    """The profile's fallback, that one's, and so on. Only the operator may name them."""
     is_script: bool = False
-    """Whether the profile is a script, which gets only the issues that name it. An older bot refuses this field."""
-    can_repair_persons_pulls: bool = False
-    """Whether the runner knows ``RunnerJob.is_persons_pull``. See ``NextResult.takes_persons_pulls``."""
-    respects_bases_and_deletions: bool = False
-    """Whether the runner asks for ``BaseBranches``, and does not restore copied files that a person has deleted.
-
-    See ``NextResult.takes_bases_and_deletions``.
-    """
-    makes_copies: bool = False
-    """Whether the profile is a built-in script, and not a user's of that name on an older runner."""
-    works_for: WorksFor | None = None
-    """For whom the runner works. Without that, it takes the work of everybody who has the right to ask."""
+    """Whether the profile is a script, which gets only the issues that name it."""
 
     def for_fallback(self, fallback: Fallback) -> "Next":
         """Return this request as ``fallback`` would make it."""
@@ -284,8 +263,6 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """The token of the claim."""
     issue_token: str = ""
     """The token that the agent gets as ``ECOS_TOKEN``."""
-    takes_fingerprints: bool = False
-    """True in a job that has started. No runner reads it, but it is among the public names, which never vanish."""
     resumed: bool = False
     """Whether the slot already had this attempt. The runner then goes on counting from ``seconds`` and ``dollars``."""
     seconds: float = 0
@@ -320,30 +297,11 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     The issue may be the fix, so each failure is blamed on the work.
     """
     text_digest: str = ""
-    """A digest that changes with the issue's title and description.
-
-    An older bot sends none, and refuses a heartbeat that has one.
-    """
+    """A digest that changes with the issue's title and description."""
     joint: JointBranchTarget | None = None
-    takes_delivery: bool = False
-    """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
-    takes_results: bool = False
-    """Whether the bot accepts the fields ``passed`` and ``failed_command``. An older bot refuses them."""
-    takes_pushes: bool = False
-    """Whether the bot accepts ``Beat.pushing``. An older bot refuses it."""
-    books_reviews: bool = False
-    """Whether the bot has ``runs.begin_review``."""
     is_redone: bool = False
     """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None
-    takes_proof: bool = False
-    """Whether the bot accepts ``PushedWork.proof``. An older bot refuses it."""
-    takes_transcript: bool = False
-    """Whether the bot has ``runs.append_transcript``, and accepts ``PushedWork.sources``."""
-    takes_replies: bool = False
-    """Whether the bot accepts ``End.reply``, ``End.unpublished``, and the endings ``replied`` and ``looped``."""
-    takes_workflows: bool = False
-    """Whether the bot accepts ``End.workflow_diff`` and the ending ``awaits-approval``."""
     approved_workflows: str = ""
     """The digest of the only change of workflows that this attempt may push."""
     judged_commits: tuple[JudgedCommit, ...] = ()
@@ -356,12 +314,6 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
     copy: CopyJob | None = None
     revert: RevertTask | None = None
-    takes_script_causes: bool = False
-    """Whether the bot accepts ``End.script_failure`` and ``End.foreign_head``."""
-    takes_bug_endings: bool = False
-    """Whether the bot accepts the endings ``bug`` and ``bug-after-work``."""
-    takes_activity: bool = False
-    """Whether the bot accepts ``Beat.activity``."""
     runner_commits: tuple[str, ...] = ()
     """The commits that runners have pushed to ``pull_request``."""
     replaceable_heads: tuple[str, ...] = ()
@@ -400,13 +352,6 @@ class NextResult(Struct, frozen=True, kw_only=True):
     waiting: tuple[WaitingRepository, ...] = ()
     requesters: tuple[str, ...] = ()
     """The logins of the people whose requests wait, since the runner does not work for them."""
-    takes_can_join: bool = False
-    takes_disk_space: bool = False
-    """Whether the bot accepts ``Next.lacks_disk_space``."""
-    takes_persons_pulls: bool = False
-    """Whether the bot accepts ``Next.can_repair_persons_pulls``."""
-    takes_bases_and_deletions: bool = False
-    """Whether the bot accepts ``Next.respects_bases_and_deletions``."""
 
 
 class BaseBranches(Struct, frozen=True):
@@ -423,9 +368,7 @@ class DryRunResult(Struct, frozen=True):
     message: str = ""
     """The reason why there are no more jobs."""
     contexts: tuple[JsonObject, ...] = ()
-    """The ``ContextReport`` of each job, as its agent would get it. It is not validated, since bots of other
-    versions send other fields.
-    """
+    """The ``ContextReport`` of each job, as its agent would get it."""
 
 
 class Beat(Arguments, frozen=True, omit_defaults=True):
@@ -448,7 +391,7 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     ``push-failed`` if GitHub does not show the issue.
     """
     passed: PassedTests | None = None
-    """The result of the commit that the runner is about to push."""
+    """The test result of ``pushing``."""
     pushing: "PushedWork | None" = None
     """What the runner is about to push. The bot records it by itself if it finds it in a pull request."""
     broke_off: bool = False
@@ -636,12 +579,10 @@ class RunRow(Struct, frozen=True, kw_only=True):
     seconds: float
     dollars: float
     ending: AgentAttemptEnding | None
-    """How the last attempt ended, as the nearest value that every released runner can read."""
+    """How the last attempt ended."""
     needs: str | None
     """The reason why the run waits for a person, if it does."""
     pull_request: str | None
-    exact_ending: str | None = None
-    """How the last attempt ended, exactly. Unlike ``ending``, this field may gain new values."""
     assumed_dollars: float = 0
     """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
     review_seconds: float = 0
@@ -668,8 +609,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """The time used today (UTC)."""
     dollars: float
     """The money used today (UTC)."""
-    is_asking: bool | None = None
-    """Whether a runner of this profile is asking for work. It is None in the answer of an older bot."""
+    is_asking: bool
+    """Whether a runner of this profile is asking for work."""
     reached_daily_limit: str | None = None
     """The name of the daily limit that keeps the profile idle until tomorrow (UTC), if one does."""
     assumed_dollars: float = 0
@@ -698,8 +639,8 @@ class RunListing(Struct, frozen=True):
     """The agent runs of open issues."""
     ended: tuple[str, ...]
     """Those of the request's ``workspaces`` whose issue is closed or gone."""
-    can_go_on: bool = False
-    """Whether a run or a merge can make progress without a person. An older bot does not say."""
+    can_go_on: bool
+    """Whether a run or a merge can make progress without a person."""
 
 
 class Set(Arguments, frozen=True):
@@ -714,7 +655,7 @@ class Set(Arguments, frozen=True):
 def explain_automatic_pause(name: str, cause: str, until: str) -> str:
     """Return the sentences that say why ecos has paused the profile ``name``, and how to end the pause.
 
-    ``until`` is a timestamp. ``cause`` may be one that only a newer bot knows.
+    ``until`` is a timestamp.
     """
     template = _PAUSE_MESSAGES.get(cause, "{name} is paused ({cause}).")
     explanation = template.format(name=name, cause=cause)

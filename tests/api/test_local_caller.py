@@ -8,7 +8,7 @@ import pytest
 from bot.api.operation import Operation, OperationEffect
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.local import LocalRpcClient
-from bot.basics.errors import Misconfigured, Outage, UnknownOperation
+from bot.basics.errors import Misconfigured, Outage
 from bot.messaging.jsonrpc import Nothing
 
 pytestmark = pytest.mark.anyio
@@ -41,8 +41,3 @@ async def test_only_read_only_request_is_retried_after_broken_response(broken: b
 async def test_response_from_non_ecos_server_raises_misconfigured() -> None:
     with pytest.raises(Misconfigured, match="/rpc answered 404, and not as ecos does"):
         await call([b"HTTP/1.0 404 Not Found\r\n\r\nno"], repeatable=True)
-
-
-async def test_error_code_for_an_unknown_method_raises_unknown_operation() -> None:
-    with pytest.raises(UnknownOperation, match="any words"):
-        await call([b'HTTP/1.0 200 OK\r\n\r\n{"error": {"code": -32601, "message": "any words"}}'], repeatable=True)

@@ -153,7 +153,7 @@ async def test_runner_or_worker_takes_no_answer_of_a_bot_of_another_version(oper
         await CallerOfOtherBot(**members).call(operation, Nothing())
 
 
-async def test_terminal_takes_the_answer_of_an_older_bot():
-    caller = CallerOfOtherBot(result={"profiles": [], "runs": [], "ended": []})
+async def test_terminal_takes_the_answer_of_a_bot_of_another_version():
+    caller = CallerOfOtherBot(result={"profiles": [], "runs": [], "ended": [], "can_go_on": False})
 
     assert (await caller.call(LIST, List())).runs == ()

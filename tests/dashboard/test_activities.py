@@ -53,7 +53,6 @@ def test_pages_show_a_job_to_those_who_see_its_repositories_and_its_command_to_o
     harness.comment_and_settle("anna", harness.plan, "/ecos track")
     harness.post()
     job = harness.take_job()
-    assert job.takes_activity
     harness.report_job(job, activity=Activity("command", 12, "make all"))
     plan = f"/masters/gerivdb/{harness.plan.replace('#', '/')}"
     operator = sign_in_with_key(harness)

@@ -13,6 +13,7 @@ from bot.runner_api import runs
 from bot.runner_api.operations import BEAT, ENROLL, NEXT
 from tests.cli.living import open_live_sandbox
 from tests.cluster.group.bots import find_free_address, open_bot_group
+from tests.runner_calls import EVERYBODY
 
 
 @pytest.mark.long
@@ -61,7 +62,7 @@ async def test_follower_dashboard_shows_and_stops_an_agent_run_reporting_to_anot
         call = group.up["a"].bot.operations.run
         await call(ENROLL, OPERATOR_GRANT, runs.Enroll("coder"))
         await call(REQUEST, OPERATOR_GRANT, runs.Request("FLUENCE#20"))
-        job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop"))).job
+        job = (await call(NEXT, OPERATOR_GRANT, runs.Next("coder", "laptop", EVERYBODY))).job
         assert job is not None
         beat, item = (runs.Beat("coder", job.token, 1, output="some words"), job.item.replace("#", "/"))
         await call(BEAT, OPERATOR_GRANT, beat)

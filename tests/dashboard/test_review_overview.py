@@ -222,7 +222,7 @@ def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     branch = night.world.store.issues[night.get_item_id(night.pulls[WEB])].branch
     passed = pins.PassedTests(commit=branch.head, base=branch.base)
     moved = (pins.PinTarget("shop-api", "1.1.0"),)
-    assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], head, passed, moved))
+    assert night.report_result("pin", night.pulls[WEB], pins.ReportPins(PROFILE, night.pulls[WEB], head, passed, moved))
     night.wait(1_000)
     assert "<bdi>shop-api</bdi></code> → <code>1.1.0</code>" in read_first_screen(night)
 

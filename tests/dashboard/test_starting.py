@@ -195,7 +195,7 @@ def test_run_button_on_a_plan_offers_one_pull_request_per_repository():
     assert "Together: one for each repository" in anna.html(page)
     assert 'name="together"' not in anna.html(path_of(harness.issue))
     press(anna, page, "run", together="yes")
-    assert harness.job(can_join=True).joint
+    assert harness.job().joint
 
 
 def test_run_button_preselects_together_until_the_operator_has_declined_it():

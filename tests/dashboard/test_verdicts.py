@@ -24,7 +24,6 @@ from bot.record.proof import (
     ReviewObjection,
 )
 from bot.runner.publishing.description import render_section_marker
-from bot.runner_api import runs
 from bot.runner_api.pins import PassedTests
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
@@ -221,10 +220,6 @@ def test_texts_that_imitate_a_verdict_a_marker_or_a_command_stay_text(capsys):
     assert re.findall(r"(?m)^\s*Verdict: (\w+)", printed) == ["worth"]
     assert "<script>" not in page
     assert not {"\u202e", "\x1b"} & set(printed + page)
-
-
-def test_work_without_a_proof_has_no_field_that_an_older_bot_refuses():
-    assert "proof" not in to_plain(runs.PushedWork(branch="ecos/work", commit="a" * 40))
 
 
 def test_commit_of_a_person_stays_unchecked_below_a_repair():

@@ -82,7 +82,7 @@ def test_repair_of_a_persons_pull_request_gets_its_failing_tests_once(issue_coun
     harness.open_pull(body="\n".join(f"Closes gerivdb/{issue}" for issue in issues))
     report(harness, harness.wait_with_runner(60), FAILING)
 
-    job = ask_for_repair(harness, PULL, plan=None, can_repair_persons_pulls=True)
+    job = ask_for_repair(harness, PULL, plan=None)
 
     (finding,) = read_context(harness, job)["findings"]
 

@@ -18,6 +18,7 @@ from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
 from tests.features.agents.claims.harness import AgentHarness, build_grant
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 PLAN, CHORE, OTHER, PULL = "WAZAA#29", "WAZAA#31", "WAZAA#32", "WAZAA#33"
 WAZAA = parse_issue_name(PLAN).repo
@@ -77,7 +78,7 @@ def start_agent_attempt(harness: AgentHarness, caller: str, output: str, **more:
     ``caller`` may be the terminal, which then acts as ``coder``. A new attempt reports ``output`` in one
     heartbeat.
     """
-    request = runs.Next("coder", "laptop", limits=runs.ProfileLimits(slots=9), lasting=86_400, **more)
+    request = runs.Next("coder", "laptop", EVERYBODY, limits=runs.ProfileLimits(slots=9), lasting=86_400, **more)
     if (job := harness.run(harness.request(build_grant(caller), request)).job) is None:
         return None
     harness.call(caller, runs.Beat("coder", job.token, 5, 0.25, output))

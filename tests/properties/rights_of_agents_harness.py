@@ -32,6 +32,7 @@ from bot.runner_api.operations import BEAT, END, LIST, NEXT, SET
 from tests.features.agents.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
+from tests.runner_calls import EVERYBODY
 
 PLAN, CHORE, OTHER, ECO = "WAZAA#29", "WAZAA#31", "WAZAA#32", "ECOYSTEM#236"
 ROUNDS = 3
@@ -183,7 +184,7 @@ class World:
     def as_runner(self) -> None:
         """It starts an attempt, and asks about it and about what is hidden."""
         plan = self.dice.choice((None, None, PLAN, self.case.hidden))
-        asked = runs.Next("eve", "laptop", plan=plan, limits=runs.ProfileLimits(open_pull_requests=3))
+        asked = runs.Next("eve", "laptop", EVERYBODY, plan=plan, limits=runs.ProfileLimits(open_pull_requests=3))
         self.operate(PREVIEW, asked)
         if job := getattr(self.operate(NEXT, asked), "job", None):
             self.operate(BEAT, runs.Beat("eve", job.token, 1))

@@ -39,6 +39,7 @@ from tests.conftest import LONG
 from tests.features.agents.claims.group import GroupHarness
 from tests.features.agents.claims.harness import MINUTE, AgentHarness, find_operation
 from tests.properties.rights_of_agents_harness import ASKED, CASES, CHORE, PLAN, ROUNDS, PropertyViolated, World
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -59,7 +60,7 @@ class WorldOfOneIssue(World):
         self.harness.act_and_settle(acts.CloseIssue, "anna", self.case.hidden)
 
     def play(self, hidden_acts: int) -> list[str]:
-        harness, asked = self.harness, runs.Next("coder", "laptop", plan=PLAN, lasting=86_400)
+        harness, asked = self.harness, runs.Next("coder", "laptop", EVERYBODY, plan=PLAN, lasting=86_400)
         job = harness.run(harness.request(OPERATOR_GRANT, asked)).job
         assert (job.item, job.depends_on) == (f"gerivdb/{self.item}", ())
         grant = ApiTokenGrant("coder", agent=True, instance="laptop-1", only=harness.get_item_id(self.item))

@@ -34,6 +34,7 @@ from tests.conftest import LONG
 from tests.features.agents.claims.agent_rules_harness import LABEL, STRICT, harness_with, wait_for_poll
 from tests.features.agents.claims.harness import build_grant
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -234,7 +235,7 @@ class World:
         wait_for_poll(self.harness)
         for asked in (tools.Context(item, untrusted=True), tools.Ready(limit=100)):
             self.ask(asked)
-        starts = runs.Next("ada", "laptop", limits=runs.ProfileLimits(slots=runs.MAX_SLOTS))
+        starts = runs.Next("ada", "laptop", EVERYBODY, limits=runs.ProfileLimits(slots=runs.MAX_SLOTS))
         for job in self.harness.run(self.harness.request(build_grant("ada"), starts, PREVIEW)).jobs:
             if {word[0] for word in WORD.finditer(job.title)} - self.approved:
                 raise Broken(f"a runner would start on words that nobody approved: {job}")

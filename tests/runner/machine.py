@@ -31,6 +31,7 @@ from bot.runner_api import runs
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import ENROLL, NEXT
 from bot.toolchains.project_command import ProjectCommand, place_in_root
+from tests.runner_calls import EVERYBODY, VisitingRunner
 
 CODE_SHARING_POLICY = {"share_code": [["shop/api", "shop/web"]]}
 """The policy that lets the repositories ``shop/api`` and ``shop/web`` share their code."""
@@ -66,7 +67,7 @@ class RunnerMachine:
 
         ``agent`` and ``test`` are shell scripts. The agent's ``$0`` is its budget in dollars.
         """
-        request = runs.Next(PROFILE, "laptop", slot, limits=runs.ProfileLimits(slots=slot, dollars=2), can_join=True)
+        request = runs.Next(PROFILE, "laptop", EVERYBODY, slot, limits=runs.ProfileLimits(slots=slot, dollars=2))
         job = (await self.parts.bot.call(NEXT, request)).job
         assert job
         command = ("sh", "-c", agent, "{dollars}")
@@ -78,6 +79,11 @@ class RunnerMachine:
         for key in keys.keys() & {"setup", "test"}:
             keys[key] = tuple(ProjectCommand(row) if isinstance(row, tuple) else row for row in keys[key])
         self.parts = replace(self.parts, profile=replace(self.parts.profile, **keys))
+
+    @property
+    def visitor(self):
+        """A runner with this machine's bot, for tests that look at a job or make up its result."""
+        return VisitingRunner(self.parts.bot.call)
 
     def build_job_loop(self, *kinds, only=(), stays=False):
         profiles = _OneProfile(self.parts, kinds or ALL_KINDS)
@@ -99,7 +105,7 @@ class RunnerMachine:
         test_command = ("sh", "-c", test) if isinstance(test, str) else test
         self.configure(command=("sh", "-c", agent), test=test if isinstance(test, list) else (test_command,))
         events = self.events = []
-        request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.ProfileLimits(**limits))
+        request = runs.Next(PROFILE, "laptop", EVERYBODY, issue=issue, limits=runs.ProfileLimits(**limits))
         await AgentRunner(replace(self.parts, report=events.append), request, once=True).run()
         await self.lab.stage.rest()
         return [event.ending for event in events if event.ending]

@@ -4,13 +4,13 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.released.arguments import OfferMergeTests
-from bot.features.agents.runs.released.operations import OFFER_MERGE_TESTS
 from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
+from bot.runner_api.operations import TAKE_JOB
 from tests.runner.pins.harness import PLAN, PinnedPlan, open_pinned_plan
+from tests.runner_calls import build_merge_test_offer
 from tests.toolchains.kits.kit import Kit, write_files
 
 RENAMED = {"a.sh": "level() { :; }\n"}
@@ -47,7 +47,7 @@ class Morning(PinnedPlan):
 
     async def offer_tests(self):
         patterns = self.machine.parts.profile.list_test_patterns()
-        await self.machine.parts.bot.call(OFFER_MERGE_TESTS, OfferMergeTests(PROFILE, "up", patterns))
+        await self.machine.parts.bot.call(TAKE_JOB, build_merge_test_offer(PROFILE, patterns, runner="up"))
 
     async def open_by_hand(self, files, body="", repository="api", **options):
         repo = RepoName("shop", repository)

@@ -217,10 +217,9 @@ def test_further_fingerprints_are_repeated_for_a_restarted_member_that_is_not_th
     assert offsets == [[300], *[[]] * (HEARTBEATS_PER_REPETITION - 1), [300]]
 
 
-@pytest.mark.parametrize("takes_pushes", [True, False])
-async def test_push_is_announced_to_a_bot_that_takes_that_and_once_begun_is_not_stopped(harness, takes_pushes):
+async def test_push_is_announced_and_once_begun_is_not_stopped(harness):
     harness.answers.append(BeatResult())
-    claim = harness.claim(takes_pushes=takes_pushes, takes_results=takes_pushes)
+    claim = harness.claim()
     work = PushedWork(branch="ecos/1", commit="head")
     push = AttemptResult(Ending.PULL_REQUEST, "", delivered=work, passed="passed", leaves_requests_open=True)
 
@@ -229,15 +228,13 @@ async def test_push_is_announced_to_a_bot_that_takes_that_and_once_begun_is_not_
     claim.stop(Ending.STOPPED, "too late")
 
     (beat,) = harness.requests
-    assert (beat.pushing, beat.passed, beat.broke_off) == (
-        (work, "passed", True) if takes_pushes else (None, None, False)
-    )
+    assert (beat.pushing, beat.passed, beat.broke_off) == (work, "passed", True)
     assert not claim.stopped.done()
 
 
 async def test_token_that_reached_the_log_is_masked_in_the_transcript(harness):
     harness.answers += True, True
-    transcript = harness.claim(takes_transcript=True).transcript
+    transcript = harness.claim().transcript
     with transcript.follow_log():
         add_to_log(harness.parts.folder.get_issue_files(ITEM).log, f"pushed with {USERS_TOKEN}")
 
@@ -268,20 +265,12 @@ async def test_failed_heartbeat_allows_no_push(harness):
     assert claim.describe_failed_call(raised.value).ending is Ending.BUG_AFTER_WORK
 
 
-@pytest.mark.parametrize(
-    ("stage", "takes_bug_endings", "sent", "shown"),
-    [
-        ("agent", True, "bug", "bug"),
-        ("judge", True, "bug-after-work", "bug-after-work"),
-        ("agent", False, "clone-failed", "bug"),
-        ("judge", False, "push-failed", "bug-after-work"),
-    ],
-)
-async def test_ending_by_a_bug_is_sent_only_to_a_bot_that_takes_it(harness, stage, takes_bug_endings, sent, shown):
-    claim = harness.claim(takes_bug_endings=takes_bug_endings)
+@pytest.mark.parametrize(("stage", "ending"), [("agent", "bug"), ("judge", "bug-after-work")])
+async def test_ending_by_a_bug_says_whether_the_work_was_done(harness, stage, ending):
+    claim = harness.claim()
     claim.begin_stage(stage, "working")
     harness.answers = [EndResult("It is given back.")]
 
     await claim.end(claim.describe_failed_call(OperationFailed("runs.beat has met a bug")))
 
-    assert (harness.requests[-1].ending, harness.events[-1].ending) == (sent, shown)
+    assert (harness.requests[-1].ending, harness.events[-1].ending) == (ending, ending)

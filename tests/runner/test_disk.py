@@ -19,6 +19,7 @@ from bot.system.disk import BYTES_PER_MB
 from bot.system.tasks import cancel_and_wait
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, write_files
 from tests.runner.machine import open_machine
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 long = pytest.mark.long
@@ -110,7 +111,7 @@ async def test_runner_with_little_room_starts_nothing_until_there_is_room(machin
     machine.configure(command=("sh", "-c", WORK))
     events = asyncio.Queue()
     parts = replace(machine.parts, report=events.put_nowait)
-    runner = slots.AgentRunner(parts, runs.Next(PROFILE, "laptop"))
+    runner = slots.AgentRunner(parts, runs.Next(PROFILE, "laptop", EVERYBODY))
     running = asyncio.create_task(runner.run())
     try:
         assert f"only 320 MB free for {parts.folder.root}" in (await events.get()).detail

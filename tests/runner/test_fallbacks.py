@@ -23,6 +23,7 @@ from bot.runner.profiles.recorded import load_recorded_profile
 from bot.runner_api.runs import Next
 from tests.runner.machine import open_machine
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND
+from tests.runner_calls import EVERYBODY
 
 FIRST = {
     "command": ["one"],
@@ -105,7 +106,7 @@ async def test_runner_says_once_that_the_bot_refuses_its_fallback_and_goes_on_wi
     requests = FallbackRequests(notices.append)
 
     for _ in range(2):
-        await requests.ask_for_work(parts, Next("first", "laptop"))
+        await requests.ask_for_work(parts, Next("first", "laptop", EVERYBODY))
 
     assert [call.args[1].fallbacks for call in bot.call_with_retry.call_args_list] == [(), ()]
     assert [notice.startswith("The fallback second is not used") for notice in notices] == [True]
@@ -129,7 +130,7 @@ async def test_fallback_whose_enrolment_keeps_failing_is_left_out_of_that_reques
     requests = FallbackRequests(notices.append)
 
     for _ in offered:
-        await requests.ask_for_work(parts, Next("first", "laptop"))
+        await requests.ask_for_work(parts, Next("first", "laptop", EVERYBODY))
 
     assert [len(call.args[1].fallbacks) for call in bot.call_with_retry.call_args_list] == offered
     notice = "The fallback second is left out for now, since the call is parked. The runner tries again by itself."

@@ -20,6 +20,7 @@ from bot.runner_api import runs
 from bot.runner_api.operations import BEAT, LIST, SET
 from bot.system.tasks import cancel_and_wait
 from tests.runner.machine import RunnerMachine
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.anyio
 
@@ -107,7 +108,7 @@ async def test_stopped_runner_ends_its_agent_keeps_the_work_and_gives_the_issue_
 ) -> None:
     started = tmp_path / "started"
     machine.configure(command=("sh", "-c", f"echo new > table.txt; touch '{started}'; sleep 600"))
-    runner = AgentRunner(machine.parts, runs.Next(PROFILE, "laptop"))
+    runner = AgentRunner(machine.parts, runs.Next(PROFILE, "laptop", EVERYBODY))
     running = asyncio.create_task(runner.run())
     try:
         await machine.lab.until(lambda: started.exists() or running.done())
@@ -247,7 +248,7 @@ async def test_question_in_the_agents_summary_is_posted_on_the_issue(machine: Ru
 async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(machine: RunnerMachine) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)
-    runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(daily_dollars=2)))
+    runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(daily_dollars=2)))
     running = asyncio.create_task(runner.run())
     await machine.lab.until(lambda: events)
     await cancel_and_wait(running)

@@ -9,8 +9,6 @@ from msgspec.structs import replace
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
-from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
-from bot.features.agents.runs.released.operations import CHORES, OFFER_MERGE_TESTS, REPORT_MERGE_TEST
 from bot.features.pulls.merging.operations import LIST_OPERATION
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.runs.lab import PROFILE
@@ -23,12 +21,14 @@ from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
-from bot.runner_api.jobs import JobInput, LeasedJob
-from bot.runner_api.merge_tests import PullHead, ReportedFiles, ReportMergeTest
+from bot.runner_api.jobs import JobInput, LeasedJob, ReportJob, TakeJob
+from bot.runner_api.merge_tests import PullHead
+from bot.runner_api.operations import REPORT_JOB, TAKE_JOB
 from bot.toolchains.project_command import place_in_root
 from tests.end_to_end.process import ecos
 from tests.runner.merge_tests_harness import RENAMED, Morning, open_morning
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_PULL, PLAN, open_pinned_plan
+from tests.runner_calls import EVERYBODY
 from tests.toolchains.kits.submodules import SubmoduleKit
 
 pytestmark = pytest.mark.anyio
@@ -181,7 +181,7 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
     await morning.request_merge(pull)
     await morning.skip_minutes(1)
     parts = morning.machine.parts
-    [job] = (await parts.bot.call(CHORES, ListChores())).merge_tests
+    [job] = await morning.machine.visitor.list_inputs("merge_test")
 
     for number in (fork.at.number, job.number):
         head = PullHead(fork.at.repo, number, fork.branch.head)
@@ -194,18 +194,18 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
     assert morning.kit.count_test_runs() == 0
 
     token = (await morning.machine.claim_issue("true")).job.issue_token
-    files = ReportedFiles(fork.at.repo, (job.heads[0].commit,))
-    with pytest.raises((Misconfigured, UserMistake), match="token"):
-        await parts.bot.call(REPORT_MERGE_TEST, ReportMergeTest(PROFILE, pull, job.order, "passed", files), token)
+    for operation, request in ((TAKE_JOB, TakeJob(runner="agent")), (REPORT_JOB, ReportJob(lease="any"))):
+        with pytest.raises((Misconfigured, UserMistake), match="token"):
+            await parts.bot.call(operation, request, token)
 
 
 @pytest.mark.long
 async def test_runner_that_waits_for_work_tests_merges_until_it_is_stopped(morning):
     bot = morning.machine.parts.bot
-    await bot.call(OFFER_MERGE_TESTS, OfferMergeTests(PROFILE, "up"))
+    await bot.call(TAKE_JOB, TakeJob(runner="up"))
     first = await morning.open_by_hand(CALL)
     second = await morning.open_by_hand(RENAMED)
-    runner = AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop", issue=APP_ISSUE))
+    runner = AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop", EVERYBODY, issue=APP_ISSUE))
     running = asyncio.create_task(runner.run())
     while not (await bot.call(LIST_OPERATION, ListMerge(first))).pulls[0].tester:
         await morning.lab.stage.rest()
@@ -228,7 +228,7 @@ async def test_runner_with_once_takes_a_requested_merge_through_tests_and_a_pin_
             await morning.push(repository, {"notes": ""})
         await morning.request_merge()
 
-        await AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop"), once=True).run()
+        await AgentRunner(morning.machine.parts, runs.Next(PROFILE, "laptop", EVERYBODY), once=True).run()
 
         await morning.lab.stage.rest()
         assert morning.is_merged(APP_PULL)

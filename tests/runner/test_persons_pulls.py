@@ -11,11 +11,9 @@ import pytest
 from bot.basics.vocabulary import Permission, RepoName
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
-from bot.lab.runs.lab import PROFILE, REVIEWER, USER, shop
+from bot.lab.runs.lab import REVIEWER, USER, shop
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.runner_api import runs
-from bot.runner_api.operations import NEXT
 from bot.system.tasks import wait_for
 from tests.runner.machine import RunnerMachine, open_machine
 
@@ -215,12 +213,3 @@ async def test_repair_whose_author_loses_write_rights_ends_without_a_push_and_sa
         assert "has no write rights, so ecos never runs its code. Change it by hand. The work is kept" in ended.detail
         assert "has no write rights" in idle.detail
         assert desk.head.sha == own_commit
-
-
-async def test_runner_that_might_rename_the_pull_request_does_not_get_it(tmp_path):
-    async with open_desk(tmp_path) as desk:
-        await desk.open_pull({"a.txt": "two\n"})
-        await desk.comment("/ecos repair")
-        answer = await desk.machine.parts.bot.call(NEXT, runs.Next(PROFILE, "old", can_join=True))
-        assert answer.job is None
-        assert "in need of a newer runner" in answer.message

@@ -12,8 +12,6 @@ import pytest
 from msgspec.structs import replace
 
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.released.arguments import ReportReading, TakeReading
-from bot.features.agents.runs.released.operations import REPORT_READING, TAKE_READING
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.lab.runs.lab import PROFILE, TOKEN
@@ -32,6 +30,7 @@ from bot.work.status import build_work_for_readers
 from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.planning_harness import PLAN, PLAN_TEXT, build_answer, build_issue, open_planner
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -93,7 +92,9 @@ async def test_order_for_a_token_has_nothing_of_the_repositories_that_it_does_no
         bot = planner.machine.parts.bot
         token = (await bot.call(ADD_AGENT, AgentRow(name="far", repositories=("shop/api",), jobs=True))).token
         await planner.ask()
-        request = TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=("planning",)),))
+        request = TakeJob(
+            runner="far", profiles=(OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("planning",)),)
+        )
         job = (await bot.call(TAKE_JOB, replace(request, only=(planner.board.posted[0].job.subject,)), token)).job
         answer = build_answer(build_issue(repository="nowhere"), build_issue("N2", "Store the gift cards"))
 
@@ -115,7 +116,7 @@ async def test_answer_is_not_used_if_another_runner_has_looked_for_its_quotes(pl
     bot = planner.machine.parts.bot
     await planner.ask()
     [posted] = planner.board.posted
-    offered_profile = OfferedProfile(name=PROFILE, kinds=("planning",))
+    offered_profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("planning",))
     job = (
         await bot.call(TAKE_JOB, TakeJob(runner="first", profiles=(offered_profile,), only=(posted.job.subject,)))
     ).job
@@ -210,7 +211,7 @@ async def test_proposal_falls_back_to_the_outline_and_says_why(planner, command,
 async def test_runner_revises_with_the_same_agent_after_a_wish_in_a_comment(planner):
     planner.script(build_answer(), json.dumps({"changed": [build_issue(title="Use a ledger")]}))
     await planner.split()
-    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(slots=0))
+    request = runs.Next(PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(slots=0))
     runner = AgentRunner(planner.machine.parts, request)
     running = asyncio.create_task(runner.run())
 
@@ -246,8 +247,9 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     stage = planner.lab.stage
     await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
     await planner.ask()
-    taken = await bot.call(TAKE_READING, TakeReading(planner.board.posted[0].job.subject, runs.ProfileLimits()))
-    await bot.call(REPORT_READING, ReportReading(PROFILE, taken.grant.token, 9, 0.5))
+    profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("planning",))
+    taken = await bot.call(TAKE_JOB, TakeJob(runner="killed", profiles=(profile,)))
+    await bot.call(REPORT_JOB, ReportJob(lease=taken.job.lease, seconds=9, dollars=0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"
     listing = await bot.call(LIST, runs.List())
@@ -269,7 +271,7 @@ async def test_next_request_for_jobs_cleans_up_after_a_killed_planner(planner, i
     assert parts.folder.list_begun_jobs() == []
     files.job_mark.write_bytes((planner.records / "mark").read_bytes())
     files.scratch.mkdir()
-    profiles = AgentRunner(parts, runs.Next(PROFILE, "laptop"))
+    profiles = AgentRunner(parts, runs.Next(PROFILE, "laptop", EVERYBODY))
     if is_ecos_up:
         (planner.records / "profiles.yml").write_text(json.dumps({PROFILE: {"command": ["true"]}}), "utf-8")
         parts.folder.record_profile_source(PROFILE, planner.records / "profiles.yml", has_wrapper=False)

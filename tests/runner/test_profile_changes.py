@@ -17,6 +17,7 @@ from bot.runner_api import runs
 from bot.runner_api.operations import NEXT
 from bot.system import file_changes
 from bot.toolchains.project_command import place_in_root
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.anyio
 
@@ -81,7 +82,7 @@ async def test_change_of_named_people_is_no_change_of_the_reviewer_or_the_fallba
 @pytest.mark.long
 async def test_profile_change_rechecks_a_failing_base_branch_before_its_retry_is_due(machine):
     assert await machine.run_once("echo work >> work.txt", "false") == ["base-failed"]
-    answer = await machine.parts.bot.call(NEXT, runs.Next(PROFILE, "laptop"))
+    answer = await machine.parts.bot.call(NEXT, runs.Next(PROFILE, "laptop", EVERYBODY))
     waiting = [structs.replace(repository, is_due=False) for repository in answer.waiting]
     watch = BaseBranchWatcher(machine.parts, "laptop")
     assert not await watch.retry_bases(waiting)

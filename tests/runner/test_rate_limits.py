@@ -14,6 +14,7 @@ from bot.runner_api import runs
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
 from tests.runner.machine import RunnerMachine
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 WAIT = "ecos waits for GitHub's rate limit on new issues, pull requests or comments until about 20"
@@ -42,7 +43,7 @@ async def test_long_limit_is_shown_to_the_person_and_does_not_keep_the_runner_fr
     refuse_pull_request(machine, 3_000)
     machine.configure(command=("sh", "-c", "echo new > table.txt"))
     events = []
-    runner = AgentRunner(replace(machine.parts, report=events.append), runs.Next(PROFILE, "laptop"))
+    runner = AgentRunner(replace(machine.parts, report=events.append), runs.Next(PROFILE, "laptop", EVERYBODY))
     running = asyncio.create_task(runner.run())
     try:
         await machine.lab.until(lambda: machine.lab.stage.run.bot.replica.build_status_report()["held"])

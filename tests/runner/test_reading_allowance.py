@@ -48,7 +48,7 @@ def script_bot(requests, *answers):
         except Outage:  # A real connection tries again until its caller's time is up.
             raise TimeoutError from None
 
-    return SimpleNamespace(call=call, call_with_retry=call_with_retry, call_if_offered=call)
+    return SimpleNamespace(call=call, call_with_retry=call_with_retry, call_or_raise_outage=call)
 
 
 @pytest.mark.parametrize(
@@ -106,9 +106,7 @@ def build_review(requests, *answers):
     parts = SimpleNamespace(
         profile=AgentLaunchProfile("coder"), workspaces=SimpleNamespace(git=None), bot=script_bot(requests, *answers)
     )
-    claim = SimpleNamespace(
-        job=SimpleNamespace(books_reviews=True, token=10), seconds_used=90, dollars_spent=2, progress=SimpleNamespace()
-    )
+    claim = SimpleNamespace(job=SimpleNamespace(token=10), seconds_used=90, dollars_spent=2, progress=SimpleNamespace())
     return booking.BookedReview(parts, claim, AgentLaunchProfile("critic", limits={"daily_dollars": 9}))
 
 

@@ -12,6 +12,7 @@ from bot.runner_api.runs import Next
 from tests.english_words import list_english_writes
 from tests.lab.runs.git_harness import Checkout, cloned
 from tests.runner.machine import RunnerMachine, open_machine
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 API = RepoName("shop", "api")
@@ -44,7 +45,7 @@ class Chore:
         events = []
         self.machine.configure(script=True, command=("sh", "-c", script), test=test)
         parts = replace(self.machine.parts, report=events.append)
-        await AgentRunner(parts, Next(PROFILE, "laptop", is_script=True), once=True).run()
+        await AgentRunner(parts, Next(PROFILE, "laptop", EVERYBODY, is_script=True), once=True).run()
         await self.lab.stage.rest()
         return [event.ending for event in events if event.ending]
 

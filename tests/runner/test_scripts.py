@@ -19,6 +19,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api.preflight import PlannedAgent, PlannedCommands, Preflight
 from bot.runner_api.runs import Next, ProfileLimits
 from tests.runner.machine import open_machine
+from tests.runner_calls import EVERYBODY
 
 
 def define_script(folder, agent=None, **script):
@@ -66,7 +67,7 @@ async def test_failed_script_pushes_nothing_and_runs_again_only_after_an_answer_
             events = []
             machine.configure(script=True, command=("sh", "-c", script))
             parts = replace(machine.parts, report=events.append)
-            await AgentRunner(parts, Next(PROFILE, "laptop", is_script=True), once=True).run()
+            await AgentRunner(parts, Next(PROFILE, "laptop", EVERYBODY, is_script=True), once=True).run()
             await lab.stage.rest()
             return [event.ending for event in events if event.ending]
 
@@ -126,7 +127,7 @@ async def test_review_names_a_scripts_equal_diffs_once_and_the_repository_withou
         script = "case $PWD in */done) ;; */odd) echo 1 > policy; chmod +x policy ;; *) echo 1 > policy ;; esac"
         machine.configure(script=True, command=("sh", "-c", script), test=())
         for _ in range(4):
-            await AgentRunner(machine.parts, Next(PROFILE, "laptop", is_script=True), once=True).run()
+            await AgentRunner(machine.parts, Next(PROFILE, "laptop", EVERYBODY, is_script=True), once=True).run()
             await lab.stage.rest()
         await say("/ecos plan")
 

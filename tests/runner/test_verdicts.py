@@ -7,8 +7,6 @@ import sys
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.released.arguments import ListChores
-from bot.features.agents.runs.released.operations import CHORES
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from tests.runner.joining_harness import get_pull, plan_together
@@ -69,7 +67,7 @@ async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, i
 
         assert re.findall("## Verdict: (.*)", get_pull(lab, issue).body) == ["not checked"]
         await lab.stage.rest()
-        assert not (await machine.parts.bot.call(CHORES, ListChores())).verdicts
+        assert not await machine.visitor.list_inputs("verdicts")
 
 
 @pytest.mark.parametrize(("path", "is_warned"), [("table.py", True), ("notes.md", False)])

@@ -13,7 +13,7 @@ from bot import __version__
 from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation
 from bot.api.rpc.versions import VERSION_MEMBER, explain_other_version, name_client, needs_same_version, parse_version
-from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UnknownOperation, UserMistake
+from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
 from bot.messaging import jsonrpc
@@ -150,6 +150,4 @@ def build_response_error(response: HttpResponse) -> EcosError:
         )
     if status in (401, 403) or code == jsonrpc.FORBIDDEN:
         return Misconfigured(f"ECOS_TOKEN: {text}")
-    if code == jsonrpc.METHOD_NOT_FOUND:
-        return UnknownOperation(text)
     return UserMistake(text or f"the request is too large for the proxy at {url}")

@@ -98,7 +98,7 @@ class RpcEndpoint:
             status = refused.status
             outcome = _build_error_member(jsonrpc.get_error_code(refused.status), str(refused))
         except OperationFailed as failure:
-            status = 500  # With 200, an older runner would take this error for a refusal, and stop all its agents.
+            status = 500
             outcome = _build_error_member(jsonrpc.INTERNAL_ERROR, str(failure))
         except TimeoutError:
             outcome = _build_error_member(jsonrpc.UNAVAILABLE, DEADLINE_PASSED_MESSAGE)

@@ -15,6 +15,7 @@ from typing import Any, NotRequired, TypedDict, cast
 
 import click
 
+from bot.api.arguments import JsonObject
 from bot.basics.errors import Misconfigured
 from bot.cli.agents.run_control import CONTROL_COMMANDS, folder_option
 from bot.cli.agents.run_request import describe_questions, request_work
@@ -31,13 +32,13 @@ from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.messaging.jsonrpc import Nothing
 from bot.preflight.texts import describe_obstacle
-from bot.record.plain import from_plain
+from bot.record.plain import from_plain, to_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_profile_loader, load_profiles
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
 from bot.runner.fallbacks import add_fallbacks
-from bot.runner.named_people import add_named_people
+from bot.runner.named_people import add_named_people, describe_named_people
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.changes import watch_profile
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper
@@ -183,7 +184,7 @@ class _WorkRequestFields(TypedDict):
     skills: list[str]
     limits: dict[str, float]
     is_script: bool
-    makes_copies: bool
+    works_for: JsonObject
     together: NotRequired[bool | None]
     plan: NotRequired[str]
     issue: NotRequired[str]
@@ -198,7 +199,7 @@ def _describe_runner(profile: AgentLaunchProfile, options: Options, runner: str)
         "skills": [name for name, _ in profile.skills],
         "limits": {**profile.limits, "slots": slots},
         "is_script": profile.script,
-        "makes_copies": profile.is_built_in,
+        "works_for": to_plain(describe_named_people(profile, None)),  # GitHub names the account before each request.
     }
 
 

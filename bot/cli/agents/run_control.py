@@ -30,7 +30,6 @@ from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import PRACTICE_COMMAND, is_in_practice
-from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.agents.profiles import load_profiles
@@ -105,9 +104,6 @@ def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_pr
     yield f"{row.name}: {state}{', and planning a split' if row.is_planning else ''}"
     if row.obstacle:
         yield f"  {localize_times(row.obstacle)}"
-    elif row.paused and row.paused_until:  # An older bot sends no obstacle.
-        pause = runs.explain_automatic_pause(row.name, row.paused, row.paused_until)
-        yield f"  {localize_times(pause)}"
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     if row.review_seconds:
         yield f"  of which reviews: {_format_reviews(row)}"
@@ -118,8 +114,7 @@ def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_pr
             f"  limit reached: {option}. No agent starts before midnight UTC, "
             f"unless you raise it with `ecos run set {row.name} --{option} N`."
         )
-    if row.is_asking is not None:
-        yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_practice=is_practice)}"
+    yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_practice=is_practice)}"
 
 
 def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool, is_practice: bool) -> str:
@@ -156,11 +151,9 @@ def _describe_last_ending(row: runs.RunRow) -> str:
     """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
     from bot.features.agents.runs.comment.feature import TEXTS  # noqa: PLC0415 only `ecos run status` needs it
 
-    # A newer bot may report an exact ending that this version does not know.
-    ending = row.exact_ending if row.exact_ending in tuple(AgentAttemptEnding) else row.ending
-    if not ending:
+    if not row.ending:
         return ""
-    return str(TEXTS[Language.ENGLISH].result(ending=ending, turn=bool(row.turns)))
+    return str(TEXTS[Language.ENGLISH].result(ending=row.ending, turn=bool(row.turns)))
 
 
 def _describe_run_state(row: runs.RunRow) -> str:

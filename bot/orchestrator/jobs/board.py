@@ -24,8 +24,6 @@ MAX_SILENT_CHECKS = 12
 """After more checks than this without a report, a lease is lost. A posted job without a runner fails then too."""
 MAX_ABSENT_CHECKS = 4
 """After more checks than this without a request for jobs, a runner no longer counts as connected."""
-MAX_UNLEASED_CHECKS = 180
-"""For how many checks a runner of an earlier release, which is silent while it works, is taken to be at a job."""
 MAX_LOST_RUNNERS = 2
 """How often a posted job goes to another runner. It may be the job that kills them."""
 MAX_FAULTS = 6
@@ -96,8 +94,6 @@ class JobBoard:
         self._term: Term | None = None
         self._subject_numbers = count(1)
         self._connections: dict[TakerKey, _Connection] = {}
-        self._unleased_checks: dict[tuple[tuple[str, str], str], int] = {}
-        """How many checks are left for each version of a job that was given out without a lease."""
 
     @property
     def takers(self) -> list[Taker]:
@@ -106,7 +102,7 @@ class JobBoard:
 
     @property
     def is_idle(self) -> bool:
-        return not (self.posted or self.leases or self._connections or self._unleased_checks)
+        return not (self.posted or self.leases or self._connections)
 
     def enter_term(self, term: Term) -> None:
         """Forget the leases of an earlier term. Another leader may have given their jobs to other runners since."""
@@ -143,12 +139,7 @@ class JobBoard:
         keys = {job.key for job in jobs}
         for connection in self._connections.values():
             connection.last_tries = {key: last for key, last in connection.last_tries.items() if key in keys}
-        self._unleased_checks = {key: left for key, left in self._unleased_checks.items() if key[0] in keys}
         return jobs
-
-    def note_unleased(self, job: Job) -> None:
-        """Note that a runner which holds no leases has got ``job``. Others may still take it."""
-        self._unleased_checks[job.key, job.version] = MAX_UNLEASED_CHECKS
 
     def connect(self, taker: Taker) -> None:
         was_idle = self.is_idle
@@ -192,8 +183,6 @@ class JobBoard:
         """Return what the connected runner that comes closest lacks for ``job``, or None if one has it or may."""
         lease = self.find_lease(job.subject)
         if lease and not (lease.is_lost or self._keeps_failing(lease.taker, job)):
-            return None
-        if (job.key, job.version) in self._unleased_checks:
             return None
         obstacles = {self._find_obstacle(job, taker) for taker in self.takers}
         if None in obstacles:
@@ -261,7 +250,6 @@ class JobBoard:
 
     def check(self) -> None:
         """Count one more check, and give up the runners, leases and posted jobs that have been silent for too many."""
-        self._unleased_checks = {key: left - 1 for key, left in self._unleased_checks.items() if left}
         for connection in [*self._connections.values()]:
             connection.absent_checks += 1
             if connection.absent_checks > MAX_ABSENT_CHECKS:

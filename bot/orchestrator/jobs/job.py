@@ -68,7 +68,6 @@ class Job:
     """Whether it is about the owner's machine, so that not even a profile of the same name elsewhere will do."""
     is_review: bool = False
     """Whether the reviewer of the taker's profile does the job."""
-    compares_copies: bool = False
     code: tuple[CodeOrigin, ...] = ()
     commands: TestedCommands | None = None
     requests: tuple[WorkRequest, ...] = ()
@@ -112,7 +111,7 @@ class Taker:
     """Whether it may take the jobs of other agents, and those that need a grant."""
     has_wrapper: bool = False
     patterns: tuple[RepositoryPattern, ...] | None = None
-    """Its commands for each repository, or None if it is too old to say."""
+    """Its commands for each repository, or None if it is no connected runner, but only stands for one."""
     limits: LimitSettings = ()
     reviewer: TakerReviewer | None = None
     plan: IssueId | None = None
@@ -122,12 +121,8 @@ class Taker:
     stays: bool = True
     """Whether it goes on asking when nothing is left to do."""
     is_script: bool = False
-    unknown_bases: frozenset[RepoId] = frozenset()
-    """The repositories for which the policy names a base, if it is too old to ask for that."""
-    restores_deleted_copies: bool = False
-    """Whether it is so old that it takes a copy which its owner has deleted or moved for a missing one."""
     people: NamedPeople | None = None
-    """For whom it works. Only a client that is no runner of ecos leaves that open."""
+    """For whom it works, or None if it only stands for a runner."""
     writers: frozenset[tuple[UserId, RepoId]] = frozenset()
     """Who is known to have write access, if ``people`` includes those."""
 

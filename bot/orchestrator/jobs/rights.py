@@ -35,11 +35,6 @@ def find_job_obstacle(job: Job, taker: Taker) -> JobObstacle | None:
 def _is_there_for(job: Job, taker: Taker) -> bool:
     if job.kind not in taker.kinds or (taker.only and job.subject not in taker.only):
         return False
-    # A job that names no repository, such as a planner's, may read any.
-    if taker.unknown_bases and (not job.repos or job.repos & taker.unknown_bases):
-        return False
-    if job.compares_copies and taker.restores_deleted_copies:
-        return False
     if job.is_review and (taker.reviewer is None or taker.plan not in (None, job.item)):
         return False
     if taker.agent in job.owners:

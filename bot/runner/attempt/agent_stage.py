@@ -117,8 +117,7 @@ class AgentStage:
             return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
         if agent_exit.kind == "looped":
             await workspace.collect_changes()
-            ending = AgentAttemptEnding.LOOPED if self._job.takes_replies else AgentAttemptEnding.SILENT
-            return AttemptResult(ending, agent_exit.detail)
+            return AttemptResult(AgentAttemptEnding.LOOPED, agent_exit.detail)
         if result := await self._act_on_words(workspace, context, agent_exit):
             return result
         return await self._judge_changes(workspace, context, agent_exit, commit_before)
@@ -233,7 +232,7 @@ class AgentStage:
 
     @property
     def _has_remarks(self) -> bool:
-        return self._job.takes_replies and not REMARK_REASONS.isdisjoint(self._job.needs_repair)
+        return not REMARK_REASONS.isdisjoint(self._job.needs_repair)
 
     async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
         """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""

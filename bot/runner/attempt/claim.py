@@ -165,27 +165,24 @@ class AttemptClaim:
     async def end(self, result: AttemptResult) -> None:
         """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
         await self.transcript.send_rest(timeout_seconds=2)
-        ending = result.ending
-        if not self.job.takes_bug_endings:
-            ending = runs.SUBSTITUTES_FOR_BUG_ENDINGS.get(ending, ending)
         request = runs.End(
             profile=self._parts.profile.name,
             token=self.job.token,
-            ending=ending,
+            ending=result.ending,
             seconds=self.seconds_used,
             dollars=self.dollars_spent,
             pull_request=result.pull_request,
             output=self.transcript.tail,
             broke_off=result.leaves_requests_open,
             give_back=result.give_back,
-            delivered=result.delivered if self.job.takes_delivery else None,
-            passed=result.passed if self.job.takes_results else None,
-            failed_command=result.failed_command if self.job.takes_results else None,
+            delivered=result.delivered,
+            passed=result.passed,
+            failed_command=result.failed_command,
             reply=result.reply,
             unpublished=result.unpublished,
             workflow_diff=result.workflow_diff,
-            script_failure=result.script_failure if self.job.takes_script_causes else None,
-            foreign_head=(result.foreign_head or None) if self.job.takes_script_causes else None,
+            script_failure=result.script_failure,
+            foreign_head=result.foreign_head or None,
         )
         try:
             answer = await self._parts.bot.call_with_retry(END, request)
@@ -284,19 +281,19 @@ class AttemptClaim:
         if self._secrets.values != self._fingerprints.secrets.values:
             self._fingerprints = FingerprintPages(self._secrets)
         heartbeat = runs.Beat(
-            self._parts.profile.name,
-            self.job.token,
-            self.seconds_used,
-            self.dollars_spent or None,
-            self.transcript.tail,
-            self._fingerprints.first_page,
-            text_digest,
-            push.passed if push and self.job.takes_results else None,
+            profile=self._parts.profile.name,
+            token=self.job.token,
+            seconds=self.seconds_used,
+            dollars=self.dollars_spent or None,
+            output=self.transcript.tail,
+            fingerprints=self._fingerprints.first_page,
+            text_digest=text_digest,
+            activity=self.programs.current,
         )
-        if self.job.takes_activity:
-            heartbeat = structs.replace(heartbeat, activity=self.programs.current)
-        if push and self.job.takes_pushes:
-            heartbeat = structs.replace(heartbeat, pushing=push.delivered, broke_off=push.leaves_requests_open)
+        if push:
+            heartbeat = structs.replace(
+                heartbeat, passed=push.passed, pushing=push.delivered, broke_off=push.leaves_requests_open
+            )
         seconds_alive = progress.alive
         spent = progress.dollars or 0
         call = bot.call_with_retry if retry else bot.call
@@ -326,7 +323,7 @@ class AttemptClaim:
         does not show the issue. ``push`` is the result that the attempt will have if that push succeeds.
         """
         text_digest = ""
-        if self.job.text_digest and self.stage in ("judge", "push"):
+        if self.stage in ("judge", "push"):
             text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
         stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest, push=push)
         if stale_reason and not self.stopped.done():

@@ -290,7 +290,7 @@ class WorkJudge:
         """
         self._claim.begin_stage("push", "pushing")
         await self._claim.ensure_still_valid(result)
-        self._files.update_attempt(is_announced=self._job.takes_pushes)
+        self._files.update_attempt(is_announced=True)
 
     async def _publish(
         self, workspace: Workspace, changes: CheckedChanges, commit: str, context: ContextReport, report: Report

@@ -23,8 +23,6 @@ async def keep_workflows(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsU
 
 
 async def _find_obstacle_to_approval(parts: RunnerParts, job: RunnerJob, refusal: WorkflowsUnapproved) -> str:
-    if not job.takes_workflows:
-        return "the bot is too old to ask for an approval"
     # A diff is shown whole or not at all, so it is neither cut nor masked.
     if len(refusal.diff) > MAX_EXACT_DIFF_CHARS:
         return "the diff is too long for an approval"

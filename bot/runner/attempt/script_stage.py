@@ -134,7 +134,7 @@ class ScriptStage:
         job = self._job
         self._files.update_attempt(text_digest="")
         if not workspace.merges_base:
-            if job.takes_replies and not REMARK_REASONS.isdisjoint(job.needs_repair):
+            if not REMARK_REASONS.isdisjoint(job.needs_repair):
                 self._files.update_attempt(reply=str(self._say.script_same()))
                 return AttemptResult(AgentAttemptEnding.REPLIED, "the script gives the same result as before")
             if not _FAILED_CHECK_REASONS.isdisjoint(job.needs_repair):

@@ -29,7 +29,7 @@ class TranscriptSender:
         self._stream = secrets.token_hex(8)
         self._chunk_count = 0
         self._unsent = deque[runs.AppendTranscript]()
-        self._is_wanted = job.takes_transcript
+        self._is_wanted = True
         self._has_gap = job.resumed
 
     @contextmanager

@@ -18,6 +18,7 @@ from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile, load_local_script
+from bot.runner_api.consent import WorksFor
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
@@ -57,7 +58,8 @@ class LocalProfiles:
     async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> list[OfferedProfile]:
         """Read the profiles anew, so that no job runs with a wrapper or commands that the user has replaced."""
         self._offered[MACHINE_PROFILE] = AgentLaunchProfile(MACHINE_PROFILE)
-        profiles = [OfferedProfile(name=MACHINE_PROFILE, kinds=self.machine_kinds)] if self.machine_kinds else []
+        machine = OfferedProfile(name=MACHINE_PROFILE, works_for=WorksFor(), kinds=self.machine_kinds)
+        profiles = [machine] if self.machine_kinds else []
         if not self.offers_profiles:
             return profiles
         recorded = await asyncio.to_thread(self.folder.list_recorded_profiles)
@@ -77,7 +79,7 @@ class LocalProfiles:
                 if name in chosen:
                     await self._enroll(profile)
             except (Misconfigured, Outage, UserMistake, OSError) as error:
-                profiles.append(OfferedProfile(name=name, fault=str(error)[:MAX_OUTPUT_CHARS]))
+                profiles.append(OfferedProfile(name=name, works_for=WorksFor(), fault=str(error)[:MAX_OUTPUT_CHARS]))
                 self._tell_of_fault([job for job in own_jobs if job.obstacle], error)
                 continue
             loaded[name] = profile

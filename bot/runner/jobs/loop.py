@@ -130,8 +130,7 @@ class JobLoop:
         if time.monotonic() < self._paused_until:
             return TakeResult()
         profiles = await self._profiles.list_offered_profiles(self.waiting)
-        offered = tuple(replace(profile, respects_bases_and_deletions=True) for profile in profiles)
-        request = replace(self._request, profiles=offered, held=tuple(self._tasks))
+        request = replace(self._request, profiles=tuple(profiles), held=tuple(self._tasks))
         try:
             return await self._bot.call(TAKE_JOB, request)
         except (Misconfigured, OperationFailed, UserMistake) as refusal:

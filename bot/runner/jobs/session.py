@@ -58,11 +58,7 @@ class JobSession:
         self._agent: CountedAgent | None = None
 
     def read_input[Input](self, input_type: type[Input]) -> Input:
-        """Return the current input. Raises Misconfigured if it is of a version that this runner does not know."""
-        try:
-            return from_plain(input_type, self._input.content)
-        except ValueError as error:
-            raise Misconfigured(f"the bot is another version of ecos ({error}): upgrade both") from None
+        return from_plain(input_type, self._input.content)
 
     def recall[Memory](self, memory_type: type[Memory]) -> Memory:
         """Return what the earlier tries of this job have left in an object of ``memory_type``, or a new one."""
@@ -75,12 +71,12 @@ class JobSession:
 
     async def report(self, result: object) -> bool:
         """Report ``result`` of the current input, and return whether it counts. This waits out an outage."""
-        answer = await self._bot.call_if_offered(REPORT_JOB, self._build_report(result))
-        return answer is not None and answer.is_recorded
+        answer = await self._bot.call_or_raise_outage(REPORT_JOB, self._build_report(result))
+        return answer.is_recorded
 
     async def wait_for_input(self) -> bool:
         """Wait until the bot has a new input, and return False if the job has ended instead."""
-        while (answer := await self._bot.call_if_offered(REPORT_JOB, self._build_report())) and answer.may_go_on:
+        while (answer := await self._bot.call_or_raise_outage(REPORT_JOB, self._build_report())).may_go_on:
             if answer.order:
                 self._input = answer.order
                 return True
@@ -156,5 +152,5 @@ class JobSession:
             dollars=self._agent.dollars_to_charge if self._agent else 0,
             is_last=is_last,
             fault=fault,
-            activity=self.programs.current if self.job.takes_activity else None,
+            activity=self.programs.current,
         )

@@ -110,8 +110,7 @@ async def _ask_for_private(parts: RunnerParts, repository: str, names: list[str]
     for start in range(0, len(names), MAX_NAMED_DEPENDENCIES):
         batch = tuple(names[start : start + MAX_NAMED_DEPENDENCIES])
         request = ListPrivateDependencies(parts.profile.name, repository, batch)
-        answer = await parts.bot.call_if_offered(PRIVATE_DEPENDENCIES, request)
-        allowed += answer or ()
+        allowed += await parts.bot.call_or_raise_outage(PRIVATE_DEPENDENCIES, request)
     return allowed
 
 

@@ -106,7 +106,7 @@ class SiblingFetcher:
         profile = self._parts.profile
         configured_siblings = profile.get_siblings(self._repository)
         request = runs.ListSiblings(profile.name, self._repository, tuple(issues), configured_siblings)
-        return await self._parts.bot.call_if_offered(SIBLINGS, request) or runs.SiblingRepositories()
+        return await self._parts.bot.call_or_raise_outage(SIBLINGS, request)
 
     async def _select_siblings(self, issues: Sequence[int]) -> list[runs.SiblingRepository]:
         """Return the allowed siblings that have a usable and unique folder name, and report the others."""

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.basics.errors import EcosError, Misconfigured, Outage, UnknownOperation
+from bot.basics.errors import EcosError, Misconfigured, Outage
 from bot.basics.vocabulary import RepoId
 from bot.config.settings import read_settings
 from bot.messaging.jsonrpc import Nothing
@@ -78,7 +78,7 @@ def follow_renames(names: RepositoryNames, environment: Mapping[str, str]) -> li
 async def follow_renames_of_bot(
     bot: BotConnection, environment: Mapping[str, str], tell: Callable[[str], None]
 ) -> None:
-    """Move the accepted commands to the names that ``bot`` knows. One that is down or too old changes nothing."""
+    """Move the accepted commands to the names that ``bot`` knows. One that is down changes nothing."""
     try:
         if not await asyncio.to_thread(load_accepted_tests, environment):
             return
@@ -87,8 +87,6 @@ async def follow_renames_of_bot(
     try:
         names = await bot.call(REPOSITORY_NAMES, Nothing())
     except Outage:  # The connection reports that.
-        return
-    except UnknownOperation:
         return
     except EcosError as error:
         tell(f"Accepted commands cannot follow renamed repositories until the bot gives their names: {error}")

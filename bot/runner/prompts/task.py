@@ -244,7 +244,7 @@ class AttemptSituation:
 
 
 def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
-    """Return the prompt. Any field of ``context`` may be missing, since the bot may be older than the runner."""
+    """Return the prompt. Any field of ``context`` may be missing."""
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],

@@ -105,15 +105,15 @@ def keep_report(parts: RunnerParts, job: RunnerJob, context: ContextReport, repo
 
 
 def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace, report: Report) -> PushedWork:
-    """Return the part of ``report`` that the bot stores for the review, as far as its version accepts it."""
+    """Return the part of ``report`` that the bot stores for the review."""
     log = parts.folder.get_issue_files(job.item).log
     return PushedWork(
         branch=workspace.branch,
         commit=report.commit,
         summary=report.summary[:MAX_SUMMARY_CHARS],
         tests=tuple(command[:MAX_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]),
-        proof=report.proof if job.takes_proof else None,
-        sources=read_log_sources(log) if job.takes_transcript else (),
+        proof=report.proof,
+        sources=read_log_sources(log),
     )
 
 

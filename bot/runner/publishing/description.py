@@ -15,7 +15,7 @@ from bot.findings.command_results import (
     word_command_results,
 )
 from bot.findings.judged_commit import JudgedCommit
-from bot.findings.kinds import Verdict, Weight
+from bot.findings.kinds import Weight
 from bot.findings.markdown import render_remarks
 from bot.findings.marks import enclose_part
 from bot.findings.of_commits import add_commit, get_unpublished_changes, list_commit_findings
@@ -103,8 +103,6 @@ def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVer
         issue: verdict
         for issue, verdict in verdicts.items()
         if issue in stale or verdict != _judge_commits(job, issue, job.judged_commits)
-        # An older bot tells nothing of earlier commits, whose doubts must not be overwritten.
-        if job.takes_proof or verdict.result is Verdict.WORTH_A_LOOK
     }
 
 

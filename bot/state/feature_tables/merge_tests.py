@@ -26,7 +26,7 @@ class MergeTestOutcome(StrEnum):
     FAILED = "failed"
     CONFLICT = "conflict"
     BASE_FAILS = "base-fails"
-    """The base fails too, and the runner is too old to compare the two. For a user, nothing could be compared."""
+    """Nothing could be compared with the base. For a pull request's own test, only old logs have this."""
     NO_COMMAND = "no-command"
     FAULT = "fault"
     """The tests could not run, as when a program is missing. The runner tries again."""

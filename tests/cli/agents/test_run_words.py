@@ -10,16 +10,15 @@ from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 
 @pytest.mark.parametrize(
-    ("exact_ending", "repairs", "words"),
+    ("ending", "repairs", "words"),
     [
         ("no-change", 0, "no change"),
         ("pull-request", 0, "pull request opened"),
         ("pull-request", 1, "pull request updated"),
         ("quota", 0, "the agent's quota is used up"),
-        ("from-a-newer-bot", 0, "the agent crashed"),
     ],
 )
-def test_run_status_uses_the_words_of_the_comment(exact_ending, repairs, words):
+def test_run_status_uses_the_words_of_the_comment(ending, repairs, words):
     row = RunRow(
         item="acme/api#1",
         profile="kilo",
@@ -28,10 +27,9 @@ def test_run_status_uses_the_words_of_the_comment(exact_ending, repairs, words):
         turns=repairs,
         seconds=1,
         dollars=0,
-        ending=AgentAttemptEnding.CRASHED,
+        ending=AgentAttemptEnding(ending),
         needs=None,
         pull_request=None,
-        exact_ending=exact_ending,
     )
 
     assert _describe_run_state(row) == words

@@ -16,6 +16,7 @@ from bot.runner_api.runs import Next
 from bot.state.feature_tables.job_waits import JobObstacle
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.end_to_end.process import ecos
+from tests.runner_calls import EVERYBODY
 
 READY = RunnerSetup(
     connected_agents=("builder",),
@@ -74,7 +75,9 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
                     "GH_TOKEN": "invented",
                 }
             alone = await asyncio.to_thread(list, check_server(server, test_bases=True))
-            await asyncio.to_thread(call_operation, machines["builder"], NEXT, Next(profile="kilo", runner="desk"))
+            await asyncio.to_thread(
+                call_operation, machines["builder"], NEXT, Next(profile="kilo", runner="desk", works_for=EVERYBODY)
+            )
             own = await asyncio.to_thread(call_operation, machines["builder"], CHECK_SERVER, Nothing())
             foreign = await asyncio.to_thread(call_operation, machines["other"], CHECK_SERVER, Nothing())
             save_settings(tmp_path / "data", {"ECOS_URL": replica.url})

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.errors import Misconfigured, Outage, UnknownOperation
+from bot.basics.errors import Misconfigured, Outage
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
@@ -68,9 +68,9 @@ def test_ids_of_another_github_move_nothing(environment):
 @pytest.mark.anyio
 @pytest.mark.parametrize(
     ("error", "is_told"),
-    [(Misconfigured("The token has expired"), True), (UnknownOperation("It is old"), False), (Outage("down"), False)],
+    [(Misconfigured("The token has expired"), True), (Outage("down"), False)],
 )
-async def test_refused_call_for_the_names_is_told_unless_the_bot_is_old_or_down(environment, error, is_told):
+async def test_refused_call_for_the_names_is_told_unless_the_bot_is_down(environment, error, is_told):
     async def refuse(*_):
         raise error
 

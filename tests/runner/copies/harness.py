@@ -16,9 +16,10 @@ from bot.runner_api.operations import ENROLL
 from bot.runner_api.runs import Enroll, Next
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, RunnerMachine, open_machine
+from tests.runner_calls import EVERYBODY
 
 PLAN, ISSUE = "shop/api#1", "shop/web#1"
-REQUEST = Next(COPY_PROFILE, "laptop", is_script=True, makes_copies=True)
+REQUEST = Next(COPY_PROFILE, "laptop", EVERYBODY, is_script=True)
 
 
 @dataclass

@@ -5,7 +5,6 @@ import json
 import pytest
 from msgspec.structs import replace
 
-from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
@@ -266,11 +265,9 @@ async def test_secret_in_the_name_of_a_file_that_stays_away_is_not_shown(shared)
 
 
 @pytest.mark.guard
-async def test_copy_is_not_given_to_an_older_runner_nor_once_its_repository_is_public(shared):
+async def test_copy_is_not_given_to_a_runner_once_its_repository_is_public(shared):
     await shared.push("api", {HOOK: NEW})
     await shared.approve_copy(HOOK)
-    with pytest.raises(UserMistake, match="upgrade this runner"):
-        await shared.machine.parts.bot.call(NEXT, replace(REQUEST, makes_copies=False))
 
     shared.lab.act(acts.ChangeVisibility(USER, RepoName("shop", "web"), Visibility.PUBLIC))
     await shared.lab.stage.rest()
@@ -289,7 +286,7 @@ async def test_copy_is_not_given_to_a_token_that_lacks_its_source(shared):
     async with shared.lab.command("agent", "add", COPY_PROFILE, "--repositories", "shop/web", "--json") as adding:
         token = json.loads((await adding)[1])["token"]
 
-    answer = await shared.machine.parts.bot.call(NEXT, replace(REQUEST, respects_bases_and_deletions=True), token)
+    answer = await shared.machine.parts.bot.call(NEXT, replace(REQUEST), token)
 
     assert answer.job is None
     assert "a source that this runner's token does not cover" in answer.message

@@ -25,6 +25,7 @@ from bot.runner_api.preflight_jobs import MachineCheckInput
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 ITEM = "shop/api#1"
@@ -57,7 +58,7 @@ async def read_output(machine, *command):
 
 async def read_views(machine):
     """Return what ``brief``, ``why`` and ``run status`` say while a runner waits."""
-    runner = AgentRunner(machine.parts, runs.Next(machine.parts.profile.name, "laptop"), once=False)
+    runner = AgentRunner(machine.parts, runs.Next(machine.parts.profile.name, "laptop", EVERYBODY), once=False)
     running = asyncio.create_task(runner.run())
     try:
         return [await read_output(machine, *command) for command in (("brief",), ("why", ITEM), ("run", "status"))]

@@ -23,6 +23,7 @@ from bot.runner_api.operations import REPORT_JOB, TAKE_JOB
 from bot.state.feature_tables.attempts import list_job_bookings
 from bot.system.tasks import cancel_and_wait
 from tests.runner.jobs.scenes import SCENES
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -77,7 +78,7 @@ async def start_runner(machine, name, *, has_token=True, once=False, freezes=Fal
     async with aclosing(WatchedConnection(lab, token, freezes=freezes)) as bot:
         workspaces = WorkspaceStore(folder.work_folder, parts.pulls, parts.environment)
         parts = replace(parts, bot=bot, folder=folder, workspaces=workspaces, report=print)
-        task = asyncio.create_task(AgentRunner(parts, runs.Next(PROFILE, name), once=once).run())
+        task = asyncio.create_task(AgentRunner(parts, runs.Next(PROFILE, name, EVERYBODY), once=once).run())
         try:
             yield bot, task
         finally:

@@ -17,6 +17,7 @@ from bot.state.feature_tables.orders import ORDERS, OmissionReason, RoundOutcome
 from tests.runner.copies.harness import open_shared_files
 from tests.runner.looks.harness import commit_files, serve_looks
 from tests.runner.machine import open_machine
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -30,7 +31,7 @@ async def say(lab, item, words):
 
 
 async def run_script(machine):
-    request = Next(machine.parts.profile.name, "laptop", is_script=True, makes_copies=True)
+    request = Next(machine.parts.profile.name, "laptop", EVERYBODY, is_script=True)
     await AgentRunner(machine.parts, request, once=True).run()
     await machine.lab.stage.rest()
 

@@ -16,8 +16,6 @@ from random import Random
 
 from bot.basics.errors import Outage
 from bot.features.agents.runs.operations import TOGETHER
-from bot.features.agents.runs.released.arguments import ListChores
-from bot.features.agents.runs.released.operations import CHORES
 from bot.features.pulls.merging.workers.write import MergePull
 from bot.lab.demo.polling import PACE, PollAs
 from bot.lab.demo.rest import asleep
@@ -25,6 +23,7 @@ from bot.lab.demo.run import Variant
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import PROFILE, STILL_S, shop
 from bot.lab.runs.submodules import SETUP_COMMAND, add_submodule
+from bot.orchestrator.jobs.job import JobView, Readiness
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_script
@@ -60,6 +59,7 @@ from tests.runner.mornings.project import (
 from tests.runner.mornings.revert_oracle import RevertOracle
 from tests.runner.mornings.user import User
 from tests.runner.sweep.network import GIT_PUSH, Network, Way
+from tests.runner_calls import EVERYBODY
 
 MAX_ROUNDS = 10
 """How often the user comes back to see what ecos says."""
@@ -185,11 +185,11 @@ class Morning:
         """Start the runner of the agent, or that of the built-in script for reverts, which has the same tests."""
         parts = self._machine.parts
         profile = parts.profile
-        request = runs.Next(name, "laptop")
+        request = runs.Next(name, "laptop", EVERYBODY)
         if name == REVERT_PROFILE:
             script = load_script(name, {"XDG_CONFIG_HOME": str(self._lab.folder)})
             profile = replace(script, test=profile.test, repositories=profile.repositories)
-            request = runs.Next(name, "laptop-2", is_script=True, makes_copies=True)
+            request = runs.Next(name, "laptop-2", EVERYBODY, is_script=True)
         workspaces = WorkspaceStore(parts.folder.work_folder, parts.pulls, parts.environment)
         parts = replace(parts, profile=profile, workspaces=workspaces, report=self._report)
         self._runners[name] = asyncio.create_task(AgentRunner(parts, request).run())
@@ -357,11 +357,12 @@ class Morning:
         return [get_profile_account(name, state).running for name in self._runners]
 
     async def _has_chores(self):
-        chores = await self._machine.parts.bot.call_with_retry(CHORES, ListChores())
+        bot = self._lab.stage.run.bot
+        board = bot.calls.ports.job_board
+        jobs = board.list_jobs(JobView(bot.state, bot.calls.ports.history.get_text, self._lab.stage.clock()))
         # A renewed verdict stays listed until the bot has read it, for which the clock must move.
-        return bool(
-            chores.reverts or chores.pins or chores.merge_tests or self._lab.stage.run.bot.calls.ports.job_board.leases
-        )
+        due = [job for job in jobs if job.kind in ("merge_test", "pin", "revert") and job.readiness is Readiness.READY]
+        return bool(board.leases) or any(board.explain_wait(job) is None for job in due)
 
     def _print_comments(self):
         store = self._hosting.store

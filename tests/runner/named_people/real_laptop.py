@@ -33,6 +33,7 @@ from tests.runner.named_people.oracle import MARKER_PATTERN, WORK_MARKER, Run, f
 from tests.runner.named_people.setting import API
 from tests.runner.named_people.team import PLAN_QUOTE, SCRIPT
 from tests.runner.planning_harness import build_answer, build_issue
+from tests.runner_calls import EVERYBODY
 
 COMMAND = f"""
 records=$(dirname "$0")
@@ -169,7 +170,7 @@ class RealLaptop:
 
     async def _make_attempts(self, profile):
         parts = self._get_parts(profile)
-        request = Next(profile, "laptop", is_script=profile != PROFILE, makes_copies=profile == COPY_PROFILE)
+        request = Next(profile, "laptop", EVERYBODY, is_script=profile != PROFILE)
         # Starting a runner costs more than asking whether it would get anything.
         named = structs.replace(request, works_for=await fetch_named_people(parts))
         is_due = bool((await parts.bot.call(PREVIEW, named)).jobs)

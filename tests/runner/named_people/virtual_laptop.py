@@ -98,8 +98,7 @@ class VirtualLaptop:
         return describe_named_people(AgentLaunchProfile(PROFILE, works_for=self.works_for), account)
 
     def _build_request(self, slot=1):
-        request = runs.Next(PROFILE, "laptop", slot, works_for=self._describe_people(), can_join=True)
-        return structs.replace(request, can_repair_persons_pulls=True, respects_bases_and_deletions=True)
+        return runs.Next(PROFILE, "laptop", slot=slot, works_for=self._describe_people())
 
     def _build_job_request(self):
         profile = OfferedProfile(
@@ -107,7 +106,6 @@ class VirtualLaptop:
             kinds=("head_test", "merge_test"),
             patterns=(RepositoryPattern("*", True, ""),),
             works_for=self._describe_people(),
-            respects_bases_and_deletions=True,
         )
         return TakeJob(runner="laptop", profiles=(profile,))
 

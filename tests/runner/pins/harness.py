@@ -21,6 +21,7 @@ from bot.runner_api import runs
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.machine import CODE_SHARING_POLICY, RunnerMachine, open_machine
+from tests.runner_calls import EVERYBODY
 from tests.toolchains.kits.kit import Kit, write_files
 
 PLAN, LIBRARY_ISSUE, APP_ISSUE = "shop/api#1", "shop/api#2", "shop/web#1"
@@ -111,7 +112,7 @@ class PinnedPlan:
         """Work as ``ecos run --once`` does, and return how each attempt ended."""
         await self.lab.stage.rest()
         events = self.machine.events = []
-        request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(**limits))
+        request = runs.Next(PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(**limits))
         parts = replace(self.machine.parts, report=events.append)
         await AgentRunner(parts, request, once=True).run()
         await self.lab.stage.rest()

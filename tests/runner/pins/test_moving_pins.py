@@ -8,8 +8,6 @@ import pytest
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import RepoName
 from bot.cli.agents.local_jobs import LocalJobs
-from bot.features.agents.runs.released.arguments import ListChores
-from bot.features.agents.runs.released.operations import CHORES, REPORT_PINS
 from bot.features.pulls.merging.request.arguments import NamedRelease
 from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, USER
@@ -85,7 +83,7 @@ async def test_request_does_not_cover_a_reported_pin_commit_that_changes_more(su
     passed = PassedTests(commit=commit, base=branch.head)
     report = ReportPins(PROFILE, APP_PULL, branch.head, passed, (PinTarget("lib", merged),))
 
-    assert await plan.machine.parts.bot.call(REPORT_PINS, report)
+    assert await plan.machine.visitor.report("pin", APP_PULL, report)
     await plan.lab.push_as_person("web", checkout, f"HEAD:{branch.ref.name}")
 
     await plan.skip_minutes(2)
@@ -145,7 +143,7 @@ async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
         await plan.skip_minutes(1)
 
     assert "since `git push` fails" in (await plan.find_request_row()).note
-    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
+    [job] = await plan.machine.visitor.list_inputs("pin")
     assert len(job.finished_commits) == 2, "either try may have reached GitHub after all"
 
 
@@ -188,7 +186,7 @@ async def test_rejected_library_starts_no_pin_job(submodule):
     plan.lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 3))
     await plan.lab.stage.rest()
 
-    assert (await plan.machine.parts.bot.call(CHORES, ListChores())).pins == ()
+    assert await plan.machine.visitor.list_inputs("pin") == []
 
 
 @pytest.mark.long
@@ -201,7 +199,7 @@ async def test_pull_request_that_passes_with_its_old_pin_gets_the_new_one_all_th
     await plan.run_once()
 
     assert plan.run_git("web", "rev-parse", f"{plan.get_branch().head}:lib") == plan.run_git("api", "rev-parse", "main")
-    assert (await plan.machine.parts.bot.call(CHORES, ListChores())).pins == ()
+    assert await plan.machine.visitor.list_inputs("pin") == []
 
 
 @pytest.mark.long
@@ -263,7 +261,7 @@ async def test_person_is_no_longer_asked_for_a_release_once_a_pin_commit_is_repo
     passed = PassedTests(commit="1" * 40, base=plan.run_git("web", "rev-parse", "main"))
     moved = (PinTarget("api", "1.1.0"),)
     report = ReportPins(PROFILE, APP_PULL, plan.get_branch().head, passed, moved)
-    assert await plan.machine.parts.bot.call(REPORT_PINS, report)
+    assert await plan.machine.visitor.report("pin", APP_PULL, report)
 
     assert "release api" not in await plan.run_command("brief")
 
@@ -278,7 +276,7 @@ async def test_tags_of_older_commits_pre_releases_and_other_packages_are_no_rele
 
     await plan.run_once()
 
-    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
+    [job] = await plan.machine.visitor.list_inputs("pin")
     assert (job.stage, plan.list_app_subjects()) == ("release", ["Show the half"])
 
 
@@ -397,7 +395,7 @@ async def test_profile_that_has_not_run_on_this_machine_runs_no_code_here(releas
     write_files(tmp_path, {"ecos/profiles.yml": json.dumps({PROFILE: profile})})
     told = []
 
-    [job] = (await plan.machine.parts.bot.call(CHORES, ListChores())).pins
+    [job] = await plan.machine.visitor.list_inputs("pin")
     await asyncio.to_thread(LocalJobs(environment, told.append, only=[job.pull_request]).do_due_jobs)
 
     assert told == []
@@ -414,4 +412,4 @@ async def test_pin_moves_only_when_the_default_branch_of_the_library_has_passed(
     for state, job_count in (("pending", 0), ("success", 1)):
         plan.lab.act(acts.SetStatus(USER, library, "publish", state))
         await plan.skip_minutes(2)
-        assert len((await plan.machine.parts.bot.call(CHORES, ListChores())).pins) == job_count
+        assert len(await plan.machine.visitor.list_inputs("pin")) == job_count

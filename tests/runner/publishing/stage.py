@@ -23,6 +23,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL, NEXT
+from tests.runner_calls import EVERYBODY
 
 _CALLBACK_CLIENT_SCRIPT = """
 import _socket, os, sys
@@ -64,7 +65,7 @@ class Slot:
 
     async def run_attempt(self) -> AttemptResult | None:
         """Ask the bot for a job, run one attempt at it, and return the result. Return None if the bot has no job."""
-        request = runs.Next(PROFILE, self.runner, limits=runs.ProfileLimits(slots=1))
+        request = runs.Next(PROFILE, self.runner, EVERYBODY, limits=runs.ProfileLimits(slots=1))
         answer = await self.parts.bot.call_with_retry(NEXT, request)
         if answer.job is None:
             self.why_idle = answer.message

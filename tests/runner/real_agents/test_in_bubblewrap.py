@@ -19,6 +19,7 @@ from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.real_agents.gateway import KEY, SHELL_NOTE, serve_model
 from tests.runner.real_agents.harness import NODE, install_agent, needs_real_agents, write_files
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
+from tests.runner_calls import EVERYBODY
 
 ITEM = "shop/api#1"
 SECRET = "invented-4471902356"
@@ -60,7 +61,7 @@ def set_up_machine(machine, home, program, url, **keys):
 async def run_once(machine):
     """Run as ``ecos run --once`` does, and return the endings and the issue's log."""
     events = []
-    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(attempts=1))
+    request = runs.Next(PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(attempts=1))
     await AgentRunner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
     log = machine.parts.folder.get_issue_files(ITEM).log.read_text("utf-8")

@@ -32,6 +32,7 @@ from tests.runner.real_agents.harness import AGENTS, needs_real_agents
 from tests.runner.real_agents.settings import CONFIGURE_BY_AGENT
 from tests.runner.real_agents.tools import TOOLS_BY_AGENT
 from tests.runner.reviewing.harness import FIND_ANSWER_FILE, SOUND, ReviewedWork
+from tests.runner_calls import EVERYBODY
 
 PROGRAMS = AGENTS / "bin"
 API = RepoName("shop", "api")
@@ -87,7 +88,7 @@ async def run_once(machine, item=ITEM, attempts=1):
     """Run as ``ecos run --once`` does, and return the endings."""
     await machine.lab.stage.rest()
     events = []
-    request = runs.Next(PROFILE, "laptop", limits=runs.ProfileLimits(attempts=attempts))
+    request = runs.Next(PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(attempts=attempts))
     await AgentRunner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
     print(machine.parts.folder.get_issue_files(item).log.read_text("utf-8"))

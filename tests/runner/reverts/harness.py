@@ -13,12 +13,13 @@ from bot.runner_api.runs import Enroll, Next
 from bot.work.endings import is_dropped
 from tests.runner.machine import RunnerMachine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, PLAN, PinnedPlan, open_pinned_plan
+from tests.runner_calls import EVERYBODY
 from tests.toolchains.kits.submodules import SubmoduleKit
 
 REVERT_PLAN, LIBRARY_REVERT, APP_REVERT = "shop/api#4", "shop/api#5", "shop/web#3"
 LIBRARY_REVERT_PULL, APP_REVERT_PULL = "shop/api#6", "shop/web#4"
 REPOSITORIES = ("api", "web")
-REQUEST = Next(REVERT_PROFILE, "laptop", is_script=True, makes_copies=True)
+REQUEST = Next(REVERT_PROFILE, "laptop", EVERYBODY, is_script=True)
 
 
 @dataclass

@@ -11,6 +11,7 @@ from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, NEXT
 from tests.runner.joining_harness import get_pull, run_git
+from tests.runner_calls import EVERYBODY
 
 ITEM = "shop/api#1"
 COST = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
@@ -75,7 +76,7 @@ class ReviewedWork:
     async def claim(self, slot=1, **limits):
         await self.lab.stage.rest()
         limits = runs.ProfileLimits(slots=2, **limits)
-        request = runs.Next(PROFILE, "laptop", slot, limits=limits, can_join=True)
+        request = runs.Next(PROFILE, "laptop", EVERYBODY, slot, limits=limits)
         answer = await self.machine.parts.bot.call(NEXT, request)
         assert answer.job, answer
         return AttemptExecutor(self.machine.parts, slot, answer.job, lambda _: None)

@@ -35,11 +35,6 @@ JOB = RunnerJob(
     attempt=1,
     token=10,
     text_digest="text",
-    takes_delivery=True,
-    takes_results=True,
-    takes_pushes=True,
-    takes_proof=True,
-    books_reviews=True,
 )
 
 

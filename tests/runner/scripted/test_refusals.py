@@ -15,7 +15,7 @@ pytestmark = pytest.mark.anyio
 
 CALL = "Write ./.pre-commit-config.yaml"
 CAUSE = f"The agent was refused a permission: `{CALL}`."
-REMARK = {"turn": 1, "needs_repair": ("repair-requested",), "takes_replies": True}
+REMARK = {"turn": 1, "needs_repair": ("repair-requested",)}
 REFUSED_COMMIT = JudgedCommit(1, "tip", CommitProof(refused_calls=(CALL,)))
 
 
@@ -38,7 +38,7 @@ def list_questions(attempt):
         (["- exited QUESTION: May I?"], {}, ["asked"]),
         (["red", "redder"], {}, ["tests-failed", "asked"]),
         (["red"], {"is_last": True}, ["asked"]),
-        (["- looped", "- looped"], {"takes_replies": True}, ["looped", "asked"]),
+        (["- looped", "- looped"], {}, ["looped", "asked"]),
     ],
 )
 async def test_refusal_is_the_cause_in_a_question_before_more_attempts_are_paid_for(attempt, turns, job, endings):

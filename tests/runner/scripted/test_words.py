@@ -15,7 +15,7 @@ from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
 
-REMARK = {"turn": 1, "needs_repair": ("repair-requested",), "takes_replies": True}
+REMARK = {"turn": 1, "needs_repair": ("repair-requested",)}
 FAILED_CHECK = REMARK | {"needs_repair": ("checks-failed",)}
 
 
@@ -50,8 +50,6 @@ async def test_words_for_a_remark_are_a_reply_whatever_their_first_word_is(attem
         ("- looped It keeps", REMARK, "looped"),
         ("-", REMARK, "no-change"),
         ("- exited It is right.", FAILED_CHECK, "no-change"),
-        ("- exited It is right.", REMARK | {"takes_replies": False}, "no-change"),
-        ("- looped", REMARK | {"takes_replies": False}, "silent"),
     ],
 )
 async def test_no_other_ending_has_a_reply_not_even_the_earlier_one(attempt, turn, job, ending):

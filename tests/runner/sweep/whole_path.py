@@ -30,6 +30,7 @@ from bot.state.feature_tables.repairs import list_flaw_names
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.sweep.network import Network
 from tests.runner.sweep.outcome import build_agent_script, describe_work
+from tests.runner_calls import EVERYBODY
 
 PLAN = "shop/api#1"
 PLAN_TEXT = """\
@@ -96,7 +97,7 @@ class WholePath:
             self.network.connect(machine)
             parts = replace(machine.parts, report=self._events.append)
             limits = runs.ProfileLimits(attempts=1)
-            runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", plan=PLAN, limits=limits))
+            runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", EVERYBODY, plan=PLAN, limits=limits))
             async with aclosing(self.network):
                 # Otherwise a pull request could take the number of an issue that is filed late.
                 await self._split_and_approve()

@@ -28,6 +28,7 @@ from bot.state.feature_tables.repairs import list_repair_causes, takes_remarks
 from bot.system.tasks import cancel_and_wait
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.talk import agent
+from tests.runner_calls import EVERYBODY
 
 PLAN = "shop/api#1"
 OUTSIDER = "rita"
@@ -94,7 +95,7 @@ class Day:
     async def play(self):
         await self._prepare()
         parts = replace(self._machine.parts, report=lambda event: print("  runner:", event.item, event.detail))
-        request = runs.Next(PROFILE, "laptop", plan=PLAN, limits=runs.ProfileLimits(slots=2))
+        request = runs.Next(PROFILE, "laptop", EVERYBODY, plan=PLAN, limits=runs.ProfileLimits(slots=2))
         running = asyncio.create_task(AgentRunner(parts, request).run())
         try:
             await self._let_ecos_work(running)

@@ -8,7 +8,6 @@ from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.orchestrator.jobs.posted import ListRequests, PostedJob
 from bot.orchestrator.jobs.poster import JobPoster
-from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.draft import CrewFault
 from bot.record.looks import LOOK_KIND, Look, LookQuestion, Sighting
 from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
@@ -59,7 +58,6 @@ def build_look_job(subject: str, repos: Sequence[RepoId], question: LookQuestion
         is_personal=bool(owners),
         repos=needed,
         own_repos=needed,
-        compares_copies=question.copy is not None,
     )
 
 
@@ -132,13 +130,6 @@ class _Asking:
             if sighting.change and sighting.diff:
                 self._diffs.setdefault(sighting.change, sighting.diff)
 
-    def _find_outdated_runner(self) -> str | None:
-        """Return the name of a connected runner that could take this look if it were upgraded."""
-        job = self._posted.job
-        outdated = (taker for taker in self._board.takers if job.compares_copies and taker.restores_deleted_copies)
-        upgraded = (replace(taker, restores_deleted_copies=False, unknown_bases=frozenset()) for taker in outdated)
-        return next((taker.runner for taker in upgraded if find_job_obstacle(job, taker) is None), None)
-
     def _explain_failure(self) -> LookFailed:
         failure = self._posted.failure
         assert failure
@@ -147,9 +138,6 @@ class _Asking:
             case CrewFault.NO_RUNNER if self._board.explain_wait(self._posted.job) is JobObstacle.NOT_ALLOWED:
                 explanation = f"{script} does not work for whoever approved this: comment `/ecos run` there to allow it"
                 return LookFailed(LookFailure.RUNNER_FAILED, explanation)
-            case CrewFault.NO_RUNNER if runner := self._find_outdated_runner():
-                explanation = f"ecos is too old for copies on the runner {runner}: upgrade it there"
-                return LookFailed(LookFailure.OLD_RUNNER, explanation)
             case CrewFault.NO_RUNNER:
                 command = f"ecos run --agent {script}" if script else "ecos run"
                 advice = f"start `ecos up`, or `{command}` with a token for all of them"

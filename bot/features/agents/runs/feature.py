@@ -10,6 +10,7 @@ from bot.features.agents.runs import (
     push_facts,
     push_rules,
     requests,
+    retired_kinds,
     rules,
     texts,
 )
@@ -18,7 +19,6 @@ from bot.features.agents.runs.jobs.watcher import JobWatcher
 from bot.features.agents.runs.plan_review import facts as plan_review_facts
 from bot.features.agents.runs.plan_review import rules as plan_review_rules
 from bot.features.agents.runs.push_watcher import PushWatcher
-from bot.features.agents.runs.released import facts as released_facts
 from bot.features.agents.runs.reviews import facts as review_facts
 from bot.features.agents.runs.reviews import rules as review_rules
 from bot.features.agents.runs.turns.request_watcher import RequestWatcher
@@ -45,7 +45,7 @@ AGENT_RUNS_FEATURE = Feature(
         *push_facts.FOLDS,
         *booking.FOLDS,
         waits.FOLD,
-        *released_facts.FOLDS,
+        *retired_kinds.FOLDS,
         *review_facts.FOLDS,
         plan_review_facts.FOLD,
         requests.FOLD,
@@ -77,7 +77,7 @@ AGENT_RUNS_FEATURE = Feature(
         *push_facts.LOG_DESCRIPTIONS,
         *booking.LOG_DESCRIPTIONS,
         *waits.LOG_DESCRIPTIONS,
-        *released_facts.LOG_DESCRIPTIONS,
+        *retired_kinds.LOG_DESCRIPTIONS,
         *review_facts.LOG_DESCRIPTIONS,
         *plan_review_facts.LOG_DESCRIPTIONS,
     ),

@@ -6,6 +6,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, PinStage
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.joint_rules import build_retest_request
+from bot.features.agents.runs.retired_kinds import PushAnnounced
 from bot.features.pulls.merging.request.facts import MergeStepDue, find_pinned_pull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -38,14 +39,6 @@ class PinsCalled(FeatureInbound):
     item: IssueId
     result: CommitResult | None = None
     obstacle: PinObstacle | None = None
-
-
-@kind("push-announced")
-class PushAnnounced(FeatureInbound):
-    """An older runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
-
-    item: IssueId
-    result: CommitResult
 
 
 @kind("announced-push-found")
@@ -189,10 +182,6 @@ FOLDS = (
 )
 LOG_DESCRIPTIONS = (
     LogDescription(PinsCalled, lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins"),
-    LogDescription(
-        PushAnnounced,
-        lambda call, log: f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}",
-    ),
     LogDescription(
         AnnouncedPushFound,
         lambda found, log: f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}",

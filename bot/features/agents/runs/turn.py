@@ -69,8 +69,6 @@ class TurnCause(StrEnum):
     BASE = "base"
     LASTING_FAULT = "lasting-fault"
     """The runner or its agent has had a fault at each try for a whole night."""
-    OLD_RUNNER = "joint"
-    """The issue belongs to a joint run, which the runner is too old to understand."""
     PASSED_OVER = "passed-over"
     """A free runner has not begun the issue for minutes, although no other cause applies."""
     NO_SCRIPT = "no-script"

@@ -39,7 +39,6 @@ CAUSES_OF_RUNNERS = frozenset(
         TurnCause.DISK,
         TurnCause.PAUSED,
         TurnCause.OPEN_PULL_REQUESTS,
-        TurnCause.OLD_RUNNER,
         TurnCause.PASSED_OVER,
         *DAILY_LIMITS,
     }

@@ -14,7 +14,7 @@ from bot.features.agents.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.agents.claims.messages import WorkRefused
 from bot.features.agents.runs.facts import AttemptBegun
 from bot.features.agents.runs.jobs.booking import JobCharged
-from bot.features.agents.runs.released.facts import PlanReviewCharged
+from bot.features.agents.runs.retired_kinds import PlanReviewCharged
 from bot.features.agents.runs.reviews.facts import ReviewCharged
 from bot.features.oversight.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, MeasuredStatus, StatusTracker
 from bot.features.oversight.performance.slots import SlotTracker

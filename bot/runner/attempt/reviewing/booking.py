@@ -67,8 +67,6 @@ class BookedReview:
 
     async def _book(self) -> None:
         claim = self._claim
-        if not claim.job.books_reviews:
-            raise NotReviewed(CrewFault.AGENT_FAILED, "the bot is too old for reviews: upgrade it")
         request = BeginReview(
             profile=self._parts.profile.name,
             token=claim.job.token,

@@ -131,7 +131,7 @@ class _MergeTestRun:
         except (CannotStart, RehearsalInterrupted) as error:
             add_to_log(self._tester.log, str(error))
             outcome = "fault"
-        proof = self._proof if self._job.takes_proof else None
+        proof = self._proof
         return ReportMergeTest(
             profile=self._parts.profile.name,
             pull_request=self._job.pull_request,
@@ -148,7 +148,7 @@ class _MergeTestRun:
             tried_locks=self._tried_locks,
             proof=proof and clean_proof(proof, self._parts.gather_secrets(repository=self._job.repository).mask),
             is_script_outdated=self._is_script_outdated,
-            needs_no_tests=self._accepted.needs_no_tests and self._job.takes_proof,
+            needs_no_tests=self._accepted.needs_no_tests,
         )
 
     async def _merge_and_test(self) -> ReportedOutcome:

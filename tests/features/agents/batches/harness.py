@@ -14,6 +14,7 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.pulls.merging.many_harness import build_wide_store
+from tests.runner_calls import EVERYBODY
 
 COMMIT = "a" * 40
 COPY = "/ecos split --copy WAZAA:hooks/pre-commit"
@@ -50,7 +51,7 @@ class LookHarness(RunHarness):
         return self.list_reply_texts(self.plan)[-1].replace("\\", "")
 
     def _answer_look(self):
-        profile = OfferedProfile(name=PROFILE, kinds=(LOOK_KIND,), respects_bases_and_deletions=True)
+        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(LOOK_KIND,))
         job = self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
         order = convert(job.order.content, LookInput)
         source = order.question.copy and replace(order.question.copy, commit=COMMIT)

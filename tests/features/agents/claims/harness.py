@@ -14,7 +14,6 @@ from bot.api.mcp_request import dump_compact_json
 from bot.api.operation import HandlerParts, Operation, Tool
 from bot.app.operations import OPERATIONS
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.released.handlers import ReleasedJobHandlers
 from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.sessions.tools.service import SessionTools
@@ -42,6 +41,7 @@ from bot.state.feature_tables.taken import find_taken_reason
 from tests.api.mcp_stage import build_output_validator
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulatedProcess
+from tests.runner_calls import VisitingRunner
 
 MINUTE = 60_000
 AGENT_REPOS = tuple(RepoName("gerivdb", name) for name in ("WAZAA", "FLUENCE", "DevTools", "Extension"))
@@ -84,7 +84,6 @@ class AgentServices:
                 calls,
                 self.claims,
                 self.runs,
-                ReleasedJobHandlers(self.runs, leader),
                 self.preflight,
                 self.staffing,
                 sessions,
@@ -184,6 +183,23 @@ class AgentHarness(ReplicaHarness):
         answer = self.run(self.request(OPERATOR_GRANT, arguments))
         self.run(self.staffing.update_offers())
         return answer
+
+    async def call_operation(
+        self, operation: Operation[Any, Any], arguments: object, grant: ApiTokenGrant = OPERATOR_GRANT
+    ) -> Any:
+        return await self.request(grant, arguments, operation)
+
+    def list_job_inputs(self, kind: str, grant: ApiTokenGrant = OPERATOR_GRANT, **offer: Any) -> Any:
+        """List the inputs of the jobs of ``kind`` that a ``VisitingRunner`` with ``offer`` would get."""
+        return self.run(VisitingRunner(partial(self.call_operation, grant=grant), **offer).list_inputs(kind))
+
+    def report_result(
+        self, kind: str, subject: str, result: object, grant: ApiTokenGrant = OPERATOR_GRANT, **offer: Any
+    ) -> Any:
+        """Let a ``VisitingRunner`` do the job of ``kind`` for ``subject``, and return whether ``result`` counts."""
+        return self.run(
+            VisitingRunner(partial(self.call_operation, grant=grant), **offer).report(kind, subject, result)
+        )
 
     def settle(self) -> None:
         """Let a minute pass, so that ecos can process what has happened."""

@@ -21,6 +21,7 @@ from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.needs_harness import read_needs, view
 from tests.features.pulls.merging.many_harness import build_wide_store
 from tests.replica.virtual import SimulationSettings
+from tests.runner_calls import EVERYBODY
 
 WEEK = 7 * DAY
 SCRIPT = f"--script {PROFILE}"
@@ -95,10 +96,8 @@ class OrderHarness(RunHarness):
         posted = self.log_calls.ports.job_board.posted
         return self.has_runner and any(one.job.kind == LOOK_KIND and not one.failure for one in posted)
 
-    def take_look(self, *, respects_bases_and_deletions=True):
-        profile = OfferedProfile(
-            name=PROFILE, kinds=(LOOK_KIND,), respects_bases_and_deletions=respects_bases_and_deletions
-        )
+    def take_look(self):
+        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(LOOK_KIND,))
         return self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
 
     def answer_look(self):
@@ -145,7 +144,10 @@ class OrderHarness(RunHarness):
         """Let the script's runner do its next issue, and return the name of the pull request."""
         self.ask(runs.Enroll(self.profile))
         request = runs.Next(
-            self.profile, "laptop", can_join=True, is_script=True, makes_copies=True, respects_bases_and_deletions=True
+            self.profile,
+            "laptop",
+            EVERYBODY,
+            is_script=True,
         )
         job = self.ask(request).job
         name = job.item.partition("/")[2].partition("#")[0]

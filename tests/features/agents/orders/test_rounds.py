@@ -1,7 +1,6 @@
 """An approved script or copy is repeated each week, in virtual time."""
 
 import pytest
-from msgspec.structs import replace as replace_fields
 
 from bot.basics.vocabulary import HOUR, Permission, Visibility
 from bot.features.agents.runs.turn import TurnCause
@@ -53,35 +52,6 @@ def test_quiet_weeks_write_nothing_and_a_changed_source_gives_one_round_without_
     harness.finish_issues()
     harness.pass_weeks()
     assert (harness.list_rounds(), harness.jobs) == ([master], [])
-
-
-@pytest.mark.guard
-def test_older_runner_neither_begins_nor_resumes_a_copy_and_the_person_is_told_to_upgrade_it():
-    harness = OrderHarness(changes={"shop-0": "first"})
-    harness.ask(runs.Enroll(COPY_PROFILE))
-    older = runs.Next(COPY_PROFILE, "laptop", can_join=True, is_script=True, makes_copies=True)
-
-    harness.ask(replace_fields(older, can_join=False))  # Each runner begins so, whatever it can do.
-    assert find_turn(harness, harness.list_open_issues()[0]).cause is not TurnCause.OLD_RUNNER
-
-    answer = harness.ask(older)
-    assert answer.job is None
-    assert "in need of a newer runner" in answer.message
-    assert find_turn(harness, harness.list_open_issues()[0]).cause is TurnCause.OLD_RUNNER
-
-    assert harness.ask(replace_fields(older, respects_bases_and_deletions=True)).job.copy
-    assert harness.ask(older).job is None
-
-
-def test_older_runner_gets_no_look_for_a_copy_and_the_order_says_to_upgrade_it():
-    harness = start_in_step()
-    harness.has_runner = False
-    harness.now += WEEK
-    for _ in range(30):
-        assert harness.take_look(respects_bases_and_deletions=False) is None
-        harness.wait(10_000)
-
-    assert "ecos is too old for copies on the runner laptop" in harness.read_brief()
 
 
 def test_round_has_the_approved_words_and_not_later_edits():

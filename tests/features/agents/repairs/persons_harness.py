@@ -28,7 +28,7 @@ class Desk(RunHarness):
         self.act(acts.SetRole("anna", WAZAA, "tom", role))
 
     def build_next_request(self, slot=1, **more):
-        return super().build_next_request(slot, **{"plan": None, "can_repair_persons_pulls": True} | more)
+        return super().build_next_request(slot, **{"plan": None} | more)
 
     def request_repair(self, words=""):
         self.comment_and_settle("anna", PULL, f"/ecos repair {words}")

@@ -19,6 +19,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, THIRD
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -75,19 +76,16 @@ def test_work_is_done_again_once_its_revert_is_taken_back_and_dropped_again_afte
 
 
 @pytest.mark.guard
-def test_older_runner_gets_no_revert_since_its_agent_would_find_the_work_untouched():
+def test_agent_gets_the_revert_that_the_script_has_refused():
     harness = RevertHarness(policy=free_runners_from_label(MERGE_ENABLED_POLICY))
     issue = request_revert(harness, THIRD)
     for profile in ("coder", REVERT_PROFILE):
         harness.ask(Enroll(profile))
-    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", EVERYBODY, is_script=True)).job
     harness.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.REFUSED))
     harness.tell("/ecos repair", issue)
 
-    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
-    assert harness.ask(
-        Next("coder", "laptop", issue=issue, can_join=True, respects_bases_and_deletions=True)
-    ).job.revert
+    assert harness.ask(Next("coder", "laptop", EVERYBODY, issue=issue)).job.revert
 
 
 @pytest.mark.guard

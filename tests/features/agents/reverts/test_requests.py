@@ -14,11 +14,13 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.work.endings import is_dropped
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
 from tests.features.agents.runs.waits_harness import read_brief
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, REPOSITORIES, SECOND, THIRD
 from tests.replica.harness import build_test_policy
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -106,10 +108,10 @@ def test_only_the_built_in_script_gets_the_issue_of_a_revert():
     for profile in ("coder", REVERT_PROFILE):
         harness.ask(Enroll(profile))
 
-    assert harness.ask(Next("coder", "laptop", issue=issue, can_join=True)).job is None
-    with pytest.raises(UserMistake, match="upgrade this runner"):
-        harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True))
-    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    assert harness.ask(Next("coder", "laptop", EVERYBODY, issue=issue)).job is None
+    with pytest.raises(UserMistake, match="the script that comes with ecos"):
+        harness.ask(Next("own-script", "far", EVERYBODY, is_script=True), build_grant(REVERT_PROFILE))
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", EVERYBODY, is_script=True)).job
     assert [change.number for change in job.revert.changes] == [900]
 
 
@@ -151,7 +153,7 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
     plan = harness.format_issue_name(BATCH_ISSUES.of(harness.state)[harness.get_item_id(issue)].plan)
     for profile in ("coder", REVERT_PROFILE):
         harness.ask(Enroll(profile))
-    job = harness.ask(Next(REVERT_PROFILE, "laptop", is_script=True, can_join=True, makes_copies=True)).job
+    job = harness.ask(Next(REVERT_PROFILE, "laptop", EVERYBODY, is_script=True)).job
     failure = ScriptFailure(detail="the revert conflicts with later changes in a.py")
     harness.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.REFUSED, script_failure=failure))
     harness.settle()
@@ -167,7 +169,7 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
     form = parse_form_fields(anna.html(f"/issues/gerivdb/{issue.replace('#', '/')}"), "/actions/send-comments")
     assert anna.post("/actions/send-comments", **form).status_code == 303
     harness.settle()
-    assert harness.ask(Next("coder", "laptop", can_join=True, respects_bases_and_deletions=True, plan=plan)).job.revert
+    assert harness.ask(Next("coder", "laptop", EVERYBODY, plan=plan)).job.revert
 
 
 def test_plan_with_a_private_part_is_opened_where_all_of_it_may_be_named():

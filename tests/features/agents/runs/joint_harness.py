@@ -44,7 +44,7 @@ class JointHarness(RunHarness):
         self.wait(3 * MINUTE if self.polls else MINUTE)
 
     def build_next_request(self, slot=1, **more):
-        return super().build_next_request(slot, **{"can_join": True, "lasting": 3600} | more)
+        return super().build_next_request(slot, **{"lasting": 3600} | more)
 
     def add(self, repo, *blockers):
         """Open a part of the plan in ``repo`` that depends on ``blockers``, and return its name."""

@@ -13,6 +13,7 @@ from bot.runner_api import runs
 from tests.features.agents.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
+from tests.runner_calls import EVERYBODY
 
 PROFILE, CHORE, NUMBER = "coder", "WAZAA#31", 60
 WAZAA = parse_issue_name(CHORE).repo
@@ -53,8 +54,8 @@ class RunHarness(AgentHarness):
 
     def build_next_request(self, slot: int = 1, **more: Any) -> runs.Next:
         """Build the request with which ``slot`` asks for its next job."""
-        fields: dict[str, Any] = {"runner": "laptop", "plan": self.plan, "limits": self.limits} | more
-        return runs.Next(PROFILE, slot=slot, **fields)
+        fields: dict[str, Any] = {"runner": "laptop", "works_for": EVERYBODY, "plan": self.plan, "limits": self.limits}
+        return runs.Next(PROFILE, slot=slot, **fields | more)
 
     def next(self, slot: int = 1, **more: Any) -> runs.NextResult:
         """Ask for the next job of ``slot``, and return the result, which may have no job."""

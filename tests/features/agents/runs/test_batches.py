@@ -32,6 +32,7 @@ from tests.features.agents.runs.joint_harness import get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.agents.split.split_harness import FIRST, start_with_crew_answer
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, read_stage, view
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -43,7 +44,7 @@ def test_script_and_agent_take_only_their_own_issues():
     harness.tell("/ecos run")
     harness.ask(runs.Enroll("other"))
     for profile, is_script in (("other", False), ("other", True), (PROFILE, False)):
-        assert harness.ask(runs.Next(profile, "desk", can_join=True, is_script=is_script)).job is None
+        assert harness.ask(runs.Next(profile, "desk", EVERYBODY, is_script=is_script)).job is None
     assert find_turn(harness, "shop-0#1").cause is TurnCause.NO_SCRIPT
     harness.tell("/ecos run", harness.issue)
 
@@ -55,7 +56,7 @@ def test_script_and_agent_take_only_their_own_issues():
     harness.act(acts.AddLabel("anna", RepoName("gerivdb", "shop-0"), 1, "agent-ready"))
     harness.tell("Do it by hand.", "shop-0#1")
     assert harness.next().job is None
-    assert harness.ask(runs.Next("other", "desk", plan=harness.plan, can_join=True)).job
+    assert harness.ask(runs.Next("other", "desk", EVERYBODY, plan=harness.plan)).job
 
 
 @pytest.mark.guard

@@ -55,7 +55,7 @@ def test_joint_run_starts_no_unlabelled_issue_under_a_policy_without_rules():
     harness = RunHarness(needs_label=True)
     harness.ask(runs.Together(harness.plan, together=True))
 
-    assert "1 without the label agent-ready" in harness.next(can_join=True).message
+    assert "1 without the label agent-ready" in harness.next().message
 
 
 def test_removing_the_default_label_stops_the_agent_and_holds_back_repairs():

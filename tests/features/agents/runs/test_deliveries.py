@@ -22,10 +22,9 @@ from bot.runner_api.pins import PassedTests, SiblingCommit
 from bot.runner_api.runs import PushedWork
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
-from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
-from tests.features.agents.runs.booking_harness import PROFILE, RUNNER, TOKEN, add_pull_to_repair, book
+from tests.features.agents.runs.booking_harness import TOKEN, add_pull_to_repair, book
 from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB, WEB_ISSUE, build_state
 
 pytestmark = pytest.mark.anyio
@@ -45,10 +44,6 @@ JOINED = [(JOINT_RUN_MEMBERS, issue, JointRunMember(WEB_ISSUE, TOKEN, pull=PULL)
 
 def prove(outcome="pass", **fields):
     return CommitProof(EarlierTestsCheck(EarlierTestsOutcome(outcome), **fields))
-
-
-def announce(commit):
-    return PENDING_PUSHES, ISSUE, PendingPush(PROFILE, RUNNER, TOKEN, Delivery(ISSUE, commit, proof="failing"))
 
 
 async def build_caller(*rows):
@@ -73,8 +68,6 @@ async def deliver(proof=None, rows=(), *, is_repair=False, broke_off=False):
         ({"proof": CommitProof(uncovered_folders=("web",))}, ["has_uncovered_folders"]),
         ({"proof": CommitProof(unpublished=(UnpublishedChange("a", UnpublishedReason.STASHED),))}, ["lacks_work"]),
         ({"proof": CommitProof(unpublished=(UnpublishedChange("a", UnpublishedReason.BY_PRODUCT),))}, []),
-        ({"rows": [announce("head")]}, ["fails_earlier_tests"]),
-        ({"rows": [announce("other")]}, []),
         ({"rows": [REMOVED]}, ["starts_over"]),
         ({"rows": [REMOVED], "is_repair": True}, ["is_repair"]),
         ({"rows": JOINED}, []),

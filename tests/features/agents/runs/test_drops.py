@@ -2,15 +2,16 @@
 
 import pytest
 
-from bot.features.agents.runs.released.arguments import ListChores
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.runner_api.drops import DropIssue, ReportRevert
+from bot.runner_api.jobs import OfferedProfile, TakeJob
 from bot.runner_api.runs import Enroll
-from tests.features.agents.claims.harness import MINUTE
+from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
 from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
 from tests.features.agents.runs.waits_harness import read_brief
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -30,17 +31,18 @@ def test_drop_by_comment_first_names_dependents_and_needs_a_person_if_no_runner_
 
     harness.comment_and_settle("anna", harness.issue, "/ecos drop --yes")
     harness.ask(Enroll("other"))
-    assert not harness.ask(ReportRevert("other", harness.issue, "a" * 40, "empty"))
+    assert harness.list_job_inputs("revert", build_grant("other"), name="other") == []
     harness.wait(MINUTE)
     assert harness.ask(ListMerge(harness.plan)).pulls == ()
     assert "ecos drop" in read_brief(harness)
 
-    assert harness.ask(ListChores(PROFILE)).reverts
-    harness.wait(MINUTE)
+    profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("revert",))
+    assert harness.ask(TakeJob(runner="laptop", profiles=(profile,))).job
+    harness.wait(30_000)
     assert "ecos drop" not in read_brief(harness)
 
     harness.act_and_settle(acts.ReopenIssue, "anna", harness.issue)
-    assert harness.ask(ListChores()).reverts == ()
+    assert harness.list_job_inputs("revert") == []
     assert len(harness.ask(ListMerge(harness.plan)).pulls) == 2
 
 
@@ -106,7 +108,7 @@ def test_report_of_an_empty_branch_closes_the_pull_request_only_with_its_last_is
         assert harness.is_open(pull)
         harness.ask(DropIssue(issue, confirm=True))
         harness.settle()
-        [job] = harness.ask(ListChores()).reverts
-        assert harness.ask(ReportRevert(job.profile, issue, "a" * 40, "empty"))
+        [job] = harness.list_job_inputs("revert")
+        assert harness.report_result("revert", pull, ReportRevert(job.profile, issue, "a" * 40, "empty"))
         harness.settle()
     assert not harness.is_open(pull)

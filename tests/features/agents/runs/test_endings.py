@@ -22,7 +22,7 @@ def test_refused_changes_use_up_attempts_and_the_last_attempt_is_flagged() -> No
         assert job.is_last == is_last
         assert harness.end(job, AgentAttemptEnding.REFUSED).asked == is_last
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.TESTS_FAILED, "refused")
+    assert row.ending == "refused"
 
 
 @pytest.mark.guard
@@ -32,22 +32,21 @@ def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt
     harness.end(harness.job(), AgentAttemptEnding.SIGNING, seconds=1, dollars=2)
     assert "could not be signed" in harness.next().message
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.PUSH_FAILED, "signing")
+    assert row.ending == "signing"
 
     harness.ask(runs.Set(PROFILE, paused=False))
     assert harness.job().dollars_left == 3
 
 
-@pytest.mark.parametrize(("ending", "older_ending"), [("bug", "clone-failed"), ("bug-after-work", "push-failed")])
-def test_bug_uses_up_no_attempt_and_is_listed_so_that_older_runners_can_read_it(ending: str, older_ending: str) -> None:
+@pytest.mark.parametrize("ending", ["bug", "bug-after-work"])
+def test_bug_uses_up_no_attempt_and_is_listed(ending: str) -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1)
     job = harness.job()
     assert not harness.end(job, AgentAttemptEnding(ending)).asked
-    assert job.takes_bug_endings
     assert harness.next().job is None
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (older_ending, ending)
+    assert row.ending == ending
 
     harness.ask(runs.Set(PROFILE, paused=False))
     assert harness.job().attempt == 2

@@ -24,7 +24,7 @@ def test_agent_outage_refunds_the_attempts_that_it_names_but_keeps_their_cost():
 
     (row,) = harness.listing().runs
     assert (row.attempts, row.seconds, row.dollars) == (1, 120, 2)
-    assert (row.ending, row.exact_ending) == (AgentAttemptEnding.CRASHED, "agent-failed")
+    assert row.ending == "agent-failed"
     assert harness.next().reason == "paused"
     assert harness.listing().profiles[0].paused == "agent-failed"
 

@@ -12,6 +12,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness, start_polling
+from tests.runner_calls import EVERYBODY
 
 HELD_UP = "  runner: connected, but held up for the reason above"
 
@@ -106,7 +107,7 @@ def test_each_profile_is_held_up_by_a_base_that_failed_for_both_at_one_issue():
     harness = RunHarness()
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     harness.ask(runs.Enroll("other"))
-    job = harness.ask(runs.Next("other", runner="laptop", plan=harness.plan)).job
+    job = harness.ask(runs.Next("other", runner="laptop", works_for=EVERYBODY, plan=harness.plan)).job
     harness.ask(runs.End("other", job.token, AgentAttemptEnding.BASE_FAILED))
     harness.act_and_settle(acts.CloseIssue, "anna", harness.issue)
 
@@ -164,20 +165,3 @@ def test_dry_run_names_no_issue_of_a_repository_that_the_caller_does_not_see():
     caller = SimpleNamespace(sees={visible.repo}, format_item_name=lambda item: f"#{item.number}")
     assert _name_visible_issues([hidden, visible], caller) == "#8 and 1 more"
     assert _name_visible_issues([hidden], caller) == ""
-
-
-def test_status_explains_the_pause_that_an_older_bot_reports():
-    profile = runs.ProfileRow(
-        name=PROFILE,
-        limits=runs.ProfileLimits(),
-        running=0,
-        paused="quota",
-        paused_until="2026-11-05T20:00:00.000Z",
-        attempts=0,
-        seconds=0,
-        dollars=0,
-    )
-
-    explanation = [*_render_profile(profile)][1]
-
-    assert "The next try is at 2026-11-05T20:00:00Z" in explanation

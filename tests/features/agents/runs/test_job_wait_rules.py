@@ -10,8 +10,6 @@ from bot.features.agents.runs.jobs.moving_merges import MAX_SHORT_CI, list_movin
 from bot.features.agents.runs.jobs.waits import GRACE_CHECKS, RETURN_CHECKS, _find_untold_request, settle_wait
 from bot.features.pulls.merging.testing.job_wait_texts import TEXTS
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.orchestrator.jobs.board import MAX_UNLEASED_CHECKS, JobBoard
-from bot.orchestrator.jobs.job import Job
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
@@ -109,19 +107,6 @@ def test_chain_moves_only_while_its_library_needs_no_person_and_no_long_ci(note,
     moving = [pinned.pull for _, pinned in list_moving_pulls(state, ASKED_AT + elapsed)]
 
     assert moving == [LIBRARY, PROGRAM] * is_moving
-
-
-def test_job_that_a_runner_without_leases_has_got_lacks_no_runner_for_a_while():
-    board = JobBoard()
-    job = Job(kind="merge_test", subject="shop/api#2", version="1")
-    board.note_unleased(job)
-    assert board.explain_wait(replace(job, version="2")) is JobObstacle.NO_RUNNER
-
-    for _ in range(MAX_UNLEASED_CHECKS):
-        board.check()
-    assert board.explain_wait(job) is None
-    board.check()
-    assert board.explain_wait(job) is JobObstacle.NO_RUNNER
 
 
 def word_wait(language, kind, obstacle, *, has_token=False, closest=""):

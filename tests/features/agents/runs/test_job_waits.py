@@ -19,6 +19,7 @@ from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHa
 from tests.features.agents.runs.waits_harness import open_tested_pull, read_brief
 from tests.features.pulls.merging.desk import build_store
 from tests.features.pulls.merging.joint_runs_harness import request_merge
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 PULL = f"WAZAA#{NUMBER}"
@@ -39,7 +40,9 @@ def list_wait_comments(harness, pull=PULL):
 
 
 def ask_for_jobs(profile):
-    return TakeJob(runner="far", profiles=(OfferedProfile(name=profile, kinds=("merge_test",)),), stays=False)
+    return TakeJob(
+        runner="far", profiles=(OfferedProfile(name=profile, works_for=EVERYBODY, kinds=("merge_test",)),), stays=False
+    )
 
 
 def test_merge_without_a_runner_says_so_once_everywhere_until_a_runner_comes():

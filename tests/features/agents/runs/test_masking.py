@@ -4,7 +4,6 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.record.clients import ApiTokenGrant
-from bot.record.plain import to_plain
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
 from bot.text.secrets import SecretScanner
@@ -18,7 +17,6 @@ TEXT = f"Refused {VALUE} and ghp_{'q7Zr' * 9} today"
 def test_secrets_in_an_agents_tool_call_are_masked_before_being_stored_or_posted(tool: str) -> None:
     harness = RunHarness()
     job = harness.job()
-    assert job.takes_fingerprints
     harness.ask(runs.Beat(PROFILE, job.token, fingerprints=SecretScanner([VALUE]).compute_fingerprints()))
     call = {
         "ask": tools.Ask(job.item, TEXT),
@@ -64,7 +62,3 @@ def test_restarted_bot_takes_no_text_from_an_agent_until_it_has_all_fingerprints
         harness.ask(runs.Beat(PROFILE, job.token, fingerprints=fingerprints[start:][:300], fingerprint_offset=start))
 
     assert harness.run(harness.request(grant, tools.Note(job.item, TEXT)))["ok"]
-
-
-def test_heartbeat_omits_empty_fingerprints_for_compatibility_with_older_bots() -> None:
-    assert "fingerprints" not in to_plain(runs.Beat(PROFILE, 1, 0, None, "", ()))

@@ -1,4 +1,4 @@
-"""Runners learn the bases from the bot, and one that is too old for that gets no work that depends on one."""
+"""A pull request from the base that the policy names gets no push."""
 
 from dataclasses import replace
 
@@ -13,26 +13,8 @@ from tests.replica.harness import build_test_policy
 pytestmark = [pytest.mark.slow, pytest.mark.guard]
 
 
-def start_crew(repository="gerivdb/WAZAA"):
-    return RunHarness(policy=replace(build_test_policy(base_branches={repository: "develop"}), agents=AGENTS))
-
-
-def test_older_runner_neither_begins_nor_resumes_work_in_a_repository_with_a_base():
-    crew = start_crew()
-    assert "in need of a newer runner" in crew.next().message
-    job = crew.job(respects_bases_and_deletions=True)
-
-    assert crew.next().job is None
-    assert crew.job(respects_bases_and_deletions=True).token == job.token
-
-
-def test_older_runner_works_elsewhere_unless_a_blocker_was_merged_into_a_base():
-    crew = start_crew("gerivdb/FLUENCE")
-    crew.part(body="Depends-On: gerivdb/FLUENCE#20")
-    crew.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
-
-    assert crew.job().item.endswith(crew.issue)
-    assert "1 in need of a newer runner" in crew.next(2).message
+def start_crew():
+    return RunHarness(policy=replace(build_test_policy(base_branches={"gerivdb/WAZAA": "develop"}), agents=AGENTS))
 
 
 def test_pull_request_from_the_base_gets_no_push():

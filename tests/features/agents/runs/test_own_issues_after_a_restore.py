@@ -7,6 +7,7 @@ from bot.runner_api import runs
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.needs_harness import read_needs, view
 from tests.features.upkeep.polling.restore_harness import PLAN, TOUR, Laptop
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
@@ -17,7 +18,7 @@ class LaptopWithRunner(Laptop):
 
     def find_job(self):
         self.call_as_runner(runs.Enroll(PROFILE))
-        return self.call_as_runner(runs.Next(PROFILE, runner="laptop", plan=PLAN))
+        return self.call_as_runner(runs.Next(PROFILE, runner="laptop", works_for=EVERYBODY, plan=PLAN))
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.cli.plans.review import show_review
-from bot.features.agents.runs.released.arguments import ReportPlanReview
+from bot.features.agents.runs.plan_review.facts import PlanReviewReported
 from bot.features.agents.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
@@ -15,8 +15,10 @@ from bot.orchestrator.jobs.job import JobView
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner_api import runs
+from bot.state.feature_tables.attempts import list_job_bookings
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.merges import is_awaiting_merge
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
@@ -26,6 +28,7 @@ from tests.features.agents.runs.review_harness import get_profile_row
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 
 def test_complete_run_is_reviewed_once_also_across_restarts():
@@ -54,7 +57,7 @@ def test_complete_run_is_reviewed_once_also_across_restarts():
 def test_plan_of_one_issue_gets_no_review_until_it_has_another():
     harness = PlanHarness()
     harness.do_issue()
-    assert not harness.ask_for_review().is_coming
+    assert not any(job.is_coming for job in harness.ask_for_review().waiting)
     assert (harness.take(), harness.describe()) == (None, None)
 
     harness.add(API)
@@ -161,7 +164,7 @@ def test_merge_request_stops_a_review_only_if_its_agent_has_not_begun(seconds):
     harness.act(acts.Comment("anna", ref.repo, ref.number, "/ecos merge"))
     harness.wait(10_000)
 
-    assert harness.ask(ReportPlanReview(PROFILE, harness.review_name, seconds, 0, None)) == bool(seconds)
+    assert harness.report(None, dollars=0, seconds=seconds) == bool(seconds)
 
 
 @pytest.mark.long
@@ -228,7 +231,8 @@ def test_review_waits_for_the_daily_limit_and_reserves_what_it_gets():
     harness.ask_for_review()
     assert harness.state.applied_index == applied
     harness.limit(daily_minutes=12)
-    assert harness.take().seconds == 600
+    assert harness.take()
+    assert harness.leased_review.seconds == 600
     harness.add(API)
     assert harness.next().reason == "daily_minutes"
 
@@ -253,7 +257,7 @@ def test_plan_of_an_outsider_or_an_agent_is_reviewed_only_after_its_text_is_appr
 def test_code_of_a_profile_that_may_have_a_wrapper_goes_only_to_a_wrapped_reviewer():
     harness = PlanHarness()
     harness.ask(runs.Enroll("boxed"))
-    job = harness.ask(runs.Next("boxed", "laptop", plan=harness.plan, can_join=True)).job
+    job = harness.ask(runs.Next("boxed", "laptop", EVERYBODY, plan=harness.plan)).job
     harness.ask(runs.End("boxed", job.token, AgentAttemptEnding.TESTS_FAILED))
     harness.settle()
     harness.do_plan()
@@ -281,7 +285,7 @@ def test_polling_bot_tells_the_runner_to_wait_until_it_has_read_the_last_push():
 
     result = harness.ask_for_review()
 
-    assert (result.job, result.is_coming) == (None, True)
+    assert (result.job, [job.is_coming for job in result.waiting if job.kind == "plan_review"]) == (None, [True])
     assert harness.take()
 
 
@@ -295,3 +299,21 @@ def test_merge_does_not_wait_for_a_running_review_and_stops_it():
 
     assert not harness.is_open(pull), harness.list_reply_texts(pull)[-1]
     assert not harness.report(None)
+
+
+@pytest.mark.parametrize(
+    ("stage", "last_stage"),
+    [(PlanReviewStage.RUNNING, PlanReviewStage.FAILED), (PlanReviewStage.DONE, PlanReviewStage.DONE)],
+)
+def test_undecided_report_of_a_plans_review_is_charged_once_with_its_cost(stage, last_stage):
+    harness = PlanHarness()
+    harness.do_plan()
+    harness.take()
+
+    call = PlanReviewReported(PROFILE, harness.leased_review.lease, stage, time=9_000, cost=750_000)
+    harness.run(harness.log_calls.submit_and_await_decision(call))
+    harness.wait(5 * MINUTE)
+
+    review = PLAN_REVIEWS.of(harness.state)[harness.get_item_id(harness.plan)]
+    assert (review.stage, review.total.cost) == (last_stage, 750_000)
+    assert not list_job_bookings(harness.state)

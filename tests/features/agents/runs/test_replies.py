@@ -43,7 +43,7 @@ def test_reply_is_posted_where_the_person_asked_and_uses_up_no_repair():
     assert (harness.next().job, harness.standing(harness.issue)) == (None, "in review")
     assert AGENT_RUNS.of(harness.state)[harness.get_item_id(harness.issue)].used.turns == 0
     (row,) = harness.listing().runs
-    assert (row.ending, row.exact_ending, row.needs) == ("pull-request", "replied", None)
+    assert (row.ending, row.needs) == ("replied", None)
 
 
 def test_reply_in_the_name_of_the_user_is_no_command_and_mentions_nobody():

@@ -19,12 +19,13 @@ from bot.state.feature_tables.run_requests import RunRequest
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.requests_harness import LABEL, STRICT
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness, start_polling
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 
 
 def preview(harness, who="terminal", profile=PROFILE, **more):
-    asked = runs.Next(profile, "dry-run", **more)
+    asked = runs.Next(profile, "dry-run", EVERYBODY, **more)
     return harness.run(harness.request(build_grant(who), asked, PREVIEW))
 
 
@@ -51,7 +52,7 @@ def test_issue_requested_by_the_operator_runs_although_the_agent_once_gave_it_ba
     harness = RunHarness()
     token = harness.call("ada", Claim(harness.issue))["token"]
     harness.call("ada", Release(harness.issue, token))
-    next_request = runs.Next("ada", "laptop", plan=harness.plan)
+    next_request = runs.Next("ada", "laptop", EVERYBODY, plan=harness.plan)
     assert harness.ask(next_request).job is None
 
     harness.ask(runs.Request(harness.issue, "ada"))

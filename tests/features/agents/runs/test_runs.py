@@ -20,6 +20,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import CHORE, NUMBER, PROFILE, WAZAA, RunHarness
 from tests.replica.harness import build_test_policy, parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 long = pytest.mark.long
 
@@ -249,7 +250,7 @@ def test_dry_run_claims_nothing_and_obeys_the_limits() -> None:
     harness = RunHarness(3)
     logged = len(harness.list_payloads())
     limits = runs.ProfileLimits(slots=4, slots_per_repository=2)
-    asked = runs.Next("new", "laptop", plan=harness.plan, limits=limits)
+    asked = runs.Next("new", "laptop", EVERYBODY, plan=harness.plan, limits=limits)
 
     jobs = harness.run(harness.request(OPERATOR_GRANT, asked, PREVIEW)).jobs
 
@@ -283,7 +284,7 @@ def test_no_runner_waits_for_the_conflicts_of_another_profiles_pull_request() ->
     harness.wait(60 * MINUTE)
 
     harness.ask(runs.Enroll("other"))
-    assert not harness.ask(runs.Next("other", "desktop", plan=harness.plan)).more
+    assert not harness.ask(runs.Next("other", "desktop", EVERYBODY, plan=harness.plan)).more
 
 
 def test_an_attempt_is_not_resumed_after_an_outsider_edited_its_issue() -> None:

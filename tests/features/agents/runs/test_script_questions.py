@@ -24,6 +24,7 @@ from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.oversight.awareness.needs_harness import read_needs, view
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 ISSUE = "shop-0#1"
@@ -70,7 +71,7 @@ def test_review_points_to_the_question_and_an_agent_can_take_the_repair():
     harness.ask(runs.Enroll("other"))
     harness.act(acts.AddLabel("anna", REPOSITORY, 1, "agent-ready"))
     harness.tell("Do it by hand.", ISSUE)
-    assert harness.ask(runs.Next("other", "desk", plan=harness.plan, can_join=True)).job.turn
+    assert harness.ask(runs.Next("other", "desk", EVERYBODY, plan=harness.plan)).job.turn
 
 
 def test_unrepaired_pull_request_can_be_merged_or_dropped():

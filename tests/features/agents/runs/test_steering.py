@@ -76,7 +76,7 @@ def test_run_together_starts_a_plan_without_a_reply_unless_it_is_stopped():
     tell(harness, harness.plan, "/ecos release")
 
     assert tell(harness, harness.plan, "/ecos run --together") == ""
-    assert harness.job(can_join=True).joint
+    assert harness.job().joint
 
 
 @pytest.mark.slow

@@ -82,11 +82,9 @@ def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(po
 
 def test_unmerged_joint_work_unblocks_nothing_outside_the_joint_run():
     crew, second, _ = start_chain()
-    assert "in need of a newer runner" in crew.next(can_join=False).message
     crew.join(crew.job())
     outside = crew.create_issue("anna", API, "Outside", f"Depends on gerivdb/{crew.issue}")
     crew.settle()
-    assert crew.next(can_join=False).job is None
     assert not {second, outside} & {name.partition("/")[2] for name in crew.list_ready_issues()}
     assert crew.next(plan=None, issue=outside).job is None
 

@@ -18,6 +18,7 @@ from bot.runner_api.operations import END, ENROLL, NEXT
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.anyio
 ALLOWED = {f"work.{name}" for name in ("context", "note", "ask", "block", "discovered", "claim")}
@@ -50,9 +51,9 @@ async def test_issue_token_works_only_for_its_issue_and_only_while_the_claim_las
         await runner(ENROLL, runs.Enroll("coder"))
         for issue in ("FLUENCE#20", "FLUENCE#21"):
             await runner(REQUEST, runs.Request(issue))
-        asked = runs.Next("coder", "laptop", limits=runs.ProfileLimits(slots=2))
+        asked = runs.Next("coder", "laptop", EVERYBODY, limits=runs.ProfileLimits(slots=2))
         lost, job = [(await runner(NEXT, asked)).job for _ in range(2)]
-        other = (await runner(NEXT, runs.Next("coder", "desktop"))).job
+        other = (await runner(NEXT, runs.Next("coder", "desktop", EVERYBODY))).job
         token, item = job.issue_token, job.item
 
         assert "wrong or revoked" in str(await call(lost.issue_token, "work.context", item=item))

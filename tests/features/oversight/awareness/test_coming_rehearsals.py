@@ -16,6 +16,7 @@ from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.agents.runs.waits_harness import read_brief
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, read_stage, view
+from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
 UNTRIED = "No runner has tried to update the required versions"
@@ -38,7 +39,9 @@ def harness():
 
 
 def take_job(harness, kind="pin_trial"):
-    return harness.ask(TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=(kind,)),), stays=False)).job
+    return harness.ask(
+        TakeJob(runner="far", profiles=(OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(kind,)),), stays=False)
+    ).job
 
 
 def report_rehearsal(harness, outcome):
@@ -64,10 +67,10 @@ def test_plan_is_announced_once_its_rehearsal_has_passed(harness):
     assert UNTRIED not in read_brief(harness)
 
 
-@pytest.mark.parametrize("cause", ["old runner", "lost runner", "fault of the job", "fault of the test"])
+@pytest.mark.parametrize("cause", ["no runner for it", "lost runner", "fault of the job", "fault of the test"])
 def test_plan_whose_rehearsal_does_not_come_is_announced_as_untried_without_other_writes(harness, cause):
     writes = [*harness.iter_app_writes()]
-    job = take_job(harness, "merge_test" if cause == "old runner" else "pin_trial")
+    job = take_job(harness, "merge_test" if cause == "no runner for it" else "pin_trial")
     if cause == "lost runner":
         harness.wait(HOUR)
     elif cause == "fault of the job":

@@ -3,13 +3,14 @@
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
+from tests.runner_calls import EVERYBODY
 
 GRANTED = ApiTokenGrant("ada", agent=True, takes_all_jobs=True)
 
 
 def take_job(harness, grant=GRANTED):
     """Ask for a job as a runner does whose profile is called kilo on its own machine."""
-    profile = OfferedProfile(name="kilo", kinds=("preflight", "base_test", "command_search"))
+    profile = OfferedProfile(name="kilo", works_for=EVERYBODY, kinds=("preflight", "base_test", "command_search"))
     return harness.run(harness.request(grant, TakeJob(runner="far", profiles=(profile,)))).job
 
 

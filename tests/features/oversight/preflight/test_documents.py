@@ -22,6 +22,7 @@ from bot.runner_api.preflight import (
 from bot.runner_api.preflight_jobs import MachineReport
 from tests.features.agents.batches.harness import COPY, LOOK, LookHarness, sight_change, sight_copy
 from tests.features.agents.runs.run_harness import PROFILE
+from tests.runner_calls import EVERYBODY
 
 NAMES = ("gerivdb/shop-0", "gerivdb/shop-1")
 OWN_FAILURE = CommandResult("make", is_set_up=False, outcome=CommandOutcome.CHECKS_NOTHING)
@@ -39,7 +40,11 @@ def propose(command):
 def check_without_commands(harness):
     request = PreflightRequest(harness.plan)
     harness.run(harness.request(OPERATOR_GRANT, request))
-    job = harness.ask(TakeJob(runner="up", profiles=(OfferedProfile(name=MACHINE_PROFILE, kinds=("preflight",)),))).job
+    job = harness.ask(
+        TakeJob(
+            runner="up", profiles=(OfferedProfile(name=MACHINE_PROFILE, works_for=EVERYBODY, kinds=("preflight",)),)
+        )
+    ).job
     report = MachineReport(findings=tuple(PreflightObstacle(Problem.NO_TESTS, name) for name in NAMES))
     harness.ask(ReportJob(lease=job.lease, result=to_plain(report), is_last=True))
     harness.settle()

@@ -19,6 +19,7 @@ from bot.runner_api.runs import Next
 from tests.features.agents.claims.harness import AgentHarness
 from tests.features.agents.split.split_harness import HERE, SplitHarness
 from tests.lab.sandbox.client import START
+from tests.runner_calls import EVERYBODY
 
 NAME = "gerivdb/WAZAA"
 PRIVATE = "/home/ada"
@@ -67,8 +68,10 @@ class Thread(AgentHarness, SplitHarness):
         """Ask for work and do jobs for half a minute. Return the kinds of those jobs."""
         kinds = set()
         for _ in range(10):
-            self.run(self.request(GRANTED, Next("kilo", "far", slot=9)))
-            request = TakeJob(runner="far", profiles=(OfferedProfile(name="kilo", kinds=(*RESULTS,)),))
+            self.run(self.request(GRANTED, Next("kilo", "far", EVERYBODY, slot=9)))
+            request = TakeJob(
+                runner="far", profiles=(OfferedProfile(name="kilo", works_for=EVERYBODY, kinds=(*RESULTS,)),)
+            )
             if job := self.run(self.request(GRANTED, request)).job:
                 kinds.add(job.kind)
                 report = ReportJob(lease=job.lease, result=to_plain(RESULTS[job.kind]), is_last=True)

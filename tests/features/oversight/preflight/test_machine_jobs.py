@@ -24,6 +24,7 @@ from bot.runner_api.runs import Enroll, Next
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
 from tests.features.oversight.preflight.machine_harness import GRANTED, do_job, take_job
+from tests.runner_calls import EVERYBODY
 
 NAME = "gerivdb/WAZAA"
 BASE = BaseState(BaseTest("kilo", NAME, "main"), "first commit")
@@ -65,7 +66,7 @@ def test_long_texts_and_lists_are_cut():
 def test_connected_agent_is_asked_about_its_machine_and_its_base_only_with_the_grant():
     harness = RunHarness()
     ungranted = replace(GRANTED, takes_all_jobs=False)
-    harness.run(harness.request(ungranted, Next("kilo", "far", slot=9)))
+    harness.run(harness.request(ungranted, Next("kilo", "far", EVERYBODY, slot=9)))
     take_job(harness, ungranted)
     assert [agent.profile for agent in check(harness).agents] == ["ada"]
     assert take_job(harness, ungranted) is None
@@ -123,7 +124,7 @@ def test_other_token_with_a_profile_of_the_same_name_learns_nothing_of_a_base_te
     do_job(harness, REPORT)
     do_job(harness, FAILED)
     harness.wait(60_000)
-    request = TakeJob(runner="far", profiles=(OfferedProfile(name="ada", kinds=("base_test",)),))
+    request = TakeJob(runner="far", profiles=(OfferedProfile(name="ada", works_for=EVERYBODY, kinds=("base_test",)),))
 
     assert harness.run(harness.request(replace(GRANTED, name="bob"), request)) == TakeResult()
 

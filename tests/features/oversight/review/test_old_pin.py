@@ -40,6 +40,8 @@ def test_gate_warns_until_the_head_has_passed_with_its_moved_pin():
     branch = night.world.store.issues[night.get_item_id(night.pulls[WEB])].branch
     passed = pins.PassedTests(commit=branch.head, base=branch.base)
     moved = (pins.PinTarget("shop-api", "1.1.0"),)
-    assert night.ask(pins.ReportPins(PROFILE, night.pulls[WEB], old_head, passed, moved))
+    assert night.report_result(
+        "pin", night.pulls[WEB], pins.ReportPins(PROFILE, night.pulls[WEB], old_head, passed, moved)
+    )
     night.wait(30_000)
     assert read_check() == ("success", "All that it depends on is done")

@@ -22,6 +22,7 @@ from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import API
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.features.pulls.merging.pages_harness import locate
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow]
 
@@ -44,7 +45,9 @@ class UserDesk(MergeHarness):
         self.settle()
         self.ask(Enroll("tester"))
         patterns = (RepositoryPattern(f"*/{user.lower()}", has_tests=True),)
-        profile = OfferedProfile(name="tester", kinds=("merge_test", "user_test"), patterns=patterns)
+        profile = OfferedProfile(
+            name="tester", works_for=EVERYBODY, kinds=("merge_test", "user_test"), patterns=patterns
+        )
         self.job_request = TakeJob(runner="laptop", profiles=(profile,))
         self.ask(self.job_request)
 
@@ -131,7 +134,7 @@ def test_comment_merges_without_the_test_of_a_follower_only_once_the_thread_has_
     desk = UserDesk("Extension")
     desk.write("/ecos plan")
     assert "ecos first tests `Extension`" in desk.read_last_comment()
-    without_commands = OfferedProfile(name="tester", kinds=("merge_test", "user_test"))
+    without_commands = OfferedProfile(name="tester", works_for=EVERYBODY, kinds=("merge_test", "user_test"))
     desk.ask(TakeJob(runner="laptop", profiles=(without_commands,)))
 
     desk.write("/ecos merge")

@@ -18,6 +18,7 @@ from tests.dashboard.web_harness import open_event_stream
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, MergeHarness
 from tests.features.pulls.merging.pages_harness import locate
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 
 def test_commit_pushed_during_review_makes_the_merge_page_link_back_to_the_review():
@@ -70,7 +71,11 @@ def test_only_the_operator_can_enable_merging_on_the_dashboard(tmp_path, monkeyp
     assert "can act as you" in visit("anna").html(page)
     desk.ask(Enroll("kilo"))
     wrapped = OfferedProfile(
-        name="kilo", kinds=("merge_test",), patterns=(RepositoryPattern("*", False),), has_wrapper=True
+        name="kilo",
+        works_for=EVERYBODY,
+        kinds=("merge_test",),
+        patterns=(RepositoryPattern("*", False),),
+        has_wrapper=True,
     )
     desk.ask(TakeJob(runner="up", profiles=(wrapped,)))
     assert "can act as you" not in visit("anna").html(page)

@@ -10,7 +10,6 @@ from random import Random
 
 import pytest
 
-from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
@@ -23,6 +22,7 @@ from tests.choice import mark_long_except
 from tests.features.oversight.awareness.needs_harness import read_needs, view
 from tests.features.pulls.merging.desk import PULLS, MergeHarness, build_store
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import build_merge_test_offer
 
 pytestmark = pytest.mark.slow
 
@@ -74,16 +74,20 @@ class Story:
     def let_runner_work(self):
         desk = self.desk
         while True:
-            desk.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
+            desk.ask(build_merge_test_offer(PROFILE, EVERYWHERE))
             desk.wait(20_000)
-            jobs = desk.ask(ListChores(PROFILE)).merge_tests
+            jobs = desk.list_job_inputs("merge_test", name=PROFILE)
             if not jobs:
                 return
             job = jobs[0]
             heads = {head.repository_id: head.commit for head in job.heads}
             *siblings, own = (ReportedFiles(repo, (tip(desk.world.store, repo), head)) for repo, head in heads.items())
             outcome = "failed" if self.broken_heads.intersection(heads.values()) else "passed"
-            desk.ask(ReportMergeTest(PROFILE, job.pull_request, job.order, outcome, own, tuple(siblings)))
+            desk.report_result(
+                "merge_test",
+                job.pull_request,
+                ReportMergeTest(PROFILE, job.pull_request, job.order, outcome, own, tuple(siblings)),
+            )
 
     def ask_for_merge(self):
         desk = self.desk

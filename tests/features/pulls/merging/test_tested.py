@@ -9,7 +9,6 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
-from bot.features.agents.runs.released.arguments import ListChores, OfferMergeTests
 from bot.features.pulls.merging.guards.base_queue import MAX_TURN
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.request.repair_advice import needs_fix
@@ -19,6 +18,7 @@ from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
+from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
@@ -47,6 +47,7 @@ from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECON
 from tests.features.pulls.merging.joint_runs_harness import request_merge
 from tests.features.pulls.merging.merging_harness import list_notes
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY, build_merge_test_offer
 
 PROFILE = "tester"
 EVERYWHERE = (RepositoryPattern("*", has_tests=True),)
@@ -61,10 +62,11 @@ class RunnerDesk(MergeHarness):
         self.offer(EVERYWHERE)
 
     def offer(self, patterns):
-        self.ask(OfferMergeTests(PROFILE, "laptop", patterns))
+        self.patterns = patterns
+        self.ask(build_merge_test_offer(PROFILE, patterns))
 
     def find_job(self, pull=FIRST):
-        jobs = self.ask(ListChores(PROFILE)).merge_tests
+        jobs = self.list_job_inputs("merge_test", name=PROFILE)
         return next((job for job in jobs if job.pull_request.endswith(pull)), None)
 
     def build_report(self, outcome, *, siblings=(), profile=PROFILE, **more):
@@ -79,8 +81,13 @@ class RunnerDesk(MergeHarness):
         beside = tuple(map(describe_files, siblings))
         return ReportMergeTest(profile, job.pull_request, job.order, outcome, describe_files(FIRST), beside, **more)
 
+    def send_report(self, report, grant=OPERATOR_GRANT):
+        """Report as the profile that ``report`` names, and return whether the bot has recorded that."""
+        offer = {"name": report.profile, "patterns": self.patterns}
+        return self.report_result("merge_test", report.pull_request, report, grant, **offer)
+
     def report(self, outcome, **options):
-        assert self.ask(self.build_report(outcome, **options))
+        assert self.send_report(self.build_report(outcome, **options))
         self.settle()
 
     def move_base(self, pull=FIRST, text="1"):
@@ -183,7 +190,7 @@ def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_
     for moved in (FIRST, SECOND):
         report = desk.build_report("passed", siblings=[SECOND])
         desk.move_base(moved)
-        assert desk.ask(report)
+        assert desk.send_report(report)
         desk.settle()
     desk.report("passed", has_stand_ins=True)
     desk.start_checks(FIRST)
@@ -201,8 +208,7 @@ def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_
     ("outcome", "unchecked", "words"),
     [
         ("passed", ("npm run lint (in web)",), "`npm run lint (in web)` says nothing about this work"),
-        ("base-fails", (), "the runner is too old"),
-        pytest.param("no-command", (), "the runner had no test command", marks=pytest.mark.long),
+        ("no-command", (), "the runner had no test command"),
     ],
 )
 def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_so(outcome, unchecked, words):
@@ -262,16 +268,16 @@ def test_only_the_promised_profile_can_report_and_only_on_the_current_order():
     desk = RunnerDesk()
     desk.ask(Enroll("other"))
     desk.merge(FIRST)
-    assert not desk.ask(desk.build_report("passed", profile="other"))
+    assert not desk.send_report(desk.build_report("passed", profile="other"))
     report = desk.build_report("passed", siblings=[SECOND])
     with pytest.raises(UserMistake, match="must be those of the repository"):
-        desk.ask(ReportMergeTest(PROFILE, FIRST, report.order, "passed", *report.siblings))
+        desk.send_report(ReportMergeTest(PROFILE, FIRST, report.order, "passed", *report.siblings))
     desk.report("fault")
-    assert not desk.ask(desk.build_report("fault")), "the log gets a lasting fault once"
+    assert not desk.send_report(desk.build_report("fault")), "the log gets a lasting fault once"
 
     desk.merge(FIRST)
 
-    assert not desk.ask(report)
+    assert not desk.send_report(report)
     assert desk.list_merged() == []
 
 
@@ -304,7 +310,7 @@ def test_code_of_a_fork_gets_no_job_and_is_no_sibling_before_its_merge():
     desk.merge()
 
     assert desk.list_merged() == ["DevTools#901"]
-    jobs = desk.ask(ListChores()).merge_tests
+    jobs = desk.list_job_inputs("merge_test")
     assert [len(job.heads) for job in jobs] == [1, 2]
 
 
@@ -321,11 +327,11 @@ def test_branch_whose_author_has_no_write_rights_is_merged_without_a_job():
 
 
 @pytest.mark.parametrize("reason", ["no runner", "workspace"])
-def test_work_of_an_older_runner_or_that_needs_its_workspace_is_merged_on_a_moved_base(reason):
-    """An older runner reports no result and offers no test. Another profile must not run its agent's code."""
+def test_work_without_a_result_or_that_needs_its_workspace_is_merged_on_a_moved_base(reason):
+    """The work's own runner offers no test, and another profile must not run its agent's code."""
     harness = run_harness.RunHarness(store=build_store())
     harness.ask(Enroll(PROFILE))
-    harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
+    harness.ask(build_merge_test_offer(PROFILE, EVERYWHERE))
     job = harness.job()
     opening = harness.build_open_pull_act(job)
     passed = PassedTests(commit="1" * 40, base="2" * 40, only_in_workspace=True) if reason == "workspace" else None
@@ -340,17 +346,19 @@ def test_work_of_an_older_runner_or_that_needs_its_workspace_is_merged_on_a_move
     assert [row.stage for row in harness.ask(ListMerge(harness.plan)).request] == ["merged"]
 
 
-@pytest.mark.parametrize(("outcome", "flaws"), [("failed", ["dependency-changed"]), ("fault", []), ("base-fails", [])])
+@pytest.mark.parametrize(("outcome", "flaws"), [("failed", ["dependency-changed"]), ("fault", [])])
 def test_only_a_failed_test_sends_an_agents_pull_request_to_repair(outcome, flaws):
     harness = run_harness.RunHarness(store=build_store())
-    harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", EVERYWHERE))
+    harness.ask(build_merge_test_offer(run_harness.PROFILE, EVERYWHERE))
     harness.deliver(harness.job())
     request_merge(harness, harness.plan)
-    [job] = harness.ask(ListChores()).merge_tests
+    [job] = harness.list_job_inputs("merge_test")
     pull = harness.get_item_id(job.pull_request.partition("/")[2])
     files = ReportedFiles(pull.repo, (tip(harness.world.store, pull.repo), job.heads[0].commit))
 
-    harness.ask(ReportMergeTest(job.profile, job.pull_request, job.order, outcome, files))
+    harness.report_result(
+        "merge_test", job.pull_request, ReportMergeTest(job.profile, job.pull_request, job.order, outcome, files)
+    )
 
     assert list_flaw_names(pull, harness.state) == flaws
 
@@ -359,15 +367,15 @@ def test_agents_token_cannot_test_a_persons_work_or_withdraw_the_operators_offer
     desk = RunnerDesk()
     token = build_grant(PROFILE)
     desk.offer(())
-    desk.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE), token)
+    desk.ask(build_merge_test_offer(PROFILE, EVERYWHERE), token)
     assert "no runner" in desk.read_announcement()
     desk.offer(EVERYWHERE)
-    desk.ask(OfferMergeTests(PROFILE, "laptop"), token)
+    desk.ask(build_merge_test_offer(PROFILE, ()), token)
 
     desk.merge(FIRST)
 
-    assert not desk.ask(ListChores(PROFILE), token).merge_tests
-    assert not desk.ask(desk.build_report("passed"), token)
+    assert not desk.list_job_inputs("merge_test", token, name=PROFILE)
+    assert not desk.send_report(desk.build_report("passed"), token)
 
 
 def test_token_with_all_jobs_tests_a_persons_work():
@@ -375,7 +383,8 @@ def test_token_with_all_jobs_tests_a_persons_work():
     desk.offer(())
     token = replace(build_grant(PROFILE), takes_all_jobs=True)
     request = TakeJob(
-        runner="far", profiles=(OfferedProfile(name=PROFILE, kinds=("merge_test",), patterns=EVERYWHERE),)
+        runner="far",
+        profiles=(OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("merge_test",), patterns=EVERYWHERE),),
     )
     desk.ask(request, token)
 
@@ -389,7 +398,7 @@ def test_token_with_all_jobs_tests_a_persons_work():
 def test_wrapped_library_of_another_profile_merges_before_the_test_of_its_dependent(was_wrapped):
     harness = run_harness.RunHarness(store=build_store())
     harness.ask(Enroll(PROFILE))
-    harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE, has_wrapper=False))
+    harness.ask(build_merge_test_offer(PROFILE, EVERYWHERE, has_wrapper=False))
     job, passed = open_tested_pull(harness, has_wrapper=was_wrapped)
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
     body = f"Part of gerivdb/{harness.plan}\n\nDepends on #{run_harness.NUMBER}"
@@ -398,7 +407,7 @@ def test_wrapped_library_of_another_profile_merges_before_the_test_of_its_depend
     request_merge(harness, harness.plan)
     harness.wait(180_000)
 
-    [job] = harness.ask(ListChores(PROFILE)).merge_tests
+    [job] = harness.list_job_inputs("merge_test", name=PROFILE)
     assert [head.number for head in job.heads] == [run_harness.NUMBER] * (not was_wrapped) + [901]
 
 
@@ -415,7 +424,7 @@ def test_wrapped_library_of_another_profile_merges_before_the_test_of_its_depend
 def test_result_of_an_unmoved_commit_counts_only_without_excuses_and_with_the_same_commands(result, is_tested_anew):
     harness = run_harness.RunHarness(store=build_store())
     patterns = (RepositoryPattern("*", has_tests=True, commands_digest="today"),)
-    harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", patterns))
+    harness.ask(build_merge_test_offer(run_harness.PROFILE, patterns))
     job, passed = open_tested_pull(harness, **result)
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
     harness.settle()
@@ -423,7 +432,7 @@ def test_result_of_an_unmoved_commit_counts_only_without_excuses_and_with_the_sa
 
     request_merge(harness, harness.plan)
 
-    assert bool(harness.ask(ListChores()).merge_tests) == is_tested_anew
+    assert bool(harness.list_job_inputs("merge_test")) == is_tested_anew
     assert ("`make lint` says nothing about this work" in announcement) == bool(passed.unchecked_commands)
 
 
@@ -432,7 +441,7 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
     harness = run_harness.RunHarness(store=build_store())
     profile = run_harness.PROFILE
     token = build_grant(profile)
-    harness.run(harness.request(token, OfferMergeTests(profile, "far", EVERYWHERE)))
+    harness.run(harness.request(token, build_merge_test_offer(profile, EVERYWHERE, runner="far")))
     job, passed = open_tested_pull(harness)
     harness.end(
         job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed if has_vouched else None
@@ -441,7 +450,7 @@ def test_agents_token_tests_its_own_work_only_after_it_has_vouched_for_it(has_vo
 
     request_merge(harness, harness.plan)
 
-    assert bool(harness.run(harness.request(token, ListChores(profile))).merge_tests) == has_vouched
+    assert bool(harness.list_job_inputs("merge_test", token, name=profile, patterns=EVERYWHERE)) == has_vouched
     assert describe_test_job(harness.get_item_id(f"WAZAA#{run_harness.NUMBER}"), PROFILE, harness.state).needs_grant
 
 
@@ -464,9 +473,11 @@ def test_unmerged_work_of_another_profile_is_part_of_a_test_only_if_it_ran_unwra
     harness = run_harness.RunHarness(store=build_store())
     without_tests = (RepositoryPattern("*", has_tests=False),)
     for runner, has_wrapper in enumerate(wrappers):
-        harness.ask(OfferMergeTests(run_harness.PROFILE, str(runner), without_tests, has_wrapper))
+        harness.ask(
+            build_merge_test_offer(run_harness.PROFILE, without_tests, runner=str(runner), has_wrapper=has_wrapper)
+        )
     harness.ask(Enroll(PROFILE))
-    harness.ask(OfferMergeTests(PROFILE, "laptop", EVERYWHERE))
+    harness.ask(build_merge_test_offer(PROFILE, EVERYWHERE))
     harness.deliver(harness.job())
     body = f"Part of gerivdb/{harness.plan}\n\nDepends on #{run_harness.NUMBER}"
     harness.act(acts.OpenPull("anna", run_harness.WAZAA, "More", body, 901, {"b.py": "1"}))
@@ -477,7 +488,7 @@ def test_unmerged_work_of_another_profile_is_part_of_a_test_only_if_it_ran_unwra
     request_merge(harness, harness.plan)
     harness.wait(180_000)
 
-    [job] = harness.ask(ListChores()).merge_tests
+    [job] = harness.list_job_inputs("merge_test")
     assert [head.number for head in job.heads] == [run_harness.NUMBER] * is_early + [901]
 
 
@@ -511,7 +522,7 @@ def test_failure_that_the_test_of_a_push_has_excused_is_tested_again_beside_the_
 
 def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the_test():
     harness = run_harness.RunHarness(store=build_store(), policy=MERGE_ENABLED_POLICY)
-    harness.ask(OfferMergeTests(run_harness.PROFILE, "laptop", EVERYWHERE))
+    harness.ask(build_merge_test_offer(run_harness.PROFILE, EVERYWHERE))
     job, passed = open_tested_pull(harness, only_in_workspace=True)
     harness.settle()
     [row] = harness.ask(ListMerge(harness.plan)).pulls
@@ -520,7 +531,7 @@ def test_pass_in_the_workspace_that_comes_after_the_request_does_not_replace_the
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=run_harness.NUMBER, passed=passed)
     harness.wait(180_000)
 
-    assert harness.ask(ListChores()).merge_tests
+    assert harness.list_job_inputs("merge_test")
 
 
 @pytest.mark.parametrize("change", ["sibling", "base", "target"])
@@ -572,13 +583,15 @@ def request_pulls_of_one_base(*, has_dependent=False, prepare=lambda desk: None)
 def pass_all_tests(desk):
     """Report a pass for each job until there is none, and return the numbers that each round had."""
     rounds = []
-    while jobs := desk.ask(ListChores()).merge_tests:
+    while jobs := desk.list_job_inputs("merge_test"):
         rounds.append([job.number for job in jobs])
         for job in jobs:
             head = job.heads[-1]
             commits = (tip(desk.world.store, head.repository_id), head.commit)
             files = ReportedFiles(head.repository_id, commits)
-            desk.ask(ReportMergeTest(PROFILE, job.pull_request, job.order, "passed", files))
+            desk.report_result(
+                "merge_test", job.pull_request, ReportMergeTest(PROFILE, job.pull_request, job.order, "passed", files)
+            )
         desk.settle()
     return rounds
 

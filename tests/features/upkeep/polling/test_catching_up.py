@@ -112,18 +112,6 @@ def test_runner_may_not_push_after_a_sleep_until_the_plan_is_polled_again():
     assert (answer.stale, answer.stop) == ("", AgentAttemptEnding.STOPPED)
 
 
-@pytest.mark.guard
-def test_heartbeat_of_an_older_runner_version_waits_until_its_issue_is_polled_again():
-    laptop = Laptop()
-    job = laptop.job()
-    laptop.close(laptop.issue)
-    laptop.sleep(NIGHT)
-
-    answer = laptop.ask(runs.Beat(PROFILE, job.token, 1))
-
-    assert (answer.stale, answer.stop) == ("", AgentAttemptEnding.STOPPED)
-
-
 def test_sleep_is_detected_when_only_the_machine_clock_has_jumped():
     laptop = Laptop()
     job = laptop.job()

@@ -20,6 +20,7 @@ from tests.features.agents.claims.harness import AgentHarness
 from tests.features.upkeep.polling.harness import POLL_ROUND_MS, PollingHarness
 from tests.replica.harness import build_seeded_store, build_test_policy
 from tests.replica.virtual import SimulatedProcess, SimulationSettings
+from tests.runner_calls import EVERYBODY
 
 REPOSITORIES = 200
 NOW = Instant(100 * DAY)
@@ -224,7 +225,7 @@ def test_runner_gets_a_job_within_15_seconds_after_a_night_offline(user, restart
     if restarts:
         harness.crash_and_restart()
 
-    answer = harness.run(harness.request(OPERATOR_GRANT, runs.Next("coder", "laptop", wait=50)))
+    answer = harness.run(harness.request(OPERATOR_GRANT, runs.Next("coder", "laptop", EVERYBODY, wait=50)))
     started = (harness.now - woke) / 1000
     while harness.replica.freshness.find_staleness(harness.state.repositories):
         assert harness.wait(500).now < woke + 5 * MINUTE

@@ -36,9 +36,7 @@ from bot.work.named_people import NamedPeople
 from bot.work.requests import attach_consents, list_attempt_requests
 
 
-def read_named_people(works_for: types.WorksFor | None) -> NamedPeople | None:
-    if works_for is None:
-        return None
+def read_named_people(works_for: types.WorksFor) -> NamedPeople:
     account = _convert_account(works_for.account) if works_for.account else None
     return NamedPeople(account, works_for.logins, works_for.includes_writers)
 
@@ -127,7 +125,6 @@ async def check_pushes(calls: Calls, caller: Caller, params: types.CheckPushes) 
     """Say whom the work on the item waits for, if it may not have these pushes. Raises Outage and UserMistake."""
     item = caller.resolve_workable_item(params.item)
     people = read_named_people(params.works_for)
-    assert people
     pushes = (push for push in params.pushes if push.repository_id in caller.sees)
     requests = [_describe_push(push, item, caller.state, caller.ports.now()) for push in pushes]
     if len(requests) < len(params.pushes):
@@ -144,7 +141,6 @@ async def check_words(calls: Calls, caller: Caller, params: types.CheckWords) ->
     """Say whom an attempt waits for, if its context has words that are not allowed. Raises Outage and UserMistake."""
     item = caller.resolve_workable_item(params.item)
     people = read_named_people(params.works_for)
-    assert people
     if hash_stored_issue_text(caller, item) != params.text_digest:
         await read_unseen_changes(calls, caller, people, item)
     unallowed = await fetch_unallowed(caller, people, item, find_repairable_pull(caller, item))

@@ -7,12 +7,11 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.stored import list_judged_commits, read_proof
 from bot.record.codec import encode_document
-from bot.record.proof import CommitProof, UnpublishedChange, clean_proof
+from bot.record.proof import UnpublishedChange, clean_proof
 from bot.record.text import Text
 from bot.runner_api.runs import PushedWork, RunnerJob
 from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
-from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 
@@ -22,7 +21,7 @@ def build_delivery(
 ) -> tuple[Delivery, list[Text]]:
     """Return the record of ``work``, and the texts that must be stored with it."""
     issue = booking.item
-    proof = clean_proof(work.proof) if work.proof else _find_announced_proof(issue, work.commit, caller)
+    proof = clean_proof(work.proof) if work.proof else None
     if proof and not caller.for_terminal:
         # An agent may have this token, and could hide its diff behind another one.
         proof = replace(proof, diff_digest="")
@@ -78,11 +77,3 @@ def list_commits_to_judge(job: RunnerJob, issue: IssueId, caller: Caller) -> tup
         for judged_issue in sorted({issue, *weakening.values()})
         for commit in list_judged_commits(judged_issue, pull, caller.state, caller.get_stored_text)
     )
-
-
-def _find_announced_proof(issue: IssueId, commit: str, caller: Caller) -> CommitProof | None:
-    """Return the proof with which ``commit`` was announced, since an older runner may complete that push."""
-    push = PENDING_PUSHES.of(caller.state).get(issue)
-    if push and push.delivery and push.delivery.commit == commit:
-        return read_proof(push.delivery, caller.get_stored_text)
-    return None

@@ -18,7 +18,6 @@ from bot.features.agents.runs.branches import is_runner_branch
 from bot.features.agents.runs.consent.facts import build_consent_call
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.pin_facts import PushAnnounced
 from bot.features.agents.runs.push_facts import PushCalled
 from bot.features.agents.runs.service import consent, drops, listing, requesting, reviews, workflows
 from bot.features.agents.runs.service.activities import list_running_programs, select_cut_off_items
@@ -68,7 +67,6 @@ from bot.runner_api import runs as types
 from bot.runner_api.agent_tools import Context
 from bot.runner_api.consent import Allow, AllowResult, CheckPushes, CheckWords
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
-from bot.runner_api.pins import PassedTests
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
 from bot.runner_api.runs import describe_hold
 from bot.state.feature_tables.agents import find_agent_by_name
@@ -84,7 +82,6 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.consent import list_request_waits
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
-from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
 from bot.work.reasons import WorkStatus
@@ -308,11 +305,6 @@ class RunService:
                 await self._runner_calls.submit(call)
             if params.pushing:
                 await self._record_push(caller, booking, params.pushing, params)
-            elif params.passed:
-                await self._record_announced_push(caller, booking.item, params.passed)
-            if not params.text_digest:
-                # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
-                await self._stale_work.wait_until_fresh(partial(self._stale_work.check_item, caller, booking.item))
             external_stop = await self._find_stop_for_competing_pull(caller, booking)
             staleness = self._stale_work.check_item(caller, booking.item)
             digest = "" if staleness else params.text_digest
@@ -351,12 +343,6 @@ class RunService:
             stale=explain_publishing_delay(caller, booking, staleness),
             has_late_remark=is_remarked,
         )
-
-    async def _record_announced_push(self, caller: Caller, issue: IssueId, passed: PassedTests) -> None:
-        """Record the result of a commit before its runner pushes it. Raises Outage."""
-        result, texts = build_commit_result(self._calls, caller, issue, passed)
-        if result and UNDELIVERED_RESULTS.of(caller.state).get(issue) != result:
-            await self._runner_calls.submit(PushAnnounced(issue, result), *texts)
 
     async def _record_push(
         self, caller: Caller, booking: AttemptBooking, work: types.PushedWork, params: types.Beat

@@ -65,7 +65,6 @@ SKIP_REASON_TEXTS = {
     TurnCause.FAILED_ALIKE: "waiting since the same change has failed in three repositories (answer a question there)",
     TurnCause.RUNNING: "still running",
     TurnCause.RESERVED: "left to the fallback (`ecos run status` shows its state)",
-    TurnCause.OLD_RUNNER: "in need of a newer runner",
     TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
     TurnCause.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
     "(merge the open ones)",
@@ -115,10 +114,8 @@ class IssueSelector:
         self._state = caller.state
         self._should_name_issues = is_preview and not params.issue
         runner = describe_runner(caller, params)
-        if is_preview:
-            runner = replace(runner, can_join=True, can_repair_persons_pulls=True, respects_bases_and_deletions=True)
-            if caller.for_terminal and (runner.plan or runner.issue):  # The real run would allow what it names.
-                runner = replace(runner, people=None)
+        if is_preview and caller.for_terminal and (runner.plan or runner.issue):
+            runner = replace(runner, people=None)  # The real run would allow what it names.
         self.plan = runner.plan
         self.issue = runner.issue
         work = backlog.get_work_view(caller)

@@ -30,8 +30,9 @@ MAX_TIME_PASSED_OVER = Duration(5 * 60_000)
 def describe_runner(caller: Caller, request: types.Next) -> Runner:
     """Describe the runner that sends ``request``. Raises UserMistake if it, its plan or its issue is unknown."""
     name = caller.holder.agent
-    if request.is_script and name in (COPY_PROFILE, REVERT_PROFILE) and not request.makes_copies:
-        raise UserMistake(f"{name} is the script that comes with ecos: upgrade this runner, or rename yours")
+    if request.is_script and name in (COPY_PROFILE, REVERT_PROFILE) and request.profile != name:
+        # The token of an agent with that name would otherwise give copies or reverts to a user's script.
+        raise UserMistake(f"{name} is the script that comes with ecos: use `--agent {name}`, or another token")
     return Runner(
         profile=name,
         name=request.runner,
@@ -42,9 +43,6 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         skills=tuple(sorted(map(hash_label_as_skill, request.skills))),
         is_operators=caller.for_terminal,
         declared_limits=convert_limits_to_settings(request.limits),
-        can_join=request.can_join,
-        can_repair_persons_pulls=request.can_repair_persons_pulls,
-        respects_bases_and_deletions=request.respects_bases_and_deletions,
         lacks_disk_space=request.lacks_disk_space,
         is_script=request.is_script,
         people=read_named_people(request.works_for),
@@ -92,20 +90,7 @@ class KnownRunners:
         if request.limits.slots == 0:
             self.share(RunnerSighting(Runner(caller.holder.agent, request.runner), Duration(0)))
             return
-        runner = describe_runner(caller, request)
-        if not request.wait:  # A new runner says what it can do only after its first answer.
-            respects_bases_and_deletions = request.respects_bases_and_deletions or not request.can_join
-            runner = replace(
-                runner,
-                can_join=True,
-                can_repair_persons_pulls=True,
-                respects_bases_and_deletions=respects_bases_and_deletions,
-            )
-        fallbacks = tuple(
-            replace(other, can_join=runner.can_join, can_repair_persons_pulls=runner.can_repair_persons_pulls)
-            for other in fallbacks
-        )
-        runner = replace(runner, fallbacks=fallbacks)
+        runner = replace(describe_runner(caller, request), fallbacks=fallbacks)
         self.share(RunnerSighting(runner, Duration(request.wait * 1000 + MAX_PAUSE_BETWEEN_REQUESTS)))
 
     def store_sighting(self, sighting: RunnerSighting, now: Instant) -> None:
@@ -147,7 +132,7 @@ class KnownRunners:
     def list_connected(self, state: State, now: Instant) -> tuple[Runner, ...]:
         """List the runners that have just called, or that have an attempt.
 
-        Of a busy runner that has asked an earlier bot, the plan and the skills are unknown.
+        Of a busy runner that has not asked since the bot started, the plan and the skills are unknown.
         """
         runners = {
             (profile, booking.runner): Runner(

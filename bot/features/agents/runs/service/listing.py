@@ -12,7 +12,6 @@ from bot.features.agents.runs.service.reports import ReportStore
 from bot.features.agents.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -26,21 +25,6 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.work.status import is_open_in_served_repo
-
-_ENDINGS_FOR_OLDER_RUNNERS = {
-    AgentAttemptEnding.REPLIED: AgentAttemptEnding.PULL_REQUEST,
-    AgentAttemptEnding.AWAITS_APPROVAL: AgentAttemptEnding.WORKFLOW_FILES,
-    AgentAttemptEnding.LOOPED: AgentAttemptEnding.SILENT,
-    AgentAttemptEnding.REFUSED: AgentAttemptEnding.TESTS_FAILED,
-    AgentAttemptEnding.SIGNING: AgentAttemptEnding.PUSH_FAILED,
-    AgentAttemptEnding.AGENT_FAILED: AgentAttemptEnding.CRASHED,
-    AgentAttemptEnding.BASE_FAILED: AgentAttemptEnding.TESTS_FAILED,
-    **types.SUBSTITUTES_FOR_BUG_ENDINGS,
-}
-"""For each newer ending, the most similar ending that older runners know.
-
-Older runners cannot read a listing that has an ending that they do not know.
-"""
 
 
 def build_listing(
@@ -130,7 +114,6 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore
     if booking and booking.review:
         total += booking.review.usage
     visible_pull = run.pull if run.pull and run.pull.repo in caller.sees else None
-    ending = last_attempt.ending if last_attempt else None
     return types.RunRow(
         item=str(caller.format_item_name(item)),
         profile=last_attempt.profile if last_attempt else "",
@@ -139,8 +122,7 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore
         turns=total.turns,
         seconds=total.time / 1000,
         dollars=total.cost / MICROS_PER_DOLLAR,
-        ending=_ENDINGS_FOR_OLDER_RUNNERS.get(ending, ending) if ending else None,
-        exact_ending=ending.value if ending else None,
+        ending=last_attempt.ending if last_attempt else None,
         needs=need.value if need else None,
         pull_request=str(caller.format_item_name(visible_pull)) if visible_pull else None,
         assumed_dollars=_sum_assumed_dollars(run.attempts, total),

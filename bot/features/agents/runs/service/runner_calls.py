@@ -5,7 +5,6 @@ from bot.basics.errors import OperationFailed, RequestParked
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
 from bot.features.agents.runs.jobs.booking import JobStartCalled, JobUseCalled
-from bot.features.agents.runs.pin_facts import PushAnnounced
 from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.agents.runs.push_facts import PushCalled
 from bot.features.agents.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
@@ -17,7 +16,6 @@ RunnerCall = (
     | BeatCalled
     | EndCalled
     | BaseCalled
-    | PushAnnounced
     | PushCalled
     | ReviewStartCalled
     | ReviewUseCalled

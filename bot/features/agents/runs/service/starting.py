@@ -48,7 +48,6 @@ from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.requesting import validate_joint_run
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.turns.live_facts import Runner
-from bot.features.agents.runs.turns.start import needs_respect_for_bases_or_deletions
 from bot.features.agents.runs.watcher import build_vanished_end_call
 from bot.features.agents.split.filing_pace import Filing, estimate_filing
 from bot.features.agents.tools.backlog import RankedBacklog
@@ -164,7 +163,7 @@ class AttemptStarter:
         members = [*((slot.caller, slot.request) for slot in fallbacks), (caller, params)]
         for member, _ in members:
             # A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
-            if self._may_slot_start(caller, params) and self._must_wait_to_resume(member, params):
+            if self._may_slot_start(caller, params) and self._must_wait_to_resume(member):
                 return None
             if job := await self._resume_attempt(member, params):
                 return job
@@ -174,17 +173,11 @@ class AttemptStarter:
                 return job
         return None
 
-    def _must_wait_to_resume(self, caller: Caller, params: types.Next) -> bool:
-        """Return whether the slot's running attempt cannot be resumed yet.
-
-        Either ecos is behind on its issue, or the runner has yet to say that it knows bases.
-        """
+    def _must_wait_to_resume(self, caller: Caller) -> bool:
+        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue."""
         if (booking := self._find_slot_booking(caller)) is None:
             return False
-        work = caller.build_work_model()
-        if not params.respects_bases_and_deletions and needs_respect_for_bases_or_deletions(booking.item, work):
-            return True
-        return self._backlog.stale_work.is_stale(booking.item, work)
+        return self._backlog.stale_work.is_stale(booking.item, caller.build_work_model())
 
     def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
         """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
@@ -212,16 +205,7 @@ class AttemptStarter:
             waiting_repositories += _list_waiting_repositories(slot.caller, params.runner, slot.request.profile)
         if job is not None:
             self.known_runners.note_passed_over(caller, params.runner, ())
-            return types.NextResult(
-                slots=slots,
-                job=job,
-                waiting=waiting_repositories,
-                requesters=requesters,
-                takes_can_join=True,
-                takes_disk_space=True,
-                takes_persons_pulls=True,
-                takes_bases_and_deletions=True,
-            )
+            return types.NextResult(slots=slots, job=job, waiting=waiting_repositories, requesters=requesters)
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
         if self._may_slot_start(caller, params):
@@ -250,10 +234,6 @@ class AttemptStarter:
             reason=reason,
             message=message,
             more=bool(busy or may_find_work_soon),
-            takes_can_join=True,
-            takes_disk_space=True,
-            takes_persons_pulls=True,
-            takes_bases_and_deletions=True,
             waiting=waiting_repositories,
             requesters=requesters,
         )
@@ -380,14 +360,12 @@ class AttemptStarter:
         """Return whether an agent may read ``item``, and the runner works for all whose words it would act on."""
         if not await self._is_text_trusted(caller, item):
             return False
-        if people := read_named_people(params.works_for):
-            await read_unseen_changes(self._calls, caller, people, item)
+        await read_unseen_changes(self._calls, caller, read_named_people(params.works_for), item)
         return await self._is_allowed(caller, params, item)
 
     async def _is_allowed(self, caller: Caller, params: types.Next, item: IssueId) -> bool:
         """Return whether the runner accepts all requests behind ``item``. If not, the people's rights are cached."""
-        if (people := read_named_people(params.works_for)) is None:
-            return True
+        people = read_named_people(params.works_for)
         unallowed = await fetch_unallowed(caller, people, item, find_repairable_pull(caller, item))
         for request in unallowed:
             for person in people.list_possible_writers(request):
@@ -416,7 +394,7 @@ class AttemptStarter:
         if not await self._is_allowed(caller, params, item):
             return None  # So has this.
         call, texts = self._build_start_call(caller, params, item, pull, chain)
-        if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
+        if not _simulate_start(caller, call, caller.state):
             return None
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
         is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
@@ -474,7 +452,7 @@ class AttemptStarter:
         if booking is None or booking.digest != hash_token(secret):
             return None
         digest = hash_stored_issue_text(caller, booking.item)
-        job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
+        job = replace_struct(job, issue_token=secret, text_digest=digest)
         return add_attempt_to_job(caller, caller.state, job, booking)
 
     async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:

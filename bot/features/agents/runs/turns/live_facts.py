@@ -29,9 +29,6 @@ class Runner:
     """Whether the operator started it, so that its skills count as if the roster had them."""
     declared_limits: LimitSettings | None = None
     """The limits in the profile's file, or None for those of its last start."""
-    can_join: bool = True
-    can_repair_persons_pulls: bool = True
-    respects_bases_and_deletions: bool = True
     lacks_disk_space: bool = False
     passed_over: frozenset[IssueId] = frozenset()
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
@@ -41,7 +38,7 @@ class Runner:
     visible_repos: frozenset[RepoId] | None = None
     """The repositories that its agent may see, or None for all."""
     people: NamedPeople | None = None
-    """For whom it works, if it has said so."""
+    """For whom it works, or None if it is not described, or is imagined for a preview."""
 
     @property
     def chain(self) -> tuple["Runner", ...]:

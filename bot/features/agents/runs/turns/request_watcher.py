@@ -76,7 +76,7 @@ class RequestWatcher(FeatureWorker):
             if job.requests and job.readiness is Readiness.READY and board.explain_wait(job) is JobObstacle.NOT_ALLOWED:
                 takers = board.list_takers_lacking(job, JobObstacle.NOT_ALLOWED)
                 taker = min(takers, key=lambda taker: (taker.agent not in job.owners, taker.key))
-                assert taker.people, "any other takes all requests"
+                assert taker.people, "each connected runner has said for whom it works"
                 yield taker.people.describe_wait(taker.list_unallowed(job.requests), taker.agent)
 
     def _list_issue_waits(self, live: LiveFacts) -> list[RequestWait]:

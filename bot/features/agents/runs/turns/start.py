@@ -11,26 +11,10 @@ from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_ob
 from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
-from bot.record.looks import COPY_PROFILE
-from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.consent import RequestWait
-from bot.state.feature_tables.reverts import find_revert_task
-from bot.state.feature_tables.run_requests import find_script
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.requests import list_attempt_requests
 from bot.work.status import WorkModel
-
-
-def needs_respect_for_bases_or_deletions(issue: IssueId, work: WorkModel) -> bool:
-    """Return whether a runner that respects neither bases nor deletions would do ``issue`` wrongly.
-
-    It would if the policy names a base for the issue's repository or a blocker's. It would also bring back
-    the files of a copy that their owner has deleted or moved.
-    """
-    if find_script(issue, work.state) == COPY_PROFILE:
-        return True
-    items = (issue, *(dependency.item for dependency in work.find_own_and_inherited_dependencies(issue)))
-    return any(find_configured_base(work.state, item.repo) for item in items)
 
 
 class StartChecker:
@@ -66,10 +50,6 @@ class StartChecker:
             return obstacle
         if self.find_request_wait(issue, pull):
             return TurnCause.NOT_ALLOWED
-        if (joint_plan and not self.runner.can_join) or (issue == pull and not self.runner.can_repair_persons_pulls):
-            return TurnCause.OLD_RUNNER
-        if not self.runner.respects_bases_and_deletions and self._needs_newer_runner(issue):
-            return TurnCause.OLD_RUNNER
         basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
         if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
             return obstacle
@@ -88,8 +68,3 @@ class StartChecker:
     def _may_have_write_access(self, person: UserId, repo: RepoId) -> bool:
         right = self._rights[repo].get_permission(person) if repo in self._rights else None
         return right is None or right.is_at_least(Permission.WRITE)
-
-    def _needs_newer_runner(self, issue: IssueId) -> bool:
-        """Return whether a runner that knows no bases would do ``issue`` wrongly. It knows no reverts either."""
-        is_revert_for_agent = not self.runner.is_script and find_revert_task(issue, self._work.state) is not None
-        return is_revert_for_agent or needs_respect_for_bases_or_deletions(issue, self._work)

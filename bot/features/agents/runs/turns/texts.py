@@ -36,7 +36,6 @@ _CAUSES_FOR_OPERATOR = (
     TurnCause.DISK,
     TurnCause.PAUSED,
     TurnCause.LASTING_FAULT,
-    TurnCause.OLD_RUNNER,
     TurnCause.PASSED_OVER,
     TurnCause.HIDDEN_RIGHTS,
     *DAILY_LIMITS,

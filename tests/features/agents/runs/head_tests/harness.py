@@ -12,6 +12,7 @@ from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.merge_tests import MergeTestJob, ReportedFiles, ReportMergeTest
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA, RunHarness
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
+from tests.runner_calls import EVERYBODY
 
 POLICY = replace(MERGE_ENABLED_POLICY, test_pull_requests=True)
 SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED), files=FileCheck(1))
@@ -31,7 +32,7 @@ def list_shown_results(store):
 def take_job(harness, *, has_tests=True, commands=""):
     """Ask for a job as a runner that stays, and return it if there is one."""
     patterns = (RepositoryPattern("*", has_tests, commands),)
-    profile = OfferedProfile(name=PROFILE, kinds=("head_test", "merge_test"), patterns=patterns)
+    profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("head_test", "merge_test"), patterns=patterns)
     return harness.ask(TakeJob(runner="up", profiles=(profile,))).job
 
 

@@ -208,7 +208,7 @@ def test_plan_does_not_offer_the_repair_that_was_asked_for(has_begun):
     harness = stop_merge_at_failed_test()
     harness.tell("/ecos repair")
     if has_begun:
-        harness.job(plan=None, can_repair_persons_pulls=True)
+        harness.job(plan=None)
         assert "is being repaired" in read_terminal(harness)[Surface.PLAN_SUMMARY]
 
     terminal = read_terminal(harness)

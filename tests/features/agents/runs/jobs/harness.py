@@ -12,9 +12,10 @@ from bot.state.feature_tables.attempts import get_profile_account
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs.plan_review_harness import PlanHarness
 from tests.features.agents.runs.run_harness import PROFILE
+from tests.runner_calls import EVERYBODY
 
 ADA = build_grant("ada")
-"""A token as the released versions made it."""
+"""A token without ``--jobs``."""
 GRANTED_ADA, GRANTED_BOB, GRANTED_RENO = (
     replace(build_grant(name), takes_all_jobs=True) for name in ("ada", "bob", "reno")
 )
@@ -43,7 +44,8 @@ class JobHarness(PlanHarness):
         return posted
 
     def ask_for_job(self, grant=OPERATOR_GRANT, *, runner="laptop", held=(), stays=True, **profile):
-        offered_profile = OfferedProfile(**{"name": PROFILE, "kinds": ALL_KINDS, "has_wrapper": True} | profile)
+        usual = {"name": PROFILE, "works_for": EVERYBODY, "kinds": ALL_KINDS, "has_wrapper": True}
+        offered_profile = OfferedProfile(**usual | profile)
         return self.run(
             self.request(grant, TakeJob(runner=runner, profiles=(offered_profile,), held=held, stays=stays))
         )

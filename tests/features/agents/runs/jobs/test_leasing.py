@@ -42,6 +42,7 @@ from tests.features.agents.claims.harness import AGENT_REPOS, MINUTE, build_gran
 from tests.features.agents.runs.jobs.harness import ADA, GRANTED_ADA, GRANTED_BOB, GRANTED_RENO, REVIEWER, JobHarness
 from tests.features.agents.runs.joint_harness import WEB
 from tests.features.agents.runs.run_harness import PROFILE
+from tests.runner_calls import EVERYBODY
 
 OWN_TOKEN = build_grant(PROFILE)
 REFUSED = ReportResult()
@@ -197,7 +198,9 @@ def test_only_the_operator_can_say_that_the_chosen_profile_is_broken(harness):
 
 def test_profile_that_the_bot_cannot_use_holds_up_no_other(harness):
     harness.post()
-    profiles = tuple(OfferedProfile(name=name, kinds=("planning",)) for name in ("unknown", "toms", PROFILE))
+    profiles = tuple(
+        OfferedProfile(name=name, works_for=EVERYBODY, kinds=("planning",)) for name in ("unknown", "toms", PROFILE)
+    )
 
     assert harness.ask(TakeJob(runner="up", profiles=profiles)).job.profile == PROFILE
 

@@ -8,7 +8,6 @@ from msgspec import structs
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import ItemKind, ItemState, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import PinsHeldUp
-from bot.features.agents.runs.released.kept_pins import add_kept_pins
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
 from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
@@ -210,13 +209,3 @@ async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change,
     reader = await AccessHarness(state, texts={test.tried_locks: test.tried_locks}).build_caller()
 
     assert read_tried_locks(PULL, reader) == LockPatches("patch" if is_given else "")
-
-
-@pytest.mark.parametrize("waits", [False, True])
-async def test_pin_that_an_older_runner_leaves_alone_counts_as_kept_or_is_waited_for(waits):
-    caller = await build_pinning_caller(request_merge(awaits_pins=waits))
-    report = ReportPins(PROFILE, "acme/api#9", "head", PassedTests(commit="head", base="base"))
-
-    report = add_kept_pins(report, PULL, caller.state)
-
-    assert (report.kept, report.obstacle) == (((), "fault") if waits else ((KeptPin(WEB, "web"),), None))

@@ -9,7 +9,6 @@ from bot.lab.sandbox.model.check_records import NEVER_STARTED
 from bot.lab.sandbox.model.commits import changes, tip
 from bot.lab.sandbox.model.merging import conflicts
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
 from bot.record.proof import ModelReview, ReviewObjection
@@ -21,6 +20,7 @@ from tests.features.agents.runs.head_tests.harness import FAILING, SOUND
 from tests.features.agents.runs.joint_harness import get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.replica.harness import parse_issue_name
+from tests.runner_calls import EVERYBODY
 
 TICK_MS = 12_000
 """A runner that is silent for 20 seconds counts as gone, and reading the views takes some."""
@@ -180,12 +180,9 @@ class World:
             request = runs.Next(
                 profile=self.profile,
                 runner="laptop",
+                works_for=EVERYBODY,
                 limits=runs.ProfileLimits(slots=1),
-                can_join=True,
-                can_repair_persons_pulls=True,
-                respects_bases_and_deletions=True,
                 is_script=self.is_script,
-                makes_copies=self.profile == COPY_PROFILE,
             )
             self._attempt = bot.ask(request).job
             if self._attempt and not self._attempt.is_persons_pull:
@@ -196,6 +193,7 @@ class World:
         self._tests = [leased for leased in self._tests if bot.ask(ReportJob(lease=leased.lease)).may_go_on]
         offer = OfferedProfile(
             name=self.profile,
+            works_for=EVERYBODY,
             kinds=("head_test", "merge_test"),
             patterns=(RepositoryPattern("*", has_tests=True),),
             is_script=self.is_script,
@@ -222,7 +220,7 @@ class World:
             outcome=outcome,
             files=files.pop(own.repository_id),
             siblings=tuple(files.values()),
-            proof={"passed": SOUND, "failed": FAILING}.get(outcome) if job.takes_proof else None,
+            proof={"passed": SOUND, "failed": FAILING}.get(outcome),
         )
         self.bot.ask(ReportJob(lease=leased.lease, result=to_plain(result), is_last=True))
 

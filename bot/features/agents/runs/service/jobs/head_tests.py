@@ -33,7 +33,7 @@ from bot.work.requests import list_test_requests
 
 
 class HeadTestJobs(MergeTestJobs):
-    """The tests of merges for a ``HeadTestRequest``. An older runner, which gives no verdict, gets none."""
+    """The tests of merges for a ``HeadTestRequest``."""
 
     name = HEAD_TEST_KIND
 

@@ -167,7 +167,6 @@ class JobService:
             item=str(caller.format_item_name(lease.job.item)) if lease.job.item else "",
             seconds=booking.use.most_time / 1000 if booking else 0,
             dollars=compute_remaining(booking.use.most_cost, 0, MICROS_PER_DOLLAR) if booking else None,
-            takes_activity=True,
         )
 
     def find_lease(self, caller: Caller, token: str) -> Lease | None:

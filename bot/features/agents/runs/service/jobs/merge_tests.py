@@ -145,7 +145,6 @@ def build_test_job(
         awaits_pins=pinned.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in test_request.commits_before_plan if row[0] in caller.sees),
-        takes_proof=True,
         judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),
         expects_commands=bool(pinned.test_plan.profile),
@@ -154,11 +153,10 @@ def build_test_job(
 
 
 def _find_commands_digest(lease: Lease) -> str:
-    """Return the digest of the commands that have run. An older runner does not say, and has the expected ones."""
+    """Return the digest of the commands that have run."""
     expected = lease.job.commands
     assert expected, "each test of a merge has them"
-    if lease.taker.patterns is None:
-        return expected.digest
+    assert lease.taker.patterns is not None, "only a connected runner has a lease"
     return find_pattern(lease.taker.patterns, expected.repository).commands_digest
 
 

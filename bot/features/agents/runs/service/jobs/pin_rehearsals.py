@@ -24,7 +24,7 @@ from bot.work.status import WorkModel
 
 
 class PinRehearsalJobs(MergeTestJobs):
-    """The tests of merges that nobody has asked for yet. An older runner, which tries no pins, gets none."""
+    """The tests of merges that nobody has asked for yet."""
 
     name = "pin_trial"
 

@@ -17,7 +17,6 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Job, Taker, TakerReviewer
 from bot.record.merge_tests import MergeTestRegistration
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, TakeJob
-from bot.state.base_branches import map_configured_bases
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 
@@ -73,8 +72,6 @@ async def _describe_taker(caller: Caller, request: TakeJob, profile: OfferedProf
         stays=request.stays,
         is_script=profile.is_script,
         people=read_named_people(profile.works_for),
-        unknown_bases=frozenset(() if profile.respects_bases_and_deletions else map_configured_bases(caller.state)),
-        restores_deleted_copies=not profile.respects_bases_and_deletions,
     )
 
 

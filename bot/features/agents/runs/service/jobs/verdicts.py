@@ -79,14 +79,9 @@ def _find_input(pull: IssueId, view: JobView) -> VerdictJob | None:
         head=state.head_commits[pull],
         issues=tuple(outdated),
         judged_commits=tuple(commit for commits in outdated.values() for commit in commits),
-        # An older runner knows no commit with a new failure, and must not call it sound.
-        has_untested_commits=is_untested or any(map(_ends_with_failure, outdated.values())),
+        has_untested_commits=is_untested,
         language=language.value,
     )
-
-
-def _ends_with_failure(commits: Sequence[JudgedCommit]) -> bool:
-    return any(commit.proof and commit.proof.new_failures for commit in commits[-1:])
 
 
 def _shows_verdict(text: str, findings: Sequence[Finding], language: Language) -> bool:

@@ -1,9 +1,10 @@
-"""Folds the facts with which version 0.3.0 booked planners and the reviews of plans. No rule makes them. Pure."""
+"""Defines and folds the kinds about runners that only the logs of earlier releases have. Pure."""
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.runs.jobs.booking import JobBooked, store_booking
 from bot.orchestrator.say.log_text import LogDescription
+from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
     PROFILE_ACCOUNTS,
@@ -14,8 +15,17 @@ from bot.state.feature_tables.attempts import (
     add_usage_today,
     get_profile_account,
 )
+from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
+
+
+@kind("push-announced")
+class PushAnnounced(FeatureInbound):
+    """A runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
+
+    item: IssueId
+    result: CommitResult
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +96,10 @@ FOLDS = (
     FactFold(PlanReviewCharged, _fold_review_charged),
 )
 LOG_DESCRIPTIONS = (
+    LogDescription(
+        PushAnnounced,
+        lambda call, log: f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}",
+    ),
     LogDescription(
         ReadingBooked, lambda fact, log: f"the reading of {fact.profile} {'runs' if fact.booking else 'is charged'}"
     ),

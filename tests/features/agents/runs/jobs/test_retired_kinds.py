@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.frozen import replace
-from bot.features.agents.runs.released import facts as released
+from bot.features.agents.runs import retired_kinds
 from bot.state.feature_tables.attempts import (
     JobBooking,
     ReviewBooking,
@@ -23,18 +23,24 @@ OTHER_REVIEW = JobBooking(replace(USE, name="review"), ISSUE, "author")
     ("fact", "jobs", "usage"),
     [
         (
-            released.ReadingBooked(PROFILE, released.ReadingBooking("lease", 100, 50, 10, 5)),
+            retired_kinds.ReadingBooked(PROFILE, retired_kinds.ReadingBooking("lease", 100, 50, 10, 5)),
             {JobBooking(USE), OTHER_REVIEW},
             Usage(),
         ),
-        (released.ReadingBooked(PROFILE, None, Usage(attempts=1, cost=7)), {OTHER_REVIEW}, Usage(attempts=1, cost=7)),
         (
-            released.PlanReviewBooked(released.PlanReviewBooking(ISSUE, "author", replace(OTHER_REVIEW.use, time=20))),
+            retired_kinds.ReadingBooked(PROFILE, None, Usage(attempts=1, cost=7)),
+            {OTHER_REVIEW},
+            Usage(attempts=1, cost=7),
+        ),
+        (
+            retired_kinds.PlanReviewBooked(
+                retired_kinds.PlanReviewBooking(ISSUE, "author", replace(OTHER_REVIEW.use, time=20))
+            ),
             {OTHER_JOB, replace(OTHER_REVIEW, use=replace(OTHER_REVIEW.use, time=20))},
             Usage(),
         ),
         (
-            released.PlanReviewCharged(ISSUE, ReviewCharge(PROFILE, 20, 7)),
+            retired_kinds.PlanReviewCharged(ISSUE, ReviewCharge(PROFILE, 20, 7)),
             {OTHER_JOB},
             ReviewCharge(PROFILE, 20, 7).usage,
         ),
