@@ -69,6 +69,8 @@ class TurnCause(StrEnum):
     BASE = "base"
     LASTING_FAULT = "lasting-fault"
     """The runner or its agent has had a fault at each try for a whole night."""
+    RETIRED_OLD_RUNNER = "joint"
+    """The runner was too old for the issue. Only the outlooks that earlier releases have stored have this."""
     PASSED_OVER = "passed-over"
     """A free runner has not begun the issue for minutes, although no other cause applies."""
     NO_SCRIPT = "no-script"

@@ -36,6 +36,7 @@ _CAUSES_FOR_OPERATOR = (
     TurnCause.DISK,
     TurnCause.PAUSED,
     TurnCause.LASTING_FAULT,
+    TurnCause.RETIRED_OLD_RUNNER,
     TurnCause.PASSED_OVER,
     TurnCause.HIDDEN_RIGHTS,
     *DAILY_LIMITS,
