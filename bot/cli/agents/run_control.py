@@ -30,6 +30,7 @@ from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import PRACTICE_COMMAND, is_in_practice
+from bot.features.agents.runs.comment.feature import TEXTS
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.agents.profiles import load_profiles
@@ -149,8 +150,6 @@ def _format_reviews(row: runs.ProfileRow | runs.RunRow) -> str:
 
 def _describe_last_ending(row: runs.RunRow) -> str:
     """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
-    from bot.features.agents.runs.comment.feature import TEXTS  # noqa: PLC0415 only `ecos run status` needs it
-
     if not row.ending:
         return ""
     return str(TEXTS[Language.ENGLISH].result(ending=row.ending, turn=bool(row.turns)))

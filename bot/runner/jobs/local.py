@@ -5,7 +5,6 @@ from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.looks import LOOK_KIND
@@ -15,6 +14,7 @@ from bot.runner.folder import Folder
 from bot.runner.github.pushes import TokenAccount
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 from bot.runner.jobs.offered_profiles import FALLBACK_KINDS, offer_profile
+from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import enroll_profile, warn_of_missing_wrapper
 from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile, load_local_script
@@ -22,9 +22,6 @@ from bot.runner_api.consent import WorksFor
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
-
-if TYPE_CHECKING:
-    from bot.runner.parts import RunnerParts
 
 _CHECK_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)
 MACHINE_KINDS = (*_CHECK_KINDS, LOOK_KIND)

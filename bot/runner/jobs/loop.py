@@ -10,7 +10,7 @@ import traceback
 from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from msgspec.structs import replace
 
@@ -20,12 +20,10 @@ from bot.runner.git.clone_leases import release_clones_afterwards
 from bot.runner.git.push_errors import CommitsNotAllowed
 from bot.runner.jobs import kinds
 from bot.runner.jobs.session import JobSession
+from bot.runner.parts import RunnerParts
 from bot.runner_api.jobs import LeasedJob, OfferedProfile, TakeJob, TakeResult, WaitingJob
 from bot.runner_api.operations import TAKE_JOB
 from bot.system.tasks import cancel_and_wait
-
-if TYPE_CHECKING:
-    from bot.runner.parts import RunnerParts
 
 POLL_INTERVAL_SECONDS = 2.0
 HURRIED_POLL_SECONDS = 0.25

@@ -3,24 +3,21 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import asynccontextmanager, closing, suppress
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
 from bot.record.readings import PLANNING_KIND
 from bot.runner.agents.activity import ActivityTracker
+from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
+from bot.runner.folder import IssueFiles
 from bot.runner.jobs.leftovers import clean_up_job
+from bot.runner.parts import RunnerParts
 from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
 from bot.runner_api.operations import REPORT_JOB
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
 from bot.system.tasks import cancel_and_wait, wait_for
-
-if TYPE_CHECKING:
-    from bot.runner.agents.profiles import AgentLaunchProfile
-    from bot.runner.folder import IssueFiles
-    from bot.runner.parts import RunnerParts
-
 
 INPUT_POLL_SECONDS = 0.1
 LOCK_POLL_SECONDS = 0.5
