@@ -11,6 +11,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
+if sys.platform != "win32":
+    import resource
+
 _USUAL_OPEN_FILE_LIMIT = 1024
 """With more, a file could get a number that ``select`` cannot watch."""
 _RETRY_DELAYS_SECONDS = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0) if sys.platform == "win32" else ()
@@ -35,7 +38,7 @@ def make_link(path: Path, target: Path) -> None:
 def is_missing(path: Path) -> bool:
     """Return whether the system says that there is nothing at ``path``. Where ecos may not look, nothing is missing.
 
-    Since Python 3.14, ``Path.exists`` gives False in both cases. Before, it raised an error in the second.
+    ``Path.exists`` gives False in both cases.
     """
     try:
         path.stat()
@@ -108,8 +111,6 @@ def get_open_file_limit() -> int:
     if sys.platform == "win32":
         limit = 8_192
     else:
-        import resource  # noqa: PLC0415 Windows lacks it
-
         limit, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
     return limit
 
@@ -117,8 +118,6 @@ def get_open_file_limit() -> int:
 def raise_open_file_limit() -> None:
     """Let this process and its children open as many files as is usual on Linux. macOS starts them with 256."""
     if sys.platform != "win32":
-        import resource  # noqa: PLC0415 Windows lacks it
-
         soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
         if soft_limit < _USUAL_OPEN_FILE_LIMIT:
             with suppress(ValueError, OSError):  # The operator or a sandbox allows fewer.

@@ -10,6 +10,10 @@ from collections.abc import Iterable, Mapping
 from io import TextIOWrapper
 from pathlib import Path
 
+if sys.platform == "win32":
+    import ctypes
+    import msvcrt
+
 WINDOWS = sys.platform == "win32"
 PROGRAM_NAME = "ecos"
 ALTERNATIVE_PROGRAM_NAME = "ecos-bot"
@@ -46,9 +50,6 @@ def has_terminal() -> bool:
         return False
     is_console = True
     if sys.platform == "win32":
-        import ctypes  # noqa: PLC0415 only Windows needs them
-        import msvcrt  # noqa: PLC0415
-
         # There, NUL also counts as a terminal. Only a console has a mode.
         handle = ctypes.c_void_p(msvcrt.get_osfhandle(sys.stdin.fileno()))
         mode = ctypes.c_ulong()

@@ -22,6 +22,6 @@ def test_error_names_the_line_of_the_mistake_and_not_that_of_newer_syntax(text, 
     assert refusal.value.line == line
 
 
-def test_doubled_key_after_newer_syntax_is_named_or_has_its_line():
-    with pytest.raises(TomlError, match=r'"name" already exists|overwrite a value \(at line 7\)'):
+def test_doubled_key_after_newer_syntax_has_its_line():
+    with pytest.raises(TomlError, match=r"overwrite a value \(at line 7\)"):
         load_toml(f'{NEWER}name = "grove"\n')

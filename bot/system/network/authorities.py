@@ -68,6 +68,6 @@ def _load_named_store(variable: str, path: str) -> ssl.SSLContext:
 
 def _create_context(file: str | None = None, folder: str | None = None) -> ssl.SSLContext:
     context = ssl.create_default_context(cafile=file, capath=folder)
-    # Python 3.13 would refuse the authorities of many companies, which browsers and git accept.
+    # Python's strict default would refuse the authorities of many companies, which browsers and git accept.
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return context
