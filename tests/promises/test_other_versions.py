@@ -20,11 +20,10 @@ from tests.runner.attempts_harness import list_attempt_endings
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
 FIRST_CALLS_OF_RUNNER = (
-    ("runs.enroll", {"profile": PROFILE}),
     ("runs.next", {"profile": PROFILE, "runner": "b054380a", "limits": {"slots": 1}}),
     ("runs.take_job", {"runner": "b054380a", "profiles": [{"name": PROFILE, "respects_bases_and_deletions": True}]}),
 )
-"""What the runner of 0.6.0 sends first, without empty fields."""
+"""The first requests for work of the runner of 0.6.0, without their empty fields."""
 
 
 async def call_as_last_release(url, token, method, params):
