@@ -43,9 +43,9 @@ def held(seed: int) -> RunResult:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("first", range(1, SEEDS + 1, PART))
-def test_what_ecos_promises_holds(first: int, record_property: Record) -> None:
-    counts = tally("ecos", map(held, range(first, first + PART)), record_property)
+@pytest.mark.parametrize("first_seed", range(1, SEEDS + 1, PART))
+def test_what_ecos_promises_holds(first_seed: int, record_property: Record) -> None:
+    counts = tally("ecos", map(held, range(first_seed, first_seed + PART)), record_property)
 
     assert [what for what in WORK if not counts[what]] == []
 
