@@ -99,7 +99,8 @@ class Plan:
         pulls = [pull for its in self.lab.pulls().values() for pull in its]
         return {
             "agents": "scripted",
-            "attempts": sum(one["event"] == "claimed" for one in self.events),
+            # If the answer with an attempt comes too late, the runner asks again, and gets it as resumed.
+            "attempts": sum(one["event"] in ("claimed", "resumed") for one in self.events),
             "merged": sum(pull.merged_at is not None for pull in pulls),
         }
 
