@@ -11,7 +11,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.pulls.merging.guards.base_queue import MAX_TURN
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
-from bot.features.pulls.merging.request.repair_advice import needs_fix
+from bot.features.pulls.merging.request.repair_advice import is_fixable_stop
 from bot.features.pulls.merging.testing.tested_texts import describe_failures
 from bot.features.pulls.merging.testing.testers import describe_test_job
 from bot.features.pulls.merging.workers.write import is_merge_under_way
@@ -153,7 +153,8 @@ def test_failure_without_a_dependency_that_misses_its_base_stops_both_and_names_
     desk.settle()
 
     stopped = find_merge_request(second, desk.state)[1]
-    assert (desk.list_merged(), stopped.note.cause, needs_fix(stopped)) == ([], "test-failed", False)
+    assert (desk.list_merged(), stopped.note.cause) == ([], "test-failed")
+    assert not is_fixable_stop(stopped.stage, stopped.note)
     assert "set that pull request's base to `develop`" in list_notes(desk)[SECOND]
 
 

@@ -7,7 +7,6 @@ from bot.state.feature_tables.merges import (
     MergeCause,
     MergeNote,
     MergeStage,
-    PinnedPull,
     UntestedReason,
     find_merge_request,
 )
@@ -34,11 +33,6 @@ def is_fixable_stop(stage: MergeStage, note: MergeNote | None) -> bool:
         return False
     has_failed_check = note.cause is MergeCause.CHECKS_FAILED and bool(note.started_names)
     return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
-
-
-def needs_fix(pinned: PinnedPull) -> bool:
-    """Return whether the merge of ``pinned`` has stopped for something that a new commit can remove."""
-    return not pinned.is_mended and is_fixable_stop(pinned.stage, pinned.note)
 
 
 def is_in_repair(pull: IssueId, state: State) -> bool:
