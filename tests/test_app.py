@@ -7,13 +7,12 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from bot.app.wiring import Bot
 from bot.basics.errors import Outage
 from bot.lab.sandbox import acts
 from bot.log import snapshots
 from bot.log.history import StoredSnapshot
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.runtime.recovery import build_snapshot, recover_state
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
@@ -43,18 +42,18 @@ async def test_running_bot_saves_snapshot_when_log_has_grown(tmp_path: Path, mon
 async def test_readyz_reports_crashing_snapshot_task_until_a_snapshot_succeeds(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    real, failed, mended = Bot.build_snapshot, list[State](), list[bool]()
+    failed, mended = list[State](), list[bool]()
 
-    def snapshot(bot: Bot, state: State) -> StoredSnapshot | None:
+    def snapshot(state: State) -> StoredSnapshot:
         if mended:
-            return real(bot, state)
+            return build_snapshot(state)
         failed.append(state)
         raise MemoryError
 
     monkeypatch.setattr(snapshots, "ENTRIES_PER_SNAPSHOT", 1)
     monkeypatch.setattr(snapshots, "CHECK_INTERVAL_SECONDS", 0.01)
     monkeypatch.setattr("bot.system.supervisor.RESTART_DELAY_SECONDS", 0.01)
-    monkeypatch.setattr(Bot, "build_snapshot", snapshot)
+    monkeypatch.setattr("bot.app.lifecycle.build_snapshot", snapshot)
     async with (
         open_live_sandbox(tmp_path) as life,
         run_bot_in_sandbox(life) as replica,

@@ -159,7 +159,6 @@ class TakeJob(Struct, frozen=True):
     queue: str
     host: str
     wait: float
-    version: str
 
 
 class Signed(Struct, frozen=True, kw_only=True):

@@ -41,8 +41,7 @@ class FreshnessRelay:
     async def _fetch_report(self) -> LeaderReport:
         """Ask the leader for its report, and return an empty report after a timeout or an outage.
 
-        A leader of an older release does not know this question, and holds no work back. Without a leader, no
-        claim is made anyway.
+        Without a leader, no claim is made anyway.
         """
         term = self._replica().state.term
         try:

@@ -138,7 +138,7 @@ class MessagingHandlers:
         validate_token_name(params.host)
         taker = WorkerInfo(f"{worker.grant.name}@{params.host}")
         wait = min(CLAIM_WAIT_SECONDS, params.wait)
-        return await self.messaging.board.claim_for_remote_worker(Take(params.queue, taker, wait, params.version))
+        return await self.messaging.board.claim_for_remote_worker(Take(params.queue, taker, wait))
 
     async def report_on_job(self, worker: Caller, job_report: ReportWithQueue) -> ReportReply:
         _check_queue_access(worker.grant, job_report.queue)

@@ -26,6 +26,7 @@ from bot.dashboard import page, service
 from bot.features.feature_list import register_features
 from bot.log.snapshots import SnapshotSaver
 from bot.messaging.bus.factory import open_bus
+from bot.orchestrator.runtime.recovery import build_snapshot
 from bot.replica.assembly import LeaderDuty
 from bot.replica.policy_changes import PolicyFileWatcher
 from bot.system.clock import wall_clock
@@ -180,7 +181,7 @@ def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
             await run_and_record_fault("snapshots", snapshots, snapshots.save)
 
     follow_task = bot.supervisor.start_essential("log", bot.shell.run(bot.state.applied_index))
-    snapshots = SnapshotSaver(bot.ledger, lambda: bot.state, bot.build_snapshot)
+    snapshots = SnapshotSaver(bot.ledger, lambda: bot.state, build_snapshot)
     killed = asyncio.Event()
     bot.supervisor.keep_running("snapshots", snapshots)
     stack.push_async_callback(stop_following)

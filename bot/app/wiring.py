@@ -67,7 +67,6 @@ from bot.github.own.port import AttributingGitHub, SealingGitHub
 from bot.github.pacer import Pacer
 from bot.github.port import GitHub
 from bot.github.user_token import UserTokenGitHub
-from bot.log.history import StoredSnapshot
 from bot.log.ledger import Ledger
 from bot.log.port import ConsensusLog, Log
 from bot.log.salts import generate_salt
@@ -86,7 +85,7 @@ from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
+from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.orchestrator.why.bot_report import BotReport, PollingReport
 from bot.record import codec
 from bot.record.payload import Payload
@@ -249,7 +248,7 @@ class Bot:
         )
         client = self._build_github_client(adapters.now)
         self._user_client = client if isinstance(client, UserTokenGitHub) else None
-        log: Log = self.member.log if self.member else self.agreement
+        log: Log = self.agreement
         if pbft is not None:
             log = pbft.restrict_log(log)
         basis = MessagingDependencies(ledger, log, self.clock or wall_clock, self.supervisor)
@@ -452,14 +451,6 @@ class Bot:
 
             await policy.adopt_policy_at_startup(self.member, self.replica, self.settings.policy)
         await self.replica.reimport_if_outdated()
-
-    def build_snapshot(self, state: State) -> StoredSnapshot | None:
-        """Return a snapshot of ``state``, or None until the group has agreed on this version of ecos.
-
-        Without a newer snapshot, the older ecos can still open the ledger.
-        """
-        is_ahead_of_group = self.member is not None and self.member.roster.version != self.member.version
-        return None if is_ahead_of_group else build_snapshot(state)
 
     def build_router(self, token: str) -> tuple[WebhookRouter, Callable[[], None]]:
         """Return the router with all HTTP routes, and a callback that ends the open long-polling requests."""

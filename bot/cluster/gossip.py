@@ -150,7 +150,7 @@ class GossipDriver:
         try:
             message = decode(body)
         except (msgspec.MsgspecError, UnicodeDecodeError, RecursionError) as error:
-            self._warn_throttled("cannot read a member's gossip; check its version", sender.name, error)
+            self._warn_throttled("cannot read a member's gossip", sender.name, error)
             return
         with self._step_node() as node:
             node.receive(sender.name, message)

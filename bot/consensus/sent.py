@@ -2,8 +2,8 @@
 
 Use it with ``dataclass`` of ``bot.basics.frozen``.
 
-Each type is encoded as its class name followed by its fields. So the names and the order are part of the
-protocol between releases: add a field only at the end, and with a default. A renamed class keeps its old name as
+Each type is encoded as its class name followed by its fields. Members store some of them, so the names and the order
+must outlast a release: add a field only at the end, and with a default. A renamed class keeps its old name as
 its ``tag``.
 """
 

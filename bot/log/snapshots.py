@@ -26,7 +26,7 @@ class SnapshotSaver:
     """Saves a snapshot of the state to the ledger from time to time."""
 
     def __init__(
-        self, ledger: Ledger, state: Callable[[], State], snapshot_of: Callable[[State], StoredSnapshot | None]
+        self, ledger: Ledger, state: Callable[[], State], snapshot_of: Callable[[State], StoredSnapshot]
     ) -> None:
         self._ledger = ledger
         self._state = state
@@ -53,6 +53,5 @@ class SnapshotSaver:
     def _write_snapshot(self, state: State) -> None:
         """Build and store a snapshot of ``state``, and note how much CPU time that took."""
         start = thread_time()
-        if (snapshot := self._build_snapshot(state)) is not None:
-            self._ledger.save_snapshot(snapshot)
+        self._ledger.save_snapshot(self._build_snapshot(state))
         self._cpu_seconds = thread_time() - start

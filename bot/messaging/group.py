@@ -8,8 +8,6 @@ from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
 from typing import Any
 
-import structlog
-
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Index
 from bot.log.errors import NoLeader, OutcomeUnknown
@@ -18,8 +16,6 @@ from bot.messaging.peers import GroupView, MemberIdentity
 from bot.record.entry import Proposal
 from bot.record.plain import from_plain, to_plain
 from bot.system.notifier import Notifier
-
-_log = structlog.get_logger()
 
 LEADER_POLL_SECONDS = 0.1
 """The time between two checks of which member leads."""
@@ -151,17 +147,8 @@ class ReplicaGroup:
         if (view := self.view) is None:
             return function
 
-        warned_senders = set[MemberIdentity]()
-
-        def handle_message(sender: MemberIdentity, body: bytes) -> None:
-            try:
-                params = _decode_json(params_type, body)
-            except Outage:
-                if sender not in warned_senders:
-                    _log.warning("a member is another version of ecos: finish the upgrade", member=sender.name)
-                warned_senders.add(sender)
-            else:
-                function(params)
+        def handle_message(_: MemberIdentity, body: bytes) -> None:
+            function(_decode_json(params_type, body))
 
         def broadcast(params: Params) -> None:
             function(params)
@@ -204,8 +191,4 @@ def _encode_json(value: object) -> bytes:
 
 
 def _decode_json[Result](result_type: type[Result], body: bytes) -> Result:
-    """Decode a message from another member as ``result_type``. Raises Outage if it does not fit."""
-    try:
-        return from_plain(result_type, json.loads(body))
-    except ValueError:
-        raise Outage("the leader is another version of ecos: finish the upgrade") from None
+    return from_plain(result_type, json.loads(body))

@@ -92,10 +92,6 @@ class GroupView(Protocol):
     def leader(self) -> ReplicaId | None:
         """The leader as far as this member knows, which may be this member itself."""
 
-    @property
-    def leader_release(self) -> str | None:
-        """The leader's version of ecos, or None while it is unknown."""
-
     def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
         """Return the repositories whose jobs the member ``name`` takes first.
 

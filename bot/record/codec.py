@@ -200,7 +200,7 @@ def decode_document[DocumentT](shape: type[DocumentT], data: bytes | msgspec.Raw
 def _decode_versioned(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
     """Decode ``data`` as a record of ``kind``, after converting it if it has an older ``version``."""
     decode_kind = _get_decoder(kind)
-    if version != upcasters.get_current_version(kind) and not upcasters.can_skip_upcast(kind, version, bytes(data)):
+    if version != upcasters.get_current_version(kind) and upcasters.needs_upcast(kind, version, bytes(data)):
         data = _encoder.encode(upcasters.upcast(kind, version, _decode_any(data)))
     return decode_kind(data)
 

@@ -19,30 +19,9 @@ class GroupMemberSeat:
     """The repositories whose jobs the member takes first."""
 
 
-@dataclass(frozen=True, slots=True)
-class SupportedLogVersions:
-    """The versions of the fold, the rules and the log's types that a release of ecos supports."""
-
-    fold: int
-    rules: int
-    kinds: tuple[tuple[str, int], ...]
-    """The newest version of each kind in the log, sorted."""
-
-    def can_read(self, other: "SupportedLogVersions | None") -> bool:
-        """Return whether this release can read everything that the release ``other`` writes."""
-        if other is None or other == self:
-            return True
-        own_versions = dict(self.kinds)
-        readable = all(own_versions.get(name, 0) >= version for name, version in other.kinds)
-        return readable and self.fold >= other.fold and self.rules >= other.rules
-
-    def __str__(self) -> str:
-        return f"fold {self.fold}, rules {self.rules}"
-
-
 @kind("group-changed")
 class ReplicaGroupChanged:
-    """The log entry that changes the members of a group of replicas, or the version that they agree on."""
+    """The log entry that changes the members of a group of replicas, or their version of ecos."""
 
     group: str
     added: tuple[GroupMemberSeat, ...] = ()
@@ -50,5 +29,5 @@ class ReplicaGroupChanged:
     """Serial numbers of certificates, each with the replica that now holds it."""
     removed: tuple[str, ...] = ()
     """The serial numbers of the certificates of the removed members."""
-    agreed: SupportedLogVersions | None = None
-    """The version that members may write from this entry on."""
+    release: str = ""
+    """The version of ecos that the members run from this entry on. It is empty if that does not change."""

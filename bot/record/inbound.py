@@ -347,7 +347,7 @@ class DashboardCommandSubmitted(FeatureInbound):
     It counts as if ``by`` had written the command ``words`` in the thread of ``item``.
     """
 
-    OMITS_DEFAULTS = True  # older members do not know ``remark``
+    OMITS_DEFAULTS = True  # so that the state of an older ledger keeps its hash
 
     item: IssueId
     by: Actor

@@ -1,7 +1,7 @@
-"""Converts old versions of the log's types to the current ones when they are read, with one pure step for each version.
+"""Converts old versions of the log's types to the current ones when they are read. The log itself is never rewritten.
 
-The log itself is never rewritten. To change a type, raise its number in ``VERSIONS``, add the step from the
-old number to ``STEPS``, and keep the golden file.
+Raise a type's number in ``VERSIONS`` only if old documents must be converted, or if an older ecos must refuse the new
+ones. If they must be converted, add a pure step from the old number to ``STEPS``.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -44,11 +44,6 @@ def _upcast_decided_v1(document: Document) -> Document:
     return document
 
 
-def _keep_unchanged(document: Document) -> Document:
-    """Return ``document`` unchanged. This is the step to a version that only allows more values."""
-    return document
-
-
 VERSIONS: Mapping[str, int] = {
     "draft-asked": 3,
     "draft-failed": 3,
@@ -68,105 +63,29 @@ VERSIONS: Mapping[str, int] = {
     "attempt-ended": 5,
     "base-called": 2,
     "base-tried": 2,
-    "merge-accepted": 5,
-    "merge-listed": 5,
+    "merge-accepted": 4,
+    "merge-listed": 4,
     "merge-refused": 4,
-    "merge-unconfirmed": 3,
-    "plan-outlook-changed": 4,
-    "plan-outlook-read": 4,
-    "job-wait-announced": 2,
-    "job-wait-changed": 2,
-    "job-wait-seen": 2,
-    "merge-called": 2,
-    "merge-cancelled": 2,
-    "merge-ended": 2,
-    "merge-finished": 2,
-    "merge-foreseen": 2,
-    "merge-outcome": 2,
-    "merge-requested": 2,
-    "merge-step-due": 2,
-    "merge-wait-changed": 2,
-    "merge-wait-noted": 2,
-    "plan-shown": 2,
+    "merge-unconfirmed": 2,
+    "plan-outlook-changed": 3,
+    "plan-outlook-read": 3,
+    "group-changed": 2,
     "decided": 2,
     "done": 2,
 }
-"""The current version of each kind whose version is above 1. All other kinds are at version 1."""
+"""The current version of each kind whose version is above 1. All other kinds are at version 1.
+
+Never lower a number: released ledgers have it, and it is part of the hash of a state.
+"""
 
 STEPS: Mapping[tuple[str, int], UpcastStep] = {
-    ("draft-asked", 1): _keep_unchanged,
-    ("draft-asked", 2): _keep_unchanged,
-    ("draft-failed", 1): _keep_unchanged,
-    ("draft-failed", 2): _keep_unchanged,
-    ("draft-settled", 1): _keep_unchanged,
-    ("auto-update-refused", 1): _keep_unchanged,
-    ("drafted", 1): _keep_unchanged,
-    ("drafted", 2): _keep_unchanged,
-    ("crew-reported", 1): _keep_unchanged,
-    ("crew-reported", 2): _keep_unchanged,
-    ("work-refused", 1): _keep_unchanged,
-    ("draft-ended", 1): _keep_unchanged,
-    ("section-declined", 1): _keep_unchanged,
-    ("rule-silenced", 1): _keep_unchanged,
-    ("rule-silenced", 2): _keep_unchanged,
-    ("rule-silenced", 3): _keep_unchanged,
-    ("silence-confirmed", 1): _keep_unchanged,
-    ("silence-confirmed", 2): _keep_unchanged,
-    ("silence-confirmed", 3): _keep_unchanged,
-    ("digest-due", 1): _keep_unchanged,
-    ("digest-due", 2): _keep_unchanged,
-    ("digest-due", 3): _keep_unchanged,
-    ("digest-shown", 1): _keep_unchanged,
-    ("digest-shown", 2): _keep_unchanged,
-    ("digest-shown", 3): _keep_unchanged,
-    ("end-called", 1): _keep_unchanged,
-    ("end-called", 2): _keep_unchanged,
-    ("end-called", 3): _keep_unchanged,
-    ("end-called", 4): _keep_unchanged,
-    ("attempt-begun", 1): _keep_unchanged,
-    ("attempt-ended", 1): _keep_unchanged,
-    ("attempt-ended", 2): _keep_unchanged,
-    ("attempt-ended", 3): _keep_unchanged,
-    ("attempt-ended", 4): _keep_unchanged,
-    ("base-called", 1): _keep_unchanged,
-    ("base-tried", 1): _keep_unchanged,
-    ("merge-accepted", 1): _keep_unchanged,
-    ("merge-accepted", 2): _keep_unchanged,
-    ("merge-accepted", 3): _keep_unchanged,
-    ("merge-accepted", 4): _keep_unchanged,
-    ("merge-listed", 1): _keep_unchanged,
-    ("merge-listed", 2): _keep_unchanged,
-    ("merge-listed", 3): _keep_unchanged,
-    ("merge-listed", 4): _keep_unchanged,
-    ("merge-refused", 1): _keep_unchanged,
-    ("merge-refused", 2): _keep_unchanged,
-    ("merge-refused", 3): _keep_unchanged,
-    ("merge-unconfirmed", 1): _keep_unchanged,
-    ("merge-unconfirmed", 2): _keep_unchanged,
-    ("plan-outlook-changed", 1): _keep_unchanged,
-    ("plan-outlook-changed", 2): _keep_unchanged,
-    ("plan-outlook-changed", 3): _keep_unchanged,
-    ("plan-outlook-read", 1): _keep_unchanged,
-    ("plan-outlook-read", 2): _keep_unchanged,
-    ("plan-outlook-read", 3): _keep_unchanged,
-    ("job-wait-announced", 1): _keep_unchanged,
-    ("job-wait-changed", 1): _keep_unchanged,
-    ("job-wait-seen", 1): _keep_unchanged,
-    ("merge-called", 1): _keep_unchanged,
-    ("merge-cancelled", 1): _keep_unchanged,
-    ("merge-ended", 1): _keep_unchanged,
-    ("merge-finished", 1): _keep_unchanged,
-    ("merge-foreseen", 1): _keep_unchanged,
-    ("merge-outcome", 1): _keep_unchanged,
-    ("merge-requested", 1): _keep_unchanged,
-    ("merge-step-due", 1): _keep_unchanged,
-    ("merge-wait-changed", 1): _keep_unchanged,
-    ("merge-wait-noted", 1): _keep_unchanged,
-    ("plan-shown", 1): _keep_unchanged,
     ("decided", 1): _upcast_decided_v1,
     ("done", 1): _upcast_done_v1,
 }
-"""For each kind and old version, the function that converts a document to the next version."""
+"""For each kind and old version, the function that converts a document to the next version.
+
+A version without a step is read as the next one.
+"""
 
 NO_OP_MARKERS: Mapping[tuple[str, int], bytes] = {
     ("decided", 1): b'"related":null,"lacks":null,"redraft":null,"proposals":[]',
@@ -182,16 +101,18 @@ def get_current_version(kind: str) -> int:
     return VERSIONS.get(kind, 1)
 
 
-def can_skip_upcast(kind: str, version: int, data: bytes) -> bool:
-    """Return whether ``data`` is of the previous version and can be read as the current one without conversion."""
-    marker = NO_OP_MARKERS.get((kind, version))
-    return marker is not None and version + 1 == get_current_version(kind) and marker in data
+def needs_upcast(kind: str, version: int, data: bytes) -> bool:
+    """Return whether ``data`` must be converted before it is read. Raises NewerLedger if a newer ecos wrote it."""
+    current = get_current_version(kind)
+    if version > current:
+        raise NewerLedger(f"{kind} version {version} was")
+    steps = [(kind, step) for step in range(version, current) if (kind, step) in STEPS]
+    return any(step not in NO_OP_MARKERS or NO_OP_MARKERS[step] not in data for step in steps)
 
 
 def upcast(kind: str, version: int, document: Document) -> Document:
-    """Convert ``document`` to the current version. Raises NewerLedger for one written by a newer ecos."""
-    if version > get_current_version(kind):
-        raise NewerLedger(f"{kind} version {version} was")
+    """Convert ``document`` to the current version."""
     for step in range(version, get_current_version(kind)):
-        document = STEPS[kind, step](document)
+        if convert := STEPS.get((kind, step)):
+            document = convert(document)
     return document

@@ -2,7 +2,6 @@
 
 import json
 from dataclasses import dataclass, field
-from types import SimpleNamespace
 
 import httpx2
 import pytest
@@ -17,7 +16,7 @@ from bot.api.rpc.server import RpcEndpoint
 from bot.api.rpc.version_guard import MEMORY_OF_REFUSAL, VersionGuard
 from bot.api.rpc.versions import Client, explain_other_version, needs_same_version, parse_version
 from bot.app.operations import LIST_QUEUES, OPERATIONS, TOOLS
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import UserMistake
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -102,14 +101,6 @@ async def test_refusal_is_logged_once_and_shown_until_the_client_comes_back_upgr
 
     bot.now += MEMORY_OF_REFUSAL
     assert bot.guard.list_refused() == ()
-
-
-def test_member_gives_no_work_while_its_leader_has_another_version():
-    bot = Bot()
-    bot.group.view = SimpleNamespace(leader_release="0.6.0")
-
-    with pytest.raises(Outage, match=r"leader is ecos 0\.6\.0"):
-        bot.guard.check_call("runs.next", __version__, RUNNER, {})
 
 
 @pytest.mark.parametrize(

@@ -91,18 +91,18 @@ class LiveSandbox:
 
     def say(self, by: str, body: str) -> int:
         """Post a comment on WAZAA#29 as the user ``by``, and return the comment's id."""
-        effect = self.world.act(acts.Comment(by, WAZAA, 29, body), wall_clock())
+        effect = self.world.act(acts.Comment(by, WAZAA, 29, body), self.box.clock())
         self.box.touched()
         return effect.id
 
 
 @asynccontextmanager
 async def open_live_sandbox(
-    folder: Path, observer: Observer | None = None, story: str = STORY
+    folder: Path, observer: Observer | None = None, story: str = STORY, clock: shell.Clock = wall_clock
 ) -> AsyncIterator[LiveSandbox]:
     """Serve a simulated GitHub with the repositories of ``story``. No bot is started."""
     world = world_from(parse_story(story, "living.yml"), observer)
-    async with shell.running(world, None, folder / "journal.jsonl", wall_clock) as box:
+    async with shell.running(world, None, folder / "journal.jsonl", clock) as box:
         yield LiveSandbox(box, build_bot_environment(folder / "data", box.api_url))
 
 

@@ -212,7 +212,7 @@ def test_gossip_logs_each_kind_of_error_once_and_keeps_running(tmp_path: Path) -
 
     assert problems() == [
         "a notification is too large for gossip",
-        "cannot read a member's gossip; check its version",
+        "cannot read a member's gossip",
         "gossip cannot read updates, and keeps trying",
         "gossip cannot store updates, and keeps trying",
     ]

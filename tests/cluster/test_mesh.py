@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 import uvloop
 
+from bot import __version__
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh import mesh as module
@@ -21,6 +22,7 @@ pytestmark = pytest.mark.slow
 
 Play = Callable[[Callable[[Meshes], Awaitable[None]]], None]
 RAW = ReplicaId("replica-9")
+HELLO = f"ecos-{__version__} g replica-9".encode()
 
 
 @pytest.fixture
@@ -36,7 +38,7 @@ def play(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Play:
 
 
 async def open_raw_connection(
-    group: Meshes, hello: bytes = b"1 g replica-9", context: ssl.SSLContext | None = None
+    group: Meshes, hello: bytes = HELLO, context: ssl.SSLContext | None = None
 ) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
     """Open a TLS connection to the member ``a`` without a mesh, and send the ``hello`` frame."""
     host, port = group.addresses["a"].split(":")
@@ -153,13 +155,23 @@ def test_rejected_member_learns_why_the_connection_was_refused(
     play(story)
 
 
-def test_peer_with_another_protocol_version_is_rejected(play: Play) -> None:
+@pytest.mark.parametrize(
+    ("program", "version", "newest"),
+    [("1", "0.6.0 or older", __version__), ("ecos-0.6.9", "0.6.9", __version__), ("ecos-99.0", "99.0", "99.0")],
+)
+def test_member_of_another_version_is_refused_with_what_to_do(play: Play, program, version, newest) -> None:
     async def story(group: Meshes) -> None:
-        a = group.all[0]
-        _, writer = await open_raw_connection(group, b"2 g replica-9")
-        await until(lambda: a.connection_problems or len(a.connected) > 1)
+        a, b = group.all
+        reader, writer = await open_raw_connection(group, f"{program} g replica-9".encode())
+        writer.write(FRAME_HEADER.pack(2, FrameKind.REFUSED, 0, 0) + b"no")  # as 0.6.0 does
+        received = await reader.read()
         writer.transport.abort()
-        assert "protocol is not 1" in a.connection_problems["raw"]
+        assert f"ecos-{__version__} ".encode() in received
+        assert a.connected == [b.me]
+        assert a.connection_problems["raw"] == (
+            f"raw is ecos {version}, and a is {__version__}. "
+            f"Stop all members, upgrade them to {newest}, and start them again"
+        )
 
     play(story)
 
@@ -184,7 +196,7 @@ def test_member_with_fixed_id_cannot_be_removed_by_a_peer_or_claim_another_id(pl
         assert not b._removed
 
         a._fixed_ids = {"raw": ReplicaId("replica-8")}
-        _, writer = await open_raw_connection(group, b"1 g replica-9")
+        _, writer = await open_raw_connection(group)
         await until(lambda: "raw" in a.connection_problems or a.connected)
         writer.transport.abort()
         assert "another id" in a.connection_problems["raw"]

@@ -66,7 +66,6 @@ def test_registering_features_registers_every_record_kind() -> None:
         "from bot.state.model import State; State()",
         "from bot.record.codec import from_bytes; from_bytes('decided', b'{}')",
         "from bot.commands.catalogue import list_command_specs; list_command_specs()",
-        "from bot.cluster.group.versions import get_own_version; get_own_version()",
     ],
 )
 def test_using_core_modules_before_registering_features_raises(code: str) -> None:

@@ -149,8 +149,8 @@ class ProcessGroup:
             await self.start(name)
         await self.wait_until_all_healthy()
 
-    async def start(self, name: str, *patches: str) -> MemberProcess:
-        """Start or restart the member ``name``, with additional patches. A restarted member keeps its port
+    async def start(self, name: str) -> MemberProcess:
+        """Start or restart the member ``name``. A restarted member keeps its port
         for webhooks.
         """
         previous = self.members.get(name)
@@ -159,7 +159,7 @@ class ProcessGroup:
         process = await asyncio.create_subprocess_exec(
             *await asyncio.to_thread(get_fork_client_command, "tests.faults.child"),
             *(self.files.get_config_path(name), self.machines.namespace(name) if self.machines else ""),
-            *(*self.patches, *patches),
+            *self.patches,
             env=build_bot_environment(self.data(name), self.github[name]) | variables,
             cwd=ROOT,
             stdin=PIPE,

@@ -1,19 +1,12 @@
 """The scenarios that a group goes through while commands come in. Each returns a line for the test's summary."""
 
 import asyncio
-import json
-import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from random import Random
-from signal import SIGTERM
 
-from bot.orchestrator.rules.ruleset import RULES_VERSION
-from bot.record.entry import Entry
-from tests.faults.builds import NEW_KIND
-from tests.faults.checks import read_verified_log
 from tests.faults.faults import FAULTS_WITHOUT_FAILOVER, Fault
 from tests.faults.github import GroupSandbox
 from tests.faults.processes import ProcessGroup
@@ -131,73 +124,3 @@ class Scenarios:
             github.tokens.set()
             await group.until(lambda: group.seen(name).frozen_at)
         return name
-
-    async def upgrade(self, *newer: str) -> str:
-        """Upgrade the members one by one under load, with one rollback, and assert that the old build is
-        refused afterwards.
-
-        ``newer`` names the patches that make the next release.
-        """
-        group = self.group
-        first, *others, last = group.members
-        steps = [(first, newer), *((member_name, newer) for member_name in others)]
-        steps += [(last, ()), (first, ()), (first, newer), (last, newer)]
-        share = self.commands // (len(steps) + 1)
-        for name, build in steps:
-            before = group.seen(name).applied
-            await self._restart_with_build(name, build, share)
-        assert await group.members[first].end(SIGTERM) == 0
-        older = await group.start(first)
-        older.may_end = True
-        await group.until(lambda: older.ended.done() or older.seen.replica)
-        assert "newer ecos" in older.said, "the older ecos starts after the upgrade"
-        await group.start(first, *newer)
-        await self.github.post_commands(self.commands - self.github.said.total())
-        await self._wait_for_recovery()
-        return self._check_version_switch(before)
-
-    async def _restart_with_build(self, name: str, build: Sequence[str], commands: int) -> None:
-        group, member = self.group, self.group.members[name]
-        print(f"{name} gets {build}, entry {member.seen.applied}", flush=True)
-        async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self.github.post_commands(commands, pause=0.1))
-            group.troubled.add(name)
-            assert await member.end(SIGTERM) == 0, member.said
-            await group.until(
-                lambda: any(group.seen(member_name).elected for member_name in group.members_without_fault)
-            )
-            await group.start(name, *build)
-        await self._wait_for_recovery()
-        await group.wait_for_new_decision()
-        wrong = _count_decisions_by_version(read_verified_log(group, name)).keys() - {(False, 0), (True, 1)}
-        assert not wrong, "decisions by the wrong rules"
-
-    def _check_version_switch(self, before: int) -> str:
-        """Assert that the new version took effect only after the last old member had stopped, and return a summary.
-
-        ``before`` is the index of an entry that the last old member had applied.
-        """
-        log = read_verified_log(self.group, "a")
-        agreed, rules = _find_upgrade_index(log), _count_decisions_by_version(log)
-        assert agreed > before, "the version was raised while an older member ran"
-        assert rules.keys() == {(False, 0), (True, 1)}, f"decisions by the wrong rules: {rules}"
-        used = [entry.index for entry in log if NEW_KIND.encode() in entry.payload]
-        assert used[0] == agreed < used[-1], "the new kind must begin at the agreed entry"
-        return f"{rules[False, 0]} decisions by the old rules, then {rules[True, 1]} by the new"
-
-
-def _find_upgrade_index(log: Sequence[Entry]) -> float:
-    """Return the index of the entry from which the newer version applies, or infinity if there is none."""
-    changes = {entry.index: json.loads(entry.payload) for entry in log if entry.kind == "group-changed"}
-    rules = {at: change["agreed"]["rules"] for at, change in changes.items() if change.get("agreed")}
-    return min((at for at in rules if rules[at] > RULES_VERSION), default=math.inf)
-
-
-def _count_decisions_by_version(log: Sequence[Entry]) -> Counter[tuple[bool, int]]:
-    """Count the decisions by whether they come after the upgrade entry, and by how much newer their rules are."""
-    agreed = _find_upgrade_index(log)
-    return Counter(
-        (entry.index > agreed, json.loads(entry.payload)["rules"] - RULES_VERSION)
-        for entry in log
-        if entry.kind == "decided"
-    )

@@ -19,7 +19,6 @@ FAULTS = {
     "namespaces": (*PROCESS_FAULTS, *NETWORK_FAULTS, "cut off"),
     "etcd": (*PROCESS_FAULTS, *ETCD_FAULT_NAMES, "SIGKILL"),
 }
-UPGRADE = FaultTestPlan("upgrade", ("higher versions", "one more kind"), 140)
 Passes = Callable[[FaultTestPlan], None]
 
 
@@ -64,19 +63,12 @@ def test_duplicate_reply_from_a_leader_that_wakes_late_is_not_removed(tmp_path: 
     assert [failure for failure in failures if not re.search("shows 2 times|replies to", failure)] == []
 
 
-@pytest.mark.long
-def test_rolling_upgrade_of_group_members_succeeds_under_load(passes: Passes) -> None:
-    passes(UPGRADE)
-
-
 PLANTED = {
     "202 before the commit": (FaultTestPlan("faults", ("SIGSTOP",), 30), "202 and not in the log"),
     "reads without a majority": (FaultTestPlan("faults", ("SIGSTOP",), 30), "not linearizable: Stale"),
     "claims what is taken": (FaultTestPlan("faults", ("SIGKILL",), 30, min_claims=30), "claim held twice"),
     "writes without confirm": (FaultTestPlan("frozen", ("token", "late"), 5, 3, "namespaces"), "former leader"),
     "replies without a look": (FaultTestPlan("frozen", ("leaving", "soon"), 5, 3, "namespaces"), "shows 2 times"),
-    "compares all hashes": (UPGRADE, "differs from that of a"),
-    "acts at any version": (FaultTestPlan("upgrade", ("higher versions",), 35), "wrong rules|newer ecos .rules"),
 }
 
 

@@ -8,9 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from structlog.testing import capture_logs
 
-from bot import __version__
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import DAY, ReplicaId
 from bot.cluster.mesh.mesh import Mesh
@@ -115,19 +113,6 @@ async def team(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
     await team.bus.close()
 
 
-async def test_unreadable_peer_messages_from_another_version_are_logged_only_once(team: Team) -> None:
-    a, b, _ = team.seats()
-    heard = list[QueuedJob]()
-    b.group.register_broadcast("news", QueuedJob, heard.append)
-    tell = a.group.register_broadcast("news", QueuedJob, lambda _: None)
-    with capture_logs() as logs:
-        for _unreadable in range(2):
-            a.peers.send_message(b.peers.me.replica, "news", b"{}")
-        tell(QueuedJob("key", "payload"))
-        await until(lambda: heard)
-    assert [record["member"] for record in logs if "another version" in record["event"]] == ["a"]
-
-
 async def test_jobs_go_to_the_member_named_like_the_repository_else_the_least_busy_and_move_when_it_dies(
     team: Team,
 ) -> None:
@@ -166,7 +151,7 @@ async def test_former_leader_stops_dispatching_from_the_shared_queue(team: Team)
 
 async def test_job_is_reassigned_when_a_worker_disconnects_from_a_follower(team: Team) -> None:
     a, b, c = team.seats()
-    asking = asyncio.create_task(b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY, __version__)))
+    asking = asyncio.create_task(b.board.claim_for_remote_worker(Take("q", WorkerInfo("w"), DAY)))
     await until(lambda: a.dispatcher._waiting_workers)
     asking.cancel()
     team.want(a, "o/x")

@@ -6,7 +6,7 @@ import structlog
 
 from bot import __version__
 from bot.api.rpc.versions import Client, name_client, needs_same_version, parse_version
-from bot.basics.errors import Outage, UserMistake
+from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, Instant
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.tokens import OPERATOR_GRANT
@@ -22,14 +22,13 @@ class VersionGuard:
     """Checks each call of ``/rpc``, the only way by which runners and workers get work. Create it after ``join``."""
 
     def __init__(self, group: ReplicaGroup, now: Callable[[], Instant]) -> None:
-        self._group = group
         self._now = now
         self._refusals: dict[tuple[str, str], tuple[Client, Instant]] = {}
         """The last refusal of each client, by its kind and its name."""
         self._share = group.register_broadcast("clients.version", Client, self._store_client)
 
     def check_call(self, method: str, sent_version: object, grant: ApiTokenGrant, params: object) -> None:
-        """Raise UserMistake if a runner or worker of another version calls, and Outage if the leader has another."""
+        """Raise UserMistake if a runner or worker of another version calls."""
         # The token of one issue belongs to an agent, and allows none of these methods in any version.
         if not needs_same_version(method) or grant.only is not None:
             return
@@ -42,10 +41,6 @@ class VersionGuard:
             raise UserMistake(client.explain_refusal())
         if (client.kind, client.name) in self._refusals:
             self._share(client)
-        view = self._group.view
-        # The leader decides who gets which work, and one of another version would do that by other rules.
-        if view and view.leader_release not in (None, __version__):
-            raise Outage(f"the group's leader is ecos {view.leader_release}: upgrade all members to the same version")
 
     def list_refused(self) -> tuple[Client, ...]:
         """List the clients that were refused lately, and have not come back with this version."""

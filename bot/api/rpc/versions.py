@@ -74,3 +74,10 @@ def explain_other_version(client: str, client_version: str, bot_version: str) ->
         remedy = f"Upgrade the {client} to {bot_version}, and start it again"
     versions = f"it is ecos {client_version or '0.6.0 or older'}, and the bot is {bot_version or '0.6.0 or older'}"
     return f"the {client} gets no work, since {versions}. {remedy}"
+
+
+def explain_other_member(name: str, version: str, own_name: str) -> str:
+    """Say that the member ``name`` of a group is refused for its ``version``, and what to do."""
+    newest = version if is_newer(version, __version__) else __version__
+    versions = f"{name} is ecos {version or '0.6.0 or older'}, and {own_name} is {__version__}"
+    return f"{versions}. Stop all members, upgrade them to {newest}, and start them again"

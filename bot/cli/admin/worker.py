@@ -10,7 +10,6 @@ from functools import lru_cache
 
 import click
 
-from bot import __version__
 from bot.api.arguments import TakeJob
 from bot.api.rpc.client import HttpxRpcClient
 from bot.app.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
@@ -96,7 +95,7 @@ class RemoteJobSource:
     queue: str
 
     async def claim(self, worker: str, wait: float) -> JobAssignment | None:
-        request = TakeJob(self.queue, worker, min(wait, self.client.timeout_seconds / 2), __version__)
+        request = TakeJob(self.queue, worker, min(wait, self.client.timeout_seconds / 2))
         return (await self.client.call(TAKE_JOB, request)).assignment
 
     async def report(self, report: Report) -> ReportReply:

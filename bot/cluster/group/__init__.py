@@ -1,1 +1,1 @@
-"""Manages a group, with either engine: its membership, which replica writes on GitHub, and upgrades."""
+"""Manages a group, with either engine: its membership, and which replica writes on GitHub."""

@@ -1,7 +1,6 @@
 """Hashes the state at log entries that are the same for all members, so that the members can compare their states."""
 
 import asyncio
-from collections.abc import Awaitable, Callable
 
 from bot.basics.vocabulary import Index
 from bot.orchestrator.runtime.recovery import build_snapshot
@@ -15,20 +14,13 @@ MAX_KEPT_DIGESTS = 3
 MIN_HASH_INTERVAL_SECONDS = 1.0
 """The shortest time between two hashes of the state."""
 
-StateHasher = Callable[[State], Awaitable[str]]
-
-
-async def hash_state_in_thread(state: State) -> str:
-    return (await asyncio.to_thread(build_snapshot, state)).state_hash
-
 
 class StateCheckpoints:
     """Keeps the hashes of the state at the latest checkpoints."""
 
-    def __init__(self, digest: StateHasher) -> None:
+    def __init__(self) -> None:
         self.digests: tuple[tuple[Index, str], ...] = ()
         """The index and the state hash of each kept checkpoint, the oldest first."""
-        self._hash_state = digest
         self._state_to_hash: State | None = None
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
@@ -43,4 +35,5 @@ class StateCheckpoints:
             await asyncio.sleep(MIN_HASH_INTERVAL_SECONDS)
             state, self._state_to_hash = self._state_to_hash, None
             if state is not None:
-                self.digests = (*self.digests, (state.applied_index, await self._hash_state(state)))[-MAX_KEPT_DIGESTS:]
+                snapshot = await asyncio.to_thread(build_snapshot, state)
+                self.digests = (*self.digests, (state.applied_index, snapshot.state_hash))[-MAX_KEPT_DIGESTS:]

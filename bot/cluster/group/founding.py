@@ -9,12 +9,12 @@ from typing import Any
 
 import yaml
 
+from bot import __version__
 from bot.basics.frozen import replace as changed
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.cluster.etcd.founding import upload_log
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id
 from bot.cluster.group.roster import GROUP_ENTRY_KEY
-from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.certificates import CertificateAuthority, TlsCredentials
 from bot.config.group import AUTHORITY_NAME, EtcdAddress, read_group_file
 from bot.config.plain_text import read_text
@@ -54,7 +54,7 @@ class GroupFolder:
             yaml.safe_dump(shared_config | _build_etcd_config(etcd), sort_keys=False),
         )
         issued_seats = tuple(map(self.issue_member_files, seats))
-        return ReplicaGroupChanged(group, issued_seats, ((issued_seats[0].serial, founder),), agreed=get_own_version())
+        return ReplicaGroupChanged(group, issued_seats, ((issued_seats[0].serial, founder),), release=__version__)
 
     def issue_member_files(self, seat: GroupMemberSeat) -> GroupMemberSeat:
         """Write the certificate and the configuration of ``seat``, and return the seat with its certificate's

@@ -1,6 +1,6 @@
-"""Runs one member of a group. Its replica acts only while it leads and has the version that the group agreed on.
+"""Runs one member of a group. Its replica acts only while it leads.
 
-The leader also admits new replicas, and raises the agreed version once all members support a newer one.
+The leader also admits new replicas, and records an upgrade of ecos in the log.
 """
 
 import asyncio
@@ -10,16 +10,16 @@ from contextlib import suppress
 import structlog
 
 from bot import __version__
+from bot.api.rpc.versions import is_newer
 from bot.basics.errors import Misconfigured, NewerLedger, Outage
 from bot.basics.vocabulary import Index, ReplicaId
-from bot.cluster.group.checkpoints import StateCheckpoints, StateHasher, hash_state_in_thread
+from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
 from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
-from bot.cluster.group.versions import VersionCheckedLog, find_common_version
 from bot.log.port import ConsensusEngine, Fence
 from bot.messaging.peers import Peers, Removed
 from bot.record import codec
-from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
+from bot.record.group import ReplicaGroupChanged
 from bot.record.payload import Payload
 from bot.replica.assembly import Replica
 from bot.state.model import State
@@ -35,7 +35,7 @@ log = structlog.get_logger()
 class GroupMember:
     """One member of a Raft or etcd group: it tracks the roster, exchanges reports, and lets its replica act.
 
-    It implements ``GroupView``. Its replica must append to ``log``, and must call :meth:`on_entry_folded`.
+    It implements ``GroupView``. Its replica must call :meth:`on_entry_folded`.
     """
 
     def __init__(
@@ -43,19 +43,15 @@ class GroupMember:
         engine: ConsensusEngine,
         peers: Peers,
         roster: MemberRoster,
-        version: SupportedLogVersions,
-        digest: StateHasher = hash_state_in_thread,
     ) -> None:
         self.engine = engine
         self.peers = peers
         self.roster = roster
-        self.version = version
-        self.log = VersionCheckedLog(engine, roster, version)
         self.reports = ReportExchange(peers)
         self.starting = True
         """True until the member has caught up with the group after its start."""
         self.settings_hashes = SettingsHashes()
-        self._checkpoints = StateCheckpoints(digest)
+        self._checkpoints = StateCheckpoints()
         self._state = State()
         self._state_changed = asyncio.Event()
         self._acting_fence: Fence | None = None
@@ -66,18 +62,13 @@ class GroupMember:
 
     @property
     def can_act(self) -> bool:
-        """Whether this member would act if it led: it is not removed, has caught up, and has the agreed version."""
+        """Whether this member would act if it led: it is not removed, and has caught up."""
         is_member = self.peers.me.serial not in self.roster.revoked
-        return is_member and not self.starting and self.roster.version == self.version
+        return is_member and not self.starting
 
     @property
     def policy_hash(self) -> str:
         return self._state.policy_hash
-
-    @property
-    def leader_release(self) -> str | None:
-        report = None if self.leader is None else self.reports.current.get(self.leader)
-        return report.release if report else None
 
     def get_preferred_repositories(self, name: str) -> tuple[str, ...]:
         """Return the repositories whose jobs the member ``name`` takes first."""
@@ -107,7 +98,7 @@ class GroupMember:
 
     async def commit_group_change(self, change: ReplicaGroupChanged) -> None:
         """Append ``change`` to the log, and wait until the roster includes it. Raises Outage."""
-        (receipt,) = await self.log.append([codec.encode_as_proposal(change, GROUP_ENTRY_KEY)])
+        (receipt,) = await self.engine.append([codec.encode_as_proposal(change, GROUP_ENTRY_KEY)])
         await self._wait_until_applied(receipt.index)
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
@@ -117,7 +108,7 @@ class GroupMember:
         self._checkpoints.on_entry_folded(before, after, payload)
         if isinstance(payload, ReplicaGroupChanged):
             self.roster.apply(payload)
-            require_agreed_version(self.version, self.roster)
+            refuse_newer_group(self.roster)
 
     async def run(self, replica: Replica, prepare: Callable[[], Awaitable[None]]) -> None:
         """Keep up connections, reports and the leader's duties until the task is cancelled.
@@ -146,6 +137,8 @@ class GroupMember:
         while self.starting:
             try:
                 await self._wait_until_applied(await self.engine.fetch_read_index())
+                if self.roster.release != __version__:
+                    raise Outage(f"no leader has upgraded the group to ecos {__version__} yet")
                 await prepare()
                 self.starting = False
             except Outage as outage:
@@ -184,9 +177,7 @@ class GroupMember:
         majority.
         """
         applied, digests = self._state.applied_index, self._checkpoints.digests
-        own_report = Report(
-            __version__, self.version, applied, self.starting, self.can_act, digests, self.settings_hashes
-        )
+        own_report = Report(applied, self.starting, self.can_act, digests, self.settings_hashes)
         self.reports.exchange(own_report)
         disagreeing = [report for report in self.reports.current.values() if own_report.has_same_state(report) is False]
         for other in disagreeing:
@@ -206,12 +197,13 @@ class GroupMember:
             await asyncio.sleep(REPORT_INTERVAL_SECONDS)
 
     async def _take_leader_step(self) -> None:
-        """Do the leader's most urgent duty: admit newcomers, raise the version, hand over, or adjust the voters."""
+        """Do the leader's most urgent duty: record an upgrade, admit newcomers, hand over, or adjust the voters."""
         roster = self.roster
-        if newcomers := self._list_newcomers():  # first, since their versions count too
+        if is_newer(__version__, roster.release):
+            # With etcd, members share the log without being connected. This entry stops an older one.
+            await self.commit_group_change(ReplicaGroupChanged(roster.group, release=__version__))
+        elif newcomers := self._list_newcomers():
             await self.commit_group_change(ReplicaGroupChanged(roster.group, joined=newcomers))
-        elif version := self._find_upgrade_version():
-            await self.commit_group_change(ReplicaGroupChanged(roster.group, agreed=version))
         elif not self.can_act and (successors := self.list_successors()):
             self.engine.transfer_leadership(successors[0])
         else:
@@ -227,7 +219,7 @@ class GroupMember:
     def _list_newcomers(self) -> tuple[tuple[str, ReplicaId], ...]:
         """Return the serial and replica id of each member that waits to be admitted.
 
-        These are members at their first start or with a new disk. A member whose ecos is too old is left out.
+        These are members at their first start or with a new disk.
         """
         roster, reports = self.roster, self.reports.current
         serials = {seat.serial for seat in roster.seats.values()}
@@ -235,20 +227,8 @@ class GroupMember:
             (peer.serial, peer.replica)
             for peer in (self.peers.me, *self.peers.connected)
             if peer.serial in serials and roster.replicas.get(peer.serial) != peer.replica
-            if peer.replica in reports and reports[peer.replica].version.can_read(roster.version)
+            if peer.replica in reports
         )
-
-    def _find_upgrade_version(self) -> SupportedLogVersions | None:
-        """Return a newer version than the agreed one that all members support, or None if there is none.
-
-        There is no upgrade while Raft still needs a removed member, since that member would stop if it is
-        old.
-        """
-        members, reports, agreed = self.roster.joined, self.reports.current, self.roster.version
-        if not members.keys() <= reports.keys() or any(map(self.needs_removed_member, self.roster.revoked)):
-            return None
-        common = find_common_version([reports[replica].version for replica in members])
-        return common if common and common != agreed and common.can_read(agreed) else None
 
     async def _wait_until_applied(self, index: Index) -> None:
         await self._wait_until(lambda: self._state.applied_index >= index)
@@ -259,7 +239,7 @@ class GroupMember:
             await self._state_changed.wait()
 
 
-def require_agreed_version(own_version: SupportedLogVersions, roster: MemberRoster) -> None:
-    """Raise NewerLedger if this ecos is older than the version that the group agreed on."""
-    if not own_version.can_read(roster.version):
-        raise NewerLedger("the log of this group is", f"{roster.version}; this one has {own_version}")
+def refuse_newer_group(roster: MemberRoster) -> None:
+    """Raise NewerLedger if the group has been upgraded beyond this version of ecos."""
+    if is_newer(roster.release, __version__):
+        raise NewerLedger("the log of this group is", f"{roster.release}, this one is {__version__}")

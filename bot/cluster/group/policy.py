@@ -36,13 +36,9 @@ async def keep_policy_in_sync(member: GroupMember, replica: Replica, policy: Pol
 
 
 def _has_policy_majority(member: GroupMember) -> bool:
-    """Return whether a majority of the members was started with the same policy as this one.
-
-    The answer is False until an upgrade is agreed, since a newer ecos may get another hash from the same
-    file.
-    """
+    """Return whether a majority of the members was started with the same policy as this one."""
     members, reports = member.roster.joined, member.reports.current
     matching_count = sum(
         replica in reports and reports[replica].setup.policy == member.settings_hashes.policy for replica in members
     )
-    return member.roster.version == member.version and matching_count > len(members) / 2
+    return matching_count > len(members) / 2

@@ -8,7 +8,6 @@ from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.messaging.peers import MemberIdentity, Peers
 from bot.record import codec
-from bot.record.group import SupportedLogVersions
 
 REPORT_TOPIC = "report"
 MAX_TICKS_WITHOUT_REPORT = 15
@@ -35,8 +34,6 @@ class SettingsHashes:
 class Report:
     """What a member tells the others about its own condition in each tick."""
 
-    release: str
-    version: SupportedLogVersions
     applied: Index
     starting: bool
     """Whether the member has yet to catch up with the group after its start."""
@@ -57,7 +54,7 @@ class Report:
         """
         own_digests, other_digests = dict(self.digests), dict(other.digests)
         common_indexes = own_digests.keys() & other_digests.keys()
-        if not common_indexes or self.version.fold != other.version.fold:
+        if not common_indexes:
             return None
         return own_digests[max(common_indexes)] == other_digests[max(common_indexes)]
 

@@ -1,4 +1,4 @@
-"""Folds the members of a group and its agreed version from the log.
+"""Folds the members of a group and their version of ecos from the log.
 
 Every version of ecos must get the same result.
 """
@@ -6,14 +6,14 @@ Every version of ecos must get the same result.
 from bot.basics.vocabulary import ReplicaId
 from bot.log.history import HistoryReader
 from bot.record import codec
-from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 
 GROUP_ENTRY_KEY = "group"
 """The key of all log entries that change a group."""
 
 
 class MemberRoster:
-    """The members of a group and the version that they agreed on, as the log records them."""
+    """The members of a group and their version of ecos, as the log records them."""
 
     def __init__(self, group: str, history: HistoryReader) -> None:
         self.group = group
@@ -23,7 +23,8 @@ class MemberRoster:
         """The replica ids by certificate serial, including those of removed members."""
         self.revoked: dict[str, GroupMemberSeat] = {}
         """The seats of the removed members, by certificate serial."""
-        self.version: SupportedLogVersions | None = None
+        self.release = ""
+        """The version of ecos that the group runs. It is empty in a log of 0.6.0 or older."""
         for committed in history.find_entries_by_key(GROUP_ENTRY_KEY):
             change = codec.decode(committed.entry)
             if isinstance(change, ReplicaGroupChanged):
@@ -45,8 +46,7 @@ class MemberRoster:
         if any(member.serial in self.replicas for member in remaining.values()):
             self.revoked |= {member.serial: member for member in self.seats.values() if member.name not in remaining}
             self.seats = remaining
-        if change.agreed and change.agreed.can_read(self.version):
-            self.version = change.agreed
+        self.release = change.release or self.release
 
     @property
     def joined(self) -> dict[ReplicaId, GroupMemberSeat]:

@@ -13,12 +13,11 @@ from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import Instant
 from bot.cluster.etcd.engine import EtcdEngine
 from bot.cluster.group.changes import GroupAdmin
-from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS, GroupMember, require_agreed_version
+from bot.cluster.group.member import CATCH_UP_TIMEOUT_SECONDS, GroupMember, refuse_newer_group
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.cluster.group.reports import SettingsHashes
 from bot.cluster.group.roster import MemberRoster
 from bot.cluster.group.status import GroupStatus, build_group_status, render_group_summary
-from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.raft.engine import MemberBootstrap, RaftEngine, RaftRunnerSettings
@@ -47,8 +46,8 @@ class GroupService:
     def __init__(self, file: GroupFile, history: History, settings: Settings, now: Callable[[], Instant]) -> None:
         credentials = TlsCredentials.read(file.certificate)
         me = ensure_ledger_owner(history, file.group, credentials.name, settings.ledger_path)
-        roster, version = MemberRoster(file.group, history), get_own_version()
-        require_agreed_version(version, roster)
+        roster = MemberRoster(file.group, history)
+        refuse_newer_group(roster)
         self.listening = listen_for_members(*file.listen, settings)
         self.mesh = Mesh(file.group, me, credentials)
         if file.etcd is None:
@@ -58,7 +57,7 @@ class GroupService:
             )
         else:
             self.engine = EtcdEngine(history, me, file.etcd, now)
-        self.member = GroupMember(self.engine, self.mesh, roster, version)
+        self.member = GroupMember(self.engine, self.mesh, roster)
         self.member.settings_hashes = SettingsHashes.from_settings(settings)
         self._changes = GroupAdmin(self.member)
 

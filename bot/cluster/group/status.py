@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from bot import __version__
 from bot.cluster.group.member import GroupMember
 from bot.consensus.pbft.committee import compute_quorum_size
 from bot.record.group import GroupMemberSeat
@@ -27,6 +28,7 @@ class MemberStatus:
     entry: int | None = None
     """The index of the last log entry that the member has applied."""
     version: str | None = None
+    """The version of ecos, if the member is connected. One of another version is refused, which ``note`` says."""
     same_state: bool | None = None
     """Whether it has the same state as the member that was asked."""
     same_app: bool | None = None
@@ -106,7 +108,7 @@ def build_group_status(member: GroupMember, problems: Mapping[str, str]) -> Grou
         acting=acting,
         spare=max(0, sum(row.role in ACTIVE_ROLES for row in rows) - quorum_size),
         healthy=acting and all(row.healthy for row in rows),
-        version=str(roster.version) if roster.version else None,
+        version=roster.release or None,
         members=rows,
     )
 
@@ -156,7 +158,7 @@ def _render_pbft_summary(status: GroupStatus) -> str:
 
 def _build_member_status(member: GroupMember, seat: GroupMemberSeat, problems: Mapping[str, str]) -> MemberStatus:
     row, reports = MemberStatus(seat.name, seat.address, seat.repositories), member.reports.current
-    me, electorate, agreed_version = (member.peers.me, member.engine.electorate, member.roster.version)
+    me, electorate = member.peers.me, member.engine.electorate
     peer = next((identity for identity in (me, *member.peers.connected) if identity.serial == seat.serial), None)
     if peer is None or peer.replica not in reports or me.replica not in reports:
         return replace(row, note=problems.get(seat.name, "no answer"))
@@ -167,19 +169,17 @@ def _build_member_status(member: GroupMember, seat: GroupMemberSeat, problems: M
     same_app = peer_hashes.secrets == own_hashes.secrets or bool(peer_hashes.secrets & own_hashes.secrets)
     notes = {
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {me.name}": not same_app,
-        "its ecos is too old for this group": not report.version.can_read(agreed_version),
         f"its state differs from that of {me.name}": same_state is False,
         "has a new disk, and cannot vote before a leader admits it": not (is_voter or member.leader),
         "waits for a leader": not (joined or member.leader),
         "catches up with the log": not joined,
-        "waits until all have the newer ecos": report.version != agreed_version,
         "its ecosystem.yml is not in force": peer_hashes.policy not in ("", member.policy_hash),
     }
     return replace(
         row,
         role="leader" if peer.replica == member.leader else "follower" if joined else "learner",
         entry=report.applied,
-        version=f"{report.release} ({report.version})",
+        version=__version__,
         same_state=same_state,
         same_app=same_app,
         note=next((note for note, applies in notes.items() if applies), ""),

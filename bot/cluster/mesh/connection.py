@@ -29,6 +29,7 @@ class FrameKind(IntEnum):
     ANSWER = 5
     OUTAGE = 6
     MISTAKE = 7
+    OPERATION_FAILED = 8
 
 
 class Frame(NamedTuple):

@@ -13,17 +13,16 @@ from urllib.parse import urlsplit
 
 import structlog
 
+from bot import __version__
+from bot.api.rpc.versions import explain_other_member, parse_version
 from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.mesh.certificates import TlsCredentials
 from bot.cluster.mesh.connection import Frame, FrameKind, PeerConnection
 from bot.messaging.peers import MemberIdentity, MessageHandler, Removed, RequestHandler
 
-PROTOCOL_VERSION = "1"
-"""The version of the mesh protocol. Members with different versions do not connect.
-
-The first frame of each side is ``PROTOCOL_VERSION group replica``.
-"""
+_HELLO_PREFIX = "ecos-"
+"""The first frame of each side is ``ecos-VERSION GROUP REPLICA``. Up to 0.6.0, its first word was ``1``."""
 PING_INTERVAL_SECONDS = 0.25
 """The length of a tick: the time between two pings, and between two tries to connect."""
 MAX_SILENT_TICKS = 20
@@ -36,11 +35,6 @@ CONNECT_TIMEOUT_SECONDS = 3.0
 MAX_CONCURRENT_REQUESTS = 1_024
 """How many requests of one connection are answered at the same time."""
 _REMOVED_REASON = "removed from the group"
-_OPERATION_FAILED_TOPIC = "operation-failed"
-"""The topic of an ``OUTAGE`` frame that stands for OperationFailed.
-
-Older members ignore the topic of an answer. They would drop a new kind of frame, and go on waiting for the answer.
-"""
 
 log = structlog.get_logger()
 
@@ -101,7 +95,7 @@ class Mesh:
         message = answer.body.decode()
         if answer.kind == FrameKind.MISTAKE:
             raise UserMistake(message)
-        raise (OperationFailed if answer.topic == _OPERATION_FAILED_TOPIC else Outage)(message)
+        raise (OperationFailed if answer.kind == FrameKind.OPERATION_FAILED else Outage)(message)
 
     def register_request_handler(self, topic: str, handler: RequestHandler) -> None:
         self._request_handlers[topic] = handler
@@ -176,11 +170,14 @@ class Mesh:
 
     def _on_connection_opened(self, connection: PeerConnection) -> None:
         self._connections.append(connection)
-        connection.send(Frame(FrameKind.HELLO, f"{PROTOCOL_VERSION} {self._group} {self.me.replica}".encode()))
+        hello = f"{_HELLO_PREFIX}{__version__} {self._group} {self.me.replica}"
+        connection.send(Frame(FrameKind.HELLO, hello.encode()))
         if self._ended:
             connection.transport.abort()
 
     def _on_frame_received(self, connection: PeerConnection, frame: Frame) -> None:
+        if connection.transport.is_closing():
+            return
         if frame.kind == FrameKind.REFUSED:
             reason = frame.body.decode(errors="replace")
             self._removed |= reason == _REMOVED_REASON and connection.peer is not None and self._fixed_ids is None
@@ -188,7 +185,7 @@ class Mesh:
             connection.transport.abort()
         elif connection.peer is None:
             if frame.kind == FrameKind.HELLO:
-                self._handle_hello(connection, frame.body.decode(errors="replace").split())
+                self._handle_hello(connection, frame.body.decode(errors="replace"))
         elif frame.kind == FrameKind.TELL:
             if handler := self._message_handlers.get(frame.topic):
                 handler(connection.peer, frame.body)
@@ -196,24 +193,29 @@ class Mesh:
             task = asyncio.create_task(self._answer_request(connection, connection.peer, frame))
             connection.handler_tasks.add(task)
             task.add_done_callback(connection.handler_tasks.discard)
-        elif frame.kind in (FrameKind.ANSWER, FrameKind.OUTAGE, FrameKind.MISTAKE):
+        elif frame.kind in (FrameKind.ANSWER, FrameKind.OUTAGE, FrameKind.MISTAKE, FrameKind.OPERATION_FAILED):
             pending = connection.pending_requests.get(frame.number)
             if pending is not None and not pending.done():
                 pending.set_result(frame)
 
-    def _handle_hello(self, connection: PeerConnection, hello: list[str]) -> None:
+    def _handle_hello(self, connection: PeerConnection, hello: str) -> None:
         """Check the other side's hello, and either accept it as a peer or refuse the connection."""
-        if len(hello) != 3 or hello[0] != PROTOCOL_VERSION:
-            return self._refuse_connection(connection, f"its protocol is not {PROTOCOL_VERSION}: install the same ecos")
-        if hello[1] != self._group:
+        program, _, identity = hello.partition(" ")
+        if program != f"{_HELLO_PREFIX}{__version__}":
+            # The other side reads this member's hello, and refuses it in the same way.
+            version = parse_version(program.removeprefix(_HELLO_PREFIX)) if program.startswith(_HELLO_PREFIX) else ""
+            self._record_problem(connection.name, explain_other_member(connection.name, version, self.me.name))
+            return connection.transport.close()
+        words = identity.split()
+        if len(words) != 2 or words[0] != self._group:
             return self._refuse_connection(connection, "its file names another group")
         if connection.serial in self._revoked_serials:
             return self._refuse_connection(connection, _REMOVED_REASON)
-        peer = MemberIdentity(connection.name, connection.serial, ReplicaId(hello[2]))
+        peer = MemberIdentity(connection.name, connection.serial, ReplicaId(words[1]))
         if self._fixed_ids is not None and self._fixed_ids.get(peer.name) != peer.replica:
             return self._refuse_connection(connection, f"{peer.name} has another id in this group")
-        others = (self.me, *(identity for identity in self.connected if identity != peer))
-        if any(identity.name == peer.name or identity.replica == peer.replica for identity in others):
+        others = (self.me, *(other for other in self.connected if other != peer))
+        if any(other.name == peer.name or other.replica == peer.replica for other in others):
             return self._refuse_connection(connection, f"another process is connected as {peer.name}")
         connection.peer = peer
         if self._routes.setdefault(peer.replica, connection) is connection:
@@ -235,14 +237,14 @@ class Mesh:
                 raise Outage(f"{self.me.name} does not answer this at present; try again")
             answer = Frame(FrameKind.ANSWER, await self._request_handlers[request.topic](peer, request.body))
         except OperationFailed as failure:
-            answer = Frame(FrameKind.OUTAGE, str(failure).encode(errors="replace"), topic=_OPERATION_FAILED_TOPIC)
+            answer = Frame(FrameKind.OPERATION_FAILED, str(failure).encode(errors="replace"))
         except (Outage, UserMistake) as error:
             kind = FrameKind.OUTAGE if isinstance(error, Outage) else FrameKind.MISTAKE
             answer = Frame(kind, str(error).encode(errors="replace"))
         except Exception:
             log.exception("a request of another member failed", topic=request.topic)
             message = f"a bug in ecos: see the log of {self.me.name}"
-            answer = Frame(FrameKind.OUTAGE, message.encode(), topic=_OPERATION_FAILED_TOPIC)
+            answer = Frame(FrameKind.OPERATION_FAILED, message.encode())
         if not connection.send(answer._replace(number=request.number)):
             connection.transport.abort()  # else the other side would wait for ever
 

@@ -74,7 +74,7 @@ def decode_received_messages(me: NodeId, sender: MemberIdentity, body: bytes) ->
     try:
         messages: list[RaftMessage] = decode(body)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
-        _log.warning("cannot read a member; check its version", member=sender.name, error=str(error))
+        _log.warning("cannot read a member", member=sender.name, error=str(error))
         return []
     source = to_node_id(sender.replica)
     return [message for message in messages if message.source == source != me and message.target == me]

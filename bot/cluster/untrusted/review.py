@@ -120,7 +120,7 @@ class RequestReviewer:
     async def _find_entry_refusal(self, origin: NodeId, proposal: Proposal) -> str | None:
         match _decode_payload_or_none(proposal):
             case None:
-                return "this ecos cannot read it: all members need the same version"
+                return "this ecos cannot read it"
             case Decided() | Parked() as payload:
                 async with self._semaphores[origin]:
                     return await self._recheck.find_rejection_reason(proposal, payload)

@@ -6,18 +6,16 @@ from dataclasses import dataclass, replace
 
 import structlog
 
-from bot import __version__
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.frozen import replace as changed
 from bot.basics.vocabulary import Index, Instant
-from bot.cluster.group.checkpoints import StateCheckpoints, hash_state_in_thread
+from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.member import REPORT_INTERVAL_SECONDS
 from bot.cluster.group.reports import Report, ReportExchange, SettingsHashes
 from bot.cluster.group.service import TerminalHandler, listen_for_members
 from bot.cluster.group.status import GroupStatus, has_pbft_quorum, render_group_summary
-from bot.cluster.group.versions import get_own_version
 from bot.cluster.mesh.mesh import Mesh
 from bot.cluster.pbft.engine import PbftEngine
 from bot.cluster.pbft.requests import to_pbft_replica_id
@@ -99,8 +97,8 @@ class PbftService:
         self._connected = asyncio.Event()
         self._executor_client = ExecutorClient(self.mesh, self._progress)
         self.relay = None if file.is_executor else self._executor_client.send_as_app
-        self._reports, self._checkpoints = (ReportExchange(self.mesh), StateCheckpoints(hash_state_in_thread))
-        self._settings_hashes, self._version = (SettingsHashes.from_settings(settings), get_own_version())
+        self._reports, self._checkpoints = (ReportExchange(self.mesh), StateCheckpoints())
+        self._settings_hashes = SettingsHashes.from_settings(settings)
 
     def restrict_log(self, agreement: Log) -> Log:
         """Return the log that this member's ``Replica`` may append to. Only the executor gets the unrestricted one."""
@@ -226,7 +224,7 @@ class PbftService:
 
     def _exchange_reports(self) -> None:
         applied, digests, able = (self._progress.applied, self._checkpoints.digests, not self.starting)
-        own_report = Report(__version__, self._version, applied, self.starting, able, digests, self._settings_hashes)
+        own_report = Report(applied, self.starting, able, digests, self._settings_hashes)
         trouble = self._sweeper.deliveries.last_error or self._reviewer.last_error or ""
         refused = tuple((origin, *refusal) for origin, refusal in self._reviewer.refusals_by_origin.items())
         self._reports.exchange(changed(own_report, trouble=trouble, refused=refused))

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from prometheus_client.core import CounterMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from bot import __version__
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.group.reports import Report
 from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus, LieEvidence, MemberStatus, SignedVote
@@ -47,7 +48,7 @@ def build_pbft_status(
         _build_member_status(file, member, reports, problems, node) for node in (EXECUTOR, *committee.replicas)
     )
     replicas_up = [row for row in rows[1:] if row.role in ACTIVE_ROLES]
-    executor_report, own_report = (reports.get(to_pbft_replica_id(node)) for node in (EXECUTOR, file.me))
+    executor_report = reports.get(to_pbft_replica_id(EXECUTOR))
     can_decide = len(replicas_up) >= committee.quorum_size and not member.in_view_change
     acting = can_decide and executor_report is not None and executor_report.able
     return GroupStatus(
@@ -59,7 +60,7 @@ def build_pbft_status(
         acting=acting,
         spare=max(0, sum(not row.lied for row in replicas_up) - committee.quorum_size),
         healthy=acting and all(row.healthy for row in rows),
-        version=str(own_report.version) if own_report else None,
+        version=__version__,
         members=rows,
         lies=tuple(_build_lie_evidence(file, committee, member.proofs[node]) for node in sorted(member.proofs)),
     )
@@ -74,11 +75,10 @@ def _build_member_status(
     if report is None or own_report is None:
         return replace(row, note=_sanitize_text(problems.get(party.name, "no answer"), 200))
     same_state, same_app = (report.has_same_state(own_report), bool(report.setup.secrets & own_report.setup.secrets))
-    same_version, refusal_note = (report.version == own_report.version, _describe_refusals(file, member, reports, node))
+    refusal_note = _describe_refusals(file, member, reports, node)
     notes = {
         "it signed two votes that contradict each other": lied,
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {file.name}": not same_app,
-        f"its ecos differs from that of {file.name}: all need the same version": not same_version,
         f"its state differs from that of {file.name}": same_state is False,
         f"its last check of a request failed ({_sanitize_text(report.trouble, 200)}): see its log": report.trouble,
         refusal_note: refusal_note,
@@ -89,7 +89,7 @@ def _build_member_status(
         row,
         role="executor" if node == EXECUTOR else "primary" if is_primary else "backup",
         entry=report.applied,
-        version=_sanitize_text(f"{report.release} ({report.version})", 60),
+        version=__version__,
         same_state=same_state,
         same_app=same_app,
         checks=not report.trouble,

@@ -58,14 +58,14 @@ class Disks:
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """Per second: batches and reads. Per minute: changes, transfers, upgrades. ``bytes``: the most per proposal."""
+    """Per second: batches and reads. Per minute: changes, transfers, restarts. ``bytes``: the most per proposal."""
 
     appends: float
     reads: float
     bytes: int
     changes: float
     transfers: float
-    upgrades: float
+    restarts: float
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,7 +169,7 @@ def _load(dice: Dice) -> Load:
         bytes=dice.choice((16, 64, 512)),
         changes=_perhaps(dice, 4, 20),
         transfers=_perhaps(dice, 2, 20),
-        upgrades=_perhaps(dice, 5, 30),
+        restarts=_perhaps(dice, 5, 30),
     )
 
 

@@ -5,7 +5,6 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from bot import __version__
 from bot.basics.errors import EcosError, Outage, UserMistake
 from bot.basics.frozen import dataclass
 from bot.config.values import quote_for_error
@@ -37,8 +36,6 @@ class Take:
     taker: WorkerInfo
     wait: float
     """How many seconds to wait for a job."""
-    version: str
-    """The version of the member that asks, which must equal the leader's."""
 
 
 class JobBoard:
@@ -81,9 +78,7 @@ class JobBoard:
                 await self.report_progress(ReportWithQueue(queue, Report(assignment.lease, JobStage.STOPPED)))
 
     async def _claim_job(self, request: Take) -> JobClaimResponse:
-        """On the leader, check the member's version and claim the next job for it."""
-        if request.version != __version__:
-            raise UserMistake(f"the group's leader is ecos {__version__}: upgrade all members to the same version")
+        """On the leader, claim the next job for a worker."""
         taker = request.taker
         view = self.group.view
         if view is not None and taker.member is not None:
@@ -142,9 +137,8 @@ class InProcessJobSource:
         taker = WorkerInfo(worker, remote=False, member=view.peers.me.replica if view else None)
         leader = view and view.leader
         try:
-            return (await self.board.claim_job(Take(self.queue, taker, wait, __version__))).assignment
-        except (Outage, UserMistake):
-            # The dispatcher reports an outage itself. UserMistake: the leader has another version.
+            return (await self.board.claim_job(Take(self.queue, taker, wait))).assignment
+        except Outage:  # The dispatcher reports it.
             for _ in range(round(RETRY_DELAY_SECONDS / LEADER_POLL_SECONDS)):
                 if view and view.leader != leader:
                     break

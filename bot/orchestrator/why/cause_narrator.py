@@ -110,11 +110,11 @@ class CauseNarrator:
                 yield f"{self._describe_term(term)} began"
             case MembershipChanged(change):
                 yield f"the group of replicas changed: {change}"
-            case ReplicaGroupChanged(group, added, joined, removed, agreed):
+            case ReplicaGroupChanged(group, added, joined, removed, release):
                 lines = [f"{seat.name} added" for seat in added]
                 lines += [f"{replica} joined" for _, replica in joined]
                 lines += [f"certificate {serial[:8]} revoked" for serial in removed]
-                yield f"{group}: {', '.join([*lines, f'now at {agreed}'] if agreed else lines)}"
+                yield f"{group}: {', '.join([*lines, f'now at ecos {release}'] if release else lines)}"
             case ApiTokenAddedOrRevoked(digest, grant):
                 yield f"token {digest[:8]} " + (f"added as {grant.name}" if grant else "revoked")
             case InboxMarkedRead(holder, index):

@@ -70,7 +70,6 @@ class MergeCause(StrEnum):
     TEST_FAILED = "test-failed"
     TEST_CONFLICT = "test-conflict"
     """Its test has met a conflict. With an item, it conflicts with that pull request, in the files of the names."""
-    # A group gives out no rehearsal while it has an older member, so none has to read the next two.
     PINS_FAILED = "pins-failed"
     """The rehearsal of its pins has failed."""
     PINS_CHANGED = "pins-changed"

@@ -96,6 +96,29 @@ async def test_missed_commands_beyond_the_delivery_page_limit_are_answered_witho
 
 
 @pytest.mark.long
+async def test_accepted_and_missed_commands_are_answered_after_all_members_were_stopped(tmp_path: Path) -> None:
+    """Without a quorum, a member accepts a webhook that it holds only in memory."""
+    async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
+        statuses = []
+        group.life.box.delivered = lambda _, status: statuses.append(status)
+        await group.kill("executor", "a", "b")
+        group.life.say("anna", "/ecos link FLUENCE#20")
+        await group.until(group.life.box.idle)
+        await group.kill("c", "d")
+        group.life.say("anna", "/ecos help")
+        await group.until(group.life.box.idle)
+        assert statuses == [202, 0]
+
+        group.timeouts = replace(group.timeouts, loop=replace(group.timeouts.loop, grace=Duration(0)))
+        for name in NAMES:
+            await group.start(name)
+        group.deliver_to("d")
+        await group.settled(replies=2)
+
+        assert len(group.life.comments()) == 2
+
+
+@pytest.mark.long
 async def test_replica_gets_a_read_token_even_if_the_installation_lacks_a_permission(tmp_path: Path) -> None:
     async with open_pbft_bot_group(tmp_path, RESTARTING) as group:
         world, (home,) = group.life.world, group["b"].state.installations

@@ -9,10 +9,9 @@ from typing import Any
 from bot.basics.errors import Outage
 from bot.basics.frozen import replace as changed
 from bot.basics.vocabulary import ReplicaId
-from bot.cluster.group import changes, founding, member, ownership, versions
+from bot.cluster.group import changes, founding, member, ownership
 from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.member import GroupMember
-from bot.cluster.group.reports import Report
 from bot.cluster.group.roster import MemberRoster
 from bot.cluster.raft import journal
 from bot.cluster.raft.engine import RaftEngine
@@ -21,7 +20,6 @@ from bot.consensus.raft import membership_planner
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.sync.survey_worker import SurveyWorker
-from bot.record.group import ReplicaGroupChanged, SupportedLogVersions
 from bot.replica.assembly import Replica
 from tests.lab.simulation.mutants import Patch, Table, planting
 
@@ -31,8 +29,8 @@ FEW, SOME, MANY = range(1, 6), range(1, 21), range(1, 61)
 """More seeds than are needed: any change of the code changes what each seed does."""
 
 
-def _operated(options: Options, *, changes: float = 0, upgrades: float = 0) -> Options:
-    return replace(options, replicas=3, load=replace(options.load, changes=changes, upgrades=upgrades))
+def _operated(options: Options, *, changes: float = 0, restarts: float = 0) -> Options:
+    return replace(options, replicas=3, load=replace(options.load, changes=changes, restarts=restarts))
 
 
 def small(options: Options) -> Options:
@@ -62,12 +60,8 @@ def lagging(options: Options) -> Options:
     return replace(options, disks=disks, machines=replace(options.machines, rushes=60))
 
 
-def upgrading(options: Options) -> Options:
-    return _operated(options, upgrades=30)
-
-
-def restless(options: Options) -> Options:
-    return _operated(options, changes=60, upgrades=80)
+def restarting(options: Options) -> Options:
+    return _operated(options, restarts=30)
 
 
 def losing(options: Options) -> Options:
@@ -124,7 +118,7 @@ def _(patch: Patch) -> None:
     patch.setattr(MemberRoster, "apply", lambda self, one: before(self, changed(one, group=self.group)))
 
 
-@mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=upgrading)
+@mutant("a checkpoint has the voters of the founding", SOME, "membership", tune=restarting)
 def _(patch: Patch) -> None:
     def checkpoint(self: RaftJournal, applied: Any) -> None:
         before(self, changed(applied, configuration=self._founders))
@@ -197,60 +191,6 @@ def _(patch: Patch) -> None:
 @mutant("the lead is confirmed without asking", SOME, "P4", tune=pausing)
 def _(patch: Patch) -> None:
     patch.setattr(RaftEngine, "confirm_leadership", _true)
-
-
-@mutant("a newer member acts before the agreed entry", FEW, "upgrade", tune=upgrading)
-def _(patch: Patch) -> None:
-    patch.setattr(GroupMember, "can_act", property(lambda self: not self.starting))
-
-
-@mutant("a new kind is written before the agreed entry", FEW, "upgrade", tune=upgrading)
-def _(patch: Patch) -> None:
-    patch.setattr(versions, "iter_kind_versions", lambda _: ())
-
-
-@mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
-def _(patch: Patch) -> None:
-    def next_version(self: GroupMember) -> SupportedLogVersions | None:
-        common = versions.find_common_version([one.version for one in self.reports.current.values()])
-        agreed = self.roster.version
-        return common if common and common != agreed and common.can_read(agreed) else None
-
-    patch.setattr(GroupMember, "_find_upgrade_version", next_version)
-
-
-@mutant("the version is raised while a member is old", FEW, "upgrade", tune=upgrading)
-def _(patch: Patch) -> None:
-    patch.setattr(member, "find_common_version", lambda some: max(some, key=lambda one: one.fold))
-
-
-@mutant("the version is raised in the entry that admits an old member", SOME, "upgrade", tune=restless)
-def _(patch: Patch) -> None:
-    async def change(self: GroupMember, one: ReplicaGroupChanged) -> None:
-        await before(self, changed(one, agreed=self._find_upgrade_version()) if one.joined else one)
-
-    before = GroupMember.commit_group_change
-    patch.setattr(GroupMember, "commit_group_change", change)
-
-
-@mutant("the version is raised while a removed old member votes", SOME, "upgrade", tune=restless)
-def _(patch: Patch) -> None:
-    def next_version(self: GroupMember) -> SupportedLogVersions | None:
-        with patch.context() as meanwhile:
-            meanwhile.setattr(self.roster, "revoked", {})
-            return before(self)
-
-    before = GroupMember._find_upgrade_version
-    patch.setattr(GroupMember, "_find_upgrade_version", next_version)
-
-
-@mutant("hashes are compared across folds", SOME, "P5", tune=upgrading)
-def _(patch: Patch) -> None:
-    def agrees(self: Report, other: Report) -> bool | None:
-        return before(self, changed(other, version=self.version))
-
-    before = Report.has_same_state
-    patch.setattr(Report, "has_same_state", agrees)
 
 
 @mutant("hashes are never compared", SOME, "divergence", tune=diverging)

@@ -11,7 +11,7 @@ from bot.lab.simulation.result import RunResult
 from tests.conftest import LONG
 from tests.lab.simulation.mutants import Tune, must_be_found
 from tests.lab.simulation.mutants_of_ecos import MUTANTS as ABOVE_THE_LOG
-from tests.lab.simulation.mutants_of_groups import GROUPS, upgrading
+from tests.lab.simulation.mutants_of_groups import GROUPS, restarting
 from tests.lab.simulation.tally import Record, tally
 
 SECONDS = 30
@@ -24,10 +24,6 @@ RARE = (
     "sections",
     "lost disks",
     "members removed",
-    "upgrades agreed",
-    "downgrades",
-    "old releases refused",
-    "entries of a new kind",
     "ends with another state",
     "starts from a checkpoint",
 )
@@ -76,8 +72,8 @@ def test_the_garbage_collector_changes_nothing() -> None:
     before = gc.get_threshold()
     try:
         gc.set_threshold(0)
-        never = outcome(3, upgrading)
+        never = outcome(3, restarting)
         gc.set_threshold(10)
-        assert outcome(3, upgrading) == never
+        assert outcome(3, restarting) == never
     finally:
         gc.set_threshold(*before)

@@ -1,4 +1,4 @@
-"""The operator of a whole group: adds, removes and upgrades members, and moves the lead, at any member.
+"""The operator of a whole group: adds, removes and restarts members, and moves the lead, at any member.
 
 Disks are lost and states diverge here too, since that must happen only while the group can recover from it.
 """
@@ -21,8 +21,6 @@ from bot.record.policy import Policy
 
 _TWO = 0.3
 """The share of changes that come together with another one."""
-_BACK = 0.15
-"""The share of replacements that install the earlier release."""
 
 
 class Admin:
@@ -70,7 +68,7 @@ class Admin:
         for rate, act in (
             (options.load.changes / 2, self._change),
             (options.load.transfers, self.transfer),
-            (options.load.upgrades, self._upgrade),
+            (options.load.restarts, self._restart),
             (options.disks.losses * 2, self._lose),
             (options.machines.divergences, self._diverge),
         ):
@@ -88,12 +86,8 @@ class Admin:
         self._stop(self._dice.choice(self.members), "to read a new policy")
 
     def finish(self) -> None:
-        """Give all members the newest release that one has, and stop what is no member any more."""
-        fleet, census = self._fleet, self._census
-        newest = max(census.release, *(fleet.setups[name].release for name in self.members))
-        for name in self.members:
-            if fleet.setups[name].release < newest:
-                self._replace(name, newest)
+        """Stop what is no member any more."""
+        fleet = self._fleet
         for name in [one for one in fleet.replicas if one not in self.members and self.steady]:
             fleet.retire(name)
 
@@ -116,8 +110,7 @@ class Admin:
         census = self._census
         for seat in [one for one in census.seats.values() if one.serial not in self._installed]:
             self._installed.add(seat.serial)
-            release = max(0, census.release - self._dice.chance(_BACK))
-            self._fleet.install(_host(seat), Setup(seat.serial, release, self.policy))
+            self._fleet.install(_host(seat), Setup(seat.serial, self.policy))
         for seat, at in [*self.leaving.items()]:
             if at is not None and not at.ended:
                 continue
@@ -179,21 +172,9 @@ class Admin:
         at.start(asked)
         return at
 
-    def _upgrade(self) -> None:
-        """Replace one member, without waiting for the last one."""
-        agreed, setups = self._census.release, self._fleet.setups
-        old = [name for name in self.members if setups[name].release <= agreed]
-        new = [name for name in self.members if setups[name].release]
-        if new and self._dice.chance(_BACK):
-            name = self._dice.choice(new)
-            self._world.counts["downgrades"] += 1
-            self._replace(name, setups[name].release - 1)
-        elif old:
-            self._replace(self._dice.choice(old), agreed + 1)
-
-    def _replace(self, name: NodeId, release: int) -> None:
-        self._fleet.setups[name].release = release
-        self._stop(name, f"to get release {release}")
+    def _restart(self) -> None:
+        """Stop one member, without waiting for the last one to come back."""
+        self._stop(self._dice.choice(self.members), "for a restart")
 
     def _stop(self, name: NodeId, why: str) -> None:
         if (process := self._fleet.replicas[name].process) is not None:

@@ -1,39 +1,15 @@
-"""The members, voters and release of a group by the agreed log. It checks each change, without ``bot/cluster/group``.
-
-Releases are numbered from 0. All run this code, but each has its own version and hashes of the state.
-"""
-
-from collections import defaultdict
-from functools import cache
+"""The members and voters of a group by the agreed log. It checks each change, without ``bot/cluster/group``."""
 
 from bot.basics.vocabulary import Index
-from bot.cluster.group.checkpoints import hash_state_in_thread
-from bot.cluster.group.versions import get_own_version
 from bot.cluster.raft.journal import to_node_id
 from bot.consensus.quorum import NodeId
 from bot.lab.simulation.checks import Electorate, Violated
 from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
-from bot.record.clients import InboxMarkedRead
 from bot.record.entry import CommittedEntry
-from bot.record.group import GroupMemberSeat, ReplicaGroupChanged, SupportedLogVersions
+from bot.record.group import GroupMemberSeat, ReplicaGroupChanged
 from bot.record.payload import PolicyAdopted
-from bot.state.model import State
-
-NOVELTY = codec.encode_as_proposal(InboxMarkedRead("nobody", Index(0), 0), "novelty")
-"""An entry without an effect, of a kind that release 0 does not know."""
-
-
-@cache
-def version_of(release: int) -> SupportedLogVersions:
-    kinds = tuple(one for one in get_own_version().kinds if release or one[0] != NOVELTY.kind)
-    return SupportedLogVersions(release, release, kinds)
-
-
-async def digest(release: int, state: State) -> str:
-    return f"{release} {await hash_state_in_thread(state)}"
-
 
 GROUP = "simulated"
 DISKS = 1_000
@@ -42,17 +18,13 @@ FOUNDER = NodeId(DISKS + 1)
 
 
 class Census:
-    """``seats``: by serial. ``ran``: the newest release that each replica has started with.
-    ``changed``: the last entry that changed ``electorate``.
-    """
+    """``seats``: by serial. ``changed``: the last entry that changed ``electorate``."""
 
     def __init__(self, world: World) -> None:
         self.seats: dict[str, GroupMemberSeat] = {}
         self.electorate = Electorate(frozenset({FOUNDER}))
         self.founded = self.changed = Index(0)
-        self.release = 0
         self.owners: tuple[str, ...] = ()
-        self.ran: defaultdict[NodeId, int] = defaultdict(int)
         self._world = world
         self._serials: dict[NodeId, str] = {}
         self._nodes: dict[str, NodeId] = {}
@@ -74,11 +46,7 @@ class Census:
 
     def agreed(self, committed: CommittedEntry) -> None:
         entry = committed.entry
-        if entry.kind == NOVELTY.kind:
-            self._world.counts["entries of a new kind"] += 1
-            if not self.release:
-                raise Violated("upgrade", f"release 0 is agreed, and cannot read {entry.index}")
-        elif entry.kind == TERM_STARTED:
+        if entry.kind == TERM_STARTED:
             self._steady = self.joined
         elif entry.kind == MEMBERSHIP_CHANGED and self.founded:
             self._elect(committed)
@@ -103,14 +71,7 @@ class Census:
                 self.removed.add(serial)
                 self._world.counts["members removed"] += 1
         self._steady &= self.joined
-        before = self.release
-        self.release = max(before, change.agreed.fold if change.agreed else 0)
-        self._world.counts["upgrades agreed"] += self.release > before
-        members = f"members {' '.join(self.seats)}, joined {sorted(self.joined)}"
-        self._world.trace.note(f"agreed: {members}, release {self.release}")
-        needed = self.joined | self.electorate.incoming.intersection(self._nodes.values())
-        if old := sorted(one for one in needed if self.ran[one] < self.release):
-            raise Violated("upgrade", f"release {self.release} is agreed, and {old} never ran it")
+        self._world.trace.note(f"agreed: members {' '.join(self.seats)}, joined {sorted(self.joined)}")
 
     def _elect(self, committed: CommittedEntry) -> None:
         before, after = self.electorate, self.electorate.after(committed)

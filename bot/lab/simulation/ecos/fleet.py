@@ -3,7 +3,6 @@
 from collections import Counter
 from pathlib import Path
 
-from bot.basics.errors import NewerLedger
 from bot.cluster.group.ownership import ensure_ledger_owner
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.consensus.quorum import NodeId
@@ -55,7 +54,6 @@ class Fleet(Hosts[Pipeline]):
         host.wipe()
 
     def restart(self, name: NodeId) -> None:
-        """A release that refuses to start is replaced by the next one."""
         host, setup = self.replicas[name], self.setups[name]
         if setup.serial is None:
             self.idle.add(name)
@@ -65,17 +63,11 @@ class Fleet(Hosts[Pipeline]):
         host.disk.failure = None
         fresh = to_replica_id(NodeId(DISKS * name + self._losses[name] + 1))
         replica = ensure_ledger_owner(host.disk, GROUP, f"{name}", Path(), lambda: fresh)
-        node, ran = to_node_id(replica), self._shared.census.ran
+        node = to_node_id(replica)
         self._world.checks.disks[node] = host.disk
-        while host.process is None:
-            try:
-                host.process = Pipeline(host, self._shared, MemberIdentity(f"{name}", setup.serial, replica), setup)
-            except NewerLedger:
-                self._world.counts["old releases refused"] += 1
-                setup.release += 1
+        host.process = Pipeline(host, self._shared, MemberIdentity(f"{name}", setup.serial, replica), setup)
         self._started.append(host.process)
-        ran[node] = max(ran[node], setup.release)
-        host.started(f", as {node} with release {setup.release}")
+        host.started(f", as {node}")
 
     def deliver(self, packet: Packet) -> None:
         host = self.replicas.get(packet.target)

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from functools import partial
 
+from bot import __version__
 from bot.basics.vocabulary import Index, ReplicaId, Term
 from bot.cluster.group import founding
 from bot.cluster.group.ownership import assign_ledger_owner
@@ -10,7 +11,7 @@ from bot.cluster.group.roster import GROUP_ENTRY_KEY
 from bot.cluster.raft.journal import to_replica_id
 from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox.wire import Webhook
-from bot.lab.simulation.ecos.census import FOUNDER, GROUP, version_of
+from bot.lab.simulation.ecos.census import FOUNDER, GROUP
 from bot.lab.simulation.ecos.github import APP_ID
 from bot.lab.simulation.ecos.pipeline import salt
 from bot.lab.simulation.host import Host, Program
@@ -54,7 +55,7 @@ def received(host: Host[Program], webhook: Webhook) -> int:
 def found(host: Host[Program], seats: Sequence[GroupMemberSeat]) -> None:
     """What ``ecos group init`` does with the ledger."""
     disk, founder = host.disk, to_replica_id(FOUNDER)
-    first = ReplicaGroupChanged(GROUP, tuple(seats), ((seats[0].serial, founder),), agreed=version_of(0))
+    first = ReplicaGroupChanged(GROUP, tuple(seats), ((seats[0].serial, founder),), release=__version__)
     disk.write(founding.build_founding_write(disk, first, "founding", host.now))
     assign_ledger_owner(disk, GROUP, seats[0].name, founder)
     disk.sync()

@@ -5,16 +5,15 @@ Only the disk, and the connections to other members, to GitHub and to a crew are
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Collection, MutableMapping, Sequence
-from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from bot.basics.errors import Misconfigured, NewerLedger, Outage
+from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import Index, Term
 from bot.cluster.group.changes import GroupAdmin
-from bot.cluster.group.member import GroupMember, require_agreed_version
+from bot.cluster.group.member import GroupMember
 from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
 from bot.cluster.raft.engine import MemberBootstrap
 from bot.cluster.raft.journal import to_node_id, to_replica_id
@@ -26,7 +25,7 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.simulation.checks import Violated
 from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.disk import Failure
-from bot.lab.simulation.ecos.census import DISKS, FOUNDER, GROUP, NOVELTY, Census, digest, version_of
+from bot.lab.simulation.ecos.census import DISKS, FOUNDER, GROUP, Census
 from bot.lab.simulation.ecos.engine import EngineProcess
 from bot.lab.simulation.ecos.github import APP_ID, SECRET, GitHub
 from bot.lab.simulation.ecos.watch import Watch
@@ -114,7 +113,6 @@ class Setup:
     """What is installed on a host. ``serial``: of its certificate; ``None`` once it has learned that it is revoked."""
 
     serial: str | None
-    release: int = 0
     policy: Policy | None = None
 
 
@@ -124,7 +122,7 @@ class _Watched:
     def __init__(self, process: "Pipeline", shared: SharedParts) -> None:
         self._process = process
         self._shared = shared
-        self._log = process.member.log
+        self._log = process.engine
         self._asked: ContextVar[tuple[Term, Term] | None] = ContextVar("asked", default=None)
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
@@ -167,12 +165,10 @@ class _Watched:
 
 
 class Pipeline(EngineProcess):
-    """Raises ``NewerLedger`` if its release is too old. ``diverged``: its state was damaged on purpose."""
+    """``diverged``: its state was damaged on purpose."""
 
     def __init__(self, host: Host[Program], shared: SharedParts, me: MemberIdentity, setup: Setup) -> None:
-        self.release = setup.release
-        roster, version = MemberRoster(GROUP, host.disk), version_of(self.release)
-        require_agreed_version(version, roster)
+        roster = MemberRoster(GROUP, host.disk)
         membership = MemberBootstrap.from_replica_ids(me.replica, to_replica_id(FOUNDER), shared.census.founded)
         super().__init__(host, shared.world, me, membership)
         self.dice = Dice(host.dice.bits(), "process")
@@ -180,8 +176,7 @@ class Pipeline(EngineProcess):
         self._shared, self._setup = shared, setup
         self._tasks: set[asyncio.Task[None]] = set()
         with self.events.running():
-            hashed = partial(digest, self.release)
-            self.member = member = GroupMember(self.engine, self.peers, roster, version, hashed)
+            self.member = member = GroupMember(self.engine, self.peers, roster)
             self.changes = GroupAdmin(member)
             way, crew = _Watched(self, shared), Crew(self.dice, self._started)
             ports = Ports(lambda: host.now, host.disk, way, way, crew, lambda _: None, self._folded)
@@ -196,8 +191,6 @@ class Pipeline(EngineProcess):
         self._belonging = self.start(partial(member.run, self.replica, prepare))
         self.start(self._leave)
         self.start(self._supervise)
-        if self.release:
-            self.start(self._innovate)
 
     @property
     def state(self) -> State:
@@ -249,20 +242,11 @@ class Pipeline(EngineProcess):
             self._setup.serial = None
         await self.stop("because it was removed")
 
-    async def _innovate(self) -> None:
-        while True:
-            await asyncio.sleep(1)
-            with suppress(Outage):
-                await self.member.log.append([NOVELTY])
-                return
-
     def _folded(self, before: State, after: State, payload: Payload | None) -> None:
         self.member.on_entry_folded(before, after, payload)
-        census, acts = self._shared.census, self.replica.shell.is_leading
+        acts = self.replica.shell.is_leading
         if acts and self.leads is None:
             raise Violated("P4", f"{self.name} acts at {after.applied_index}, and does not lead")
-        if acts and self.release > census.release:
-            raise Violated("upgrade", f"{self.name} acts with release {self.release} too early")
 
     def _dials(self, addresses: Collection[str]) -> None:
         """A member that is up to date must connect to every voter."""
@@ -286,9 +270,7 @@ class Pipeline(EngineProcess):
         self._tasks.remove(task)
         if self.ended or task.cancelled() or (error := task.exception()) is None:
             return
-        if isinstance(error, NewerLedger) and self.release < self._shared.census.release:
-            how = "with too old a release"
-        elif isinstance(error, Misconfigured):
+        if isinstance(error, Misconfigured):
             if not self.diverged:
                 raise Violated("P5", f"{self.name} stops: {error}")
             how = "with another state"

@@ -145,14 +145,13 @@ class EcosSimulation(Simulation):
             timeline.run(timeline.now + SECOND)
 
     def _unsettled(self) -> str | None:
-        """All members must come to vote, with one release and the policy."""
+        """All members must come to vote, and have the policy."""
         admin, census = self._admin, self._census
         admin.finish()
         if not admin.steady:
             return f"the members are {[*census.seats]}, the electorate is {census.electorate}"
-        serving = [one for one in self._fleet.serving if one.release == census.release]
-        if late := {*admin.members} - {one.name for one in serving if one.member.can_act}:
-            return f"{sorted(late)} could not act with release {census.release}"
+        if late := {*admin.members} - {one.name for one in self._fleet.serving if one.member.can_act}:
+            return f"{sorted(late)} could not act"
         return None if self._begun else "the owner is not listed, or its repositories are not found"
 
     def _undetected(self) -> str | None:
@@ -173,7 +172,7 @@ class EcosSimulation(Simulation):
 
     async def _probe(self, at: Pipeline) -> None:
         with suppress(Outage):
-            (receipt,) = await at.member.log.append([_PROBE])
+            (receipt,) = await at.engine.append([_PROBE])
             self._placed = receipt.index
 
     def _owed(self) -> str | None:

@@ -67,7 +67,7 @@ def drawn(seed: int, replicas: int | None = None, seconds: int = 60) -> Setup:
         replicas=size,
         machines=replace(base.machines, divergences=0),
         disks=replace(base.disks, losses=0),
-        load=replace(base.load, changes=0, transfers=0, upgrades=0),
+        load=replace(base.load, changes=0, transfers=0, restarts=0),
     )
     pbft = PbftOptions(
         heartbeat=dice.between(3, 6),
