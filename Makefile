@@ -4,7 +4,6 @@
 VENV := .venv
 BIN := $(VENV)/bin
 CREW := .venv-crew
-RELEASE := .venv-release
 PYTHON ?=
 # Many slow and long tests wait for processes and sockets, so three test processes suit two cores. Quick ones rarely wait.
 JOBS ?= 3
@@ -25,7 +24,7 @@ help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo 'PYTHON=python3.14 make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
 
-setup: chosen-python $(VENV)/.installed $(CREW)/.locked $(RELEASE)/.locked ## make .venv, .venv-crew and .venv-release (the tests make what they need themselves)
+setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-crew (the tests make what they need themselves)
 
 demo: chosen-python $(VENV)/.demo ## try ecos on a simulated GitHub; it installs only what ecos needs to run
 	@$(BIN)/ecos demo
@@ -52,7 +51,7 @@ test-slow: setup ## the slow tests, which must also pass before a change lands
 	@MAKEFLAGS= $(PYTEST) --tier slow
 
 clean: ## remove the three environments and every cache
-	rm -rf $(VENV) $(CREW) $(RELEASE) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
+	rm -rf $(VENV) $(CREW) $(REDIS) $(FUZZ) .etcd .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 include make/environments.mk make/tools.mk make/tests.mk

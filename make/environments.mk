@@ -1,4 +1,4 @@
-# Makes .venv, .venv-crew and .venv-release from the locks in requirements/, and writes those locks.
+# Makes .venv and .venv-crew from the locks in requirements/, and writes those locks.
 
 .PHONY: chosen-python lock
 
@@ -76,12 +76,6 @@ endef
 $(CREW)/.locked: requirements/crew.txt | $(UV)
 	$(MAKE_OLDER_ENVIRONMENT)
 	@echo "Installing $$(grep -c == $<) locked packages for crews"
-	$(INSTALL)
-
-# What the tests of upgrades start earlier releases in, since those do not work with today's libraries.
-$(RELEASE)/.locked: requirements/release.txt | $(UV)
-	$(MAKE_OLDER_ENVIRONMENT)
-	@echo "Installing $$(grep -c == $<) locked packages for earlier releases"
 	$(INSTALL)
 
 # One resolution of everything first, so that the three files agree on every version.

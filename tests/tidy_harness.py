@@ -9,7 +9,6 @@ GENERATED_OR_FOREIGN = {
     ".git",  # a folder; a file in a further work tree
     ".venv",
     ".venv-crew",
-    ".venv-release",
     ".conformance",
     ".peers",
     ".clients",

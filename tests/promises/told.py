@@ -7,7 +7,6 @@ Run as a script, it prints them: ``python tests/promises/told.py LEDGER``. Each 
 import sys
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 from bot.features.feature_list import register_features
 from bot.log.reader import LedgerReader
@@ -22,7 +21,7 @@ def describe_ledger(ledger: Path) -> str:
     with LedgerReader(ledger) as history:
         state = recover_state(history)
         lines = sorted(_describe_links(state))
-        for item, section in sorted(_get_sections(state).items()):
+        for item, section in sorted(state.tables["sections"].items()):
             lines += [
                 f"\nsection of {get_issue_ref(state, item)}, draft {section.draft}, by {section.engine}",
                 f"asked by {_format_author(section.asked)}, approved by {_format_author(section.approved)}",
@@ -30,11 +29,6 @@ def describe_ledger(ledger: Path) -> str:
                 history.get_text(section.body) or "(erased)",
             ]
     return "\n".join(lines) + "\n"
-
-
-def _get_sections(state: Any) -> Any:
-    """Return the sections of ``state``, which are a feature table today and a field of the state in older releases."""
-    return state.sections if hasattr(state, "sections") else state.tables["sections"]
 
 
 def _describe_links(state: State) -> Iterator[str]:
