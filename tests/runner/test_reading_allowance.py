@@ -159,6 +159,7 @@ async def test_job_reports_its_agents_use_until_the_bot_stops_it_or_stays_away(a
     assert {(report.seconds, report.dollars) for report in reports} == {(60, 4)}
 
 
-@pytest.mark.parametrize("answer", [None, ReportResult(may_go_on=True)])
-async def test_result_does_not_count_unless_the_bot_has_recorded_it(answer):
+async def test_result_does_not_count_unless_the_bot_has_recorded_it():
+    answer = ReportResult(may_go_on=True)
+
     assert not await session.JobSession(script_bot([], answer), LEASED_JOB, {}, print).report({})

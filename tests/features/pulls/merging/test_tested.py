@@ -235,7 +235,7 @@ def test_test_that_checks_less_than_announced_stops_the_merge_until_a_list_says_
     assert row.short_note == "is merged."
 
 
-@pytest.mark.parametrize(("outcome", "unchecked"), [("passed", ("lint", "build")), ("base-fails", ())])
+@pytest.mark.parametrize(("outcome", "unchecked"), [("passed", ("lint", "build")), ("no-command", ())])
 def test_announced_unchecked_command_covers_no_wider_gap(outcome, unchecked):
     desk = RunnerDesk()
     desk.merge(FIRST)
@@ -632,7 +632,7 @@ def test_failed_check_of_a_queued_pull_request_holds_the_related_ones_ahead_of_i
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("base-fails", "held")])
+@pytest.mark.parametrize(("outcome", "state"), [("passed", "passed"), ("failed", "held"), ("no-command", "held")])
 def test_step_of_the_tests_counts_as_passed_only_after_a_pass(outcome, state):
     desk = RunnerDesk()
     desk.merge(FIRST)
