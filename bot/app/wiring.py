@@ -10,7 +10,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from socket import socket
-from typing import TYPE_CHECKING
 
 import apsw
 from prometheus_client import CollectorRegistry
@@ -31,13 +30,20 @@ from bot.app.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERAT
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import Instant
+from bot.cluster.group import policy
 from bot.cluster.group.ownership import require_standalone_ledger
+from bot.cluster.group.service import GroupService
+from bot.cluster.group.status import GroupMetricsCollector
+from bot.cluster.untrusted.service import PbftService
+from bot.cluster.untrusted.status import DroppedMessagesCollector
+from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.config.folder import get_own_writes_path, get_sessions_path, get_sleeps_path, load_or_create_replica_id
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.settings import EXTRACTIVE
+from bot.crews.shell import CrewPool
 from bot.features.agents.runs.service.activities import list_running_programs
 from bot.features.agents.runs.service.bindings import bind_runner_operations
 from bot.features.agents.runs.service.handlers import RunService
@@ -76,6 +82,7 @@ from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.database import LazyDatabase
+from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
 from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import JobPerformer
 from bot.messaging.service import MessagingDependencies, MessagingService
@@ -99,11 +106,6 @@ from bot.system.sleeps import Sleep, save_sleep
 from bot.system.supervisor import TaskSupervisor
 from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
-
-if TYPE_CHECKING:
-    from bot.cluster.group.service import GroupService
-    from bot.cluster.untrusted.service import PbftService
-    from bot.cluster.untrusted.timeouts import PbftTimeouts
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,14 +207,9 @@ def _build_agreement(
 ) -> "tuple[GroupService | None, PbftService | None, ConsensusLog]":
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
-        from bot.cluster.untrusted.service import PbftService
-        from bot.cluster.untrusted.timeouts import PbftTimeouts
-
         pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts())
         return None, pbft, adapters.agreement(pbft.engine)
     if settings.group is not None:
-        from bot.cluster.group.service import GroupService
-
         group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, None, group.engine
     require_standalone_ledger(ledger, ledger.path)
@@ -262,9 +259,6 @@ class Bot:
         self.crews: Crews = WordMatcher()
         queued_crews: Crews = self.crews
         if settings.crews is not None:
-            from bot.crews.shell import CrewPool
-            from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
-
             self.crews = CrewPool(settings.crews)
             queued_crews = QueuedCrews(queues[CREWS_QUEUE], access.state)
             self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, settings.crews.model)
@@ -385,12 +379,8 @@ class Bot:
         self.registry.register(self.replica.build_metrics_collector())
         self.registry.register(self.messaging)
         if self.group is not None:
-            from bot.cluster.group.status import GroupMetricsCollector
-
             self.registry.register(GroupMetricsCollector(self.group.build_status))
         if (pbft := self.pbft) is not None:
-            from bot.cluster.untrusted.status import DroppedMessagesCollector
-
             self.registry.register(DroppedMessagesCollector(lambda: pbft.engine.member.dropped))
 
     @property
@@ -447,8 +437,6 @@ class Bot:
         if self.member is None:
             await self.replica.adopt_policy(self.settings.policy)
         else:
-            from bot.cluster.group import policy
-
             await policy.adopt_policy_at_startup(self.member, self.replica, self.settings.policy)
         await self.replica.reimport_if_outdated()
 
