@@ -297,7 +297,7 @@ def _finalizers_may_run_out_of_stack() -> Iterator[None]:
     """
     report = sys.unraisablehook
 
-    def hook(unraisable: "sys.UnraisableHookArgs") -> None:
+    def hook(unraisable: sys.UnraisableHookArgs) -> None:
         if unraisable.exc_type is not RecursionError:
             report(unraisable)
 

@@ -127,7 +127,7 @@ class Caller:
         for _ in range(ATTEMPTS):
             try:
                 answer = await self._send(request.encode())
-            except (ConnectionError, asyncio.IncompleteReadError):
+            except ConnectionError, asyncio.IncompleteReadError:
                 self.refused += 1
                 self.close()
                 await asyncio.sleep(random.uniform(0, 2 * RETRY))

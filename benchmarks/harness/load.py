@@ -73,7 +73,7 @@ class Load:
         return Outcome(**json.loads(told.stdout.splitlines()[-1]))
 
 
-def _same(speaker: "_Speaker") -> "_Speaker":
+def _same(speaker: _Speaker) -> _Speaker:
     return speaker
 
 

@@ -101,7 +101,7 @@ class Others:
     ours: int | None
 
     @staticmethod
-    def watch(ours: int | None = None) -> "Others":
+    def watch(ours: int | None = None) -> Others:
         return Others(time.monotonic(), _busy(), _own(ours), ours)
 
     def cores(self) -> float:

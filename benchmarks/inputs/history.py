@@ -56,7 +56,7 @@ def fact(nth: int) -> Fact:
             return LinkAddedByCommand(_link(nth), Origin(_place(nth), CommentId(nth)), _BY_ANNA)
 
 
-def payloads(state_now: "Clockwork") -> Iterator[tuple[Payload, str]]:
+def payloads(state_now: Clockwork) -> Iterator[tuple[Payload, str]]:
     """Endless deliveries: each is received and decided, and every fifth has an action; each payload with its key."""
     nth = 0
     while True:

@@ -84,7 +84,7 @@ class Client(Proposer):
             answer = json.loads(await reader.readexactly(int(length[1])))
             self._idle.append((reader, writer))
             writer = None
-        except (OSError, EOFError, RuntimeError):  # the last is uvloop's for a closed connection
+        except OSError, EOFError, RuntimeError:  # the last is uvloop's for a closed connection
             return {}
         finally:
             if writer is not None:

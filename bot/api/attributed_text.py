@@ -62,7 +62,7 @@ class AttributedText:
     has_foreign_markup: bool = False
     """Whether ``source`` is from GitHub and by somebody other than the user, who saw it only as it is rendered."""
 
-    def remove_foreign_markup(self) -> "AttributedText":
+    def remove_foreign_markup(self) -> AttributedText:
         """Return the text without the markup that GitHub does not show, unless it is the user's own."""
         if not (self.source and self.markdown and self.has_foreign_markup):
             return self

@@ -22,7 +22,7 @@ def convert_bugs(subject: str) -> Iterator[None]:
     """
     try:
         yield
-    except (Outage, UserMistake, TimeoutError):
+    except Outage, UserMistake, TimeoutError:
         raise
     except Exception as error:
         frame = traceback.extract_tb(error.__traceback__)[-1]

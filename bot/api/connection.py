@@ -49,7 +49,7 @@ def build_default_limits() -> ConnectionLimits:
 class LimitedConnection(HttpToolsProtocol):
     """One HTTP connection, which limits the size of headers and knows since when it has waited for its client."""
 
-    server_state: "ConnectionTracker"
+    server_state: ConnectionTracker
     size = 1
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]

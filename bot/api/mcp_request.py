@@ -42,7 +42,7 @@ def parse_mcp_request(body: bytes) -> McpRequest:
     """Parse ``body`` as one JSON-RPC message. Raises ProtocolError if it is none."""
     try:
         message = json.loads(dump_compact_json(json.loads(body.decode("utf-8-sig", "replace"))))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise ProtocolError(PARSE_ERROR, "the message is not JSON") from None
     match message:
         case {"jsonrpc": "2.0", "method": str(method)} if type(message.get("id", 0)) in (str, int):

@@ -14,7 +14,7 @@ from bot.api.caller import Caller
 
 SLOW_OPERATION_TIMEOUT_SECONDS = 60
 
-type Handler[Params, Result] = Callable[["Caller", Params], Awaitable[Result]]
+type Handler[Params, Result] = Callable[[Caller, Params], Awaitable[Result]]
 """The function that does the work of an operation. It may raise UserMistake or Outage."""
 
 
@@ -53,7 +53,7 @@ class HandlerParts:
     def __getitem__[Part](self, kind: type[Part]) -> Part:
         return cast("Part", self._parts[kind])
 
-    def load_handler[Params, Result](self, operation: "Operation[Params, Result]") -> Handler[Params, Result]:
+    def load_handler[Params, Result](self, operation: Operation[Params, Result]) -> Handler[Params, Result]:
         """Return the function that does the work of ``operation``."""
         return operation.handler(self) if operation.handler else self._bound_handlers[operation]
 

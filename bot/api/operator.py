@@ -74,7 +74,7 @@ class OperatorEndpoint:
             return _build_error_response(refusal.status, str(refusal))
         except Disconnected:
             return Response(status_code=400)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return _build_error_response(400, "the body is not JSON")
         if not isinstance(payload, dict):
             return _build_error_response(400, "an act is a JSON object")

@@ -16,11 +16,11 @@ from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import operations as runner_operations
 
 
-def _get_messaging_handlers(parts: HandlerParts) -> "MessagingHandlers":
+def _get_messaging_handlers(parts: HandlerParts) -> MessagingHandlers:
     return parts[MessagingHandlers]
 
 
-def _get_operator_acts(parts: HandlerParts) -> "OperatorHandlers":
+def _get_operator_acts(parts: HandlerParts) -> OperatorHandlers:
     return parts[OperatorHandlers]
 
 

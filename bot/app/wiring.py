@@ -123,7 +123,7 @@ class ReplicaTimeouts:
     polling: PollingSettings = PollingSettings()
     slow_polling: PollingSettings | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
-    pbft: "PbftTimeouts | None" = None
+    pbft: PbftTimeouts | None = None
     """None stands for the defaults."""
 
 
@@ -170,7 +170,7 @@ class OpenedResources:
 
 
 def _build_github_auth(
-    settings: Settings, pbft: "PbftService | None", machine_clock: Callable[[], Instant]
+    settings: Settings, pbft: PbftService | None, machine_clock: Callable[[], Instant]
 ) -> AppAuth | UserAuth:
     if settings.user is not None:
         return settings.user
@@ -204,7 +204,7 @@ def _may_have_model(settings: Settings) -> bool:
 
 def _build_agreement(
     settings: Settings, ledger: Ledger, timeouts: ReplicaTimeouts, adapters: ReplicaAdapters
-) -> "tuple[GroupService | None, PbftService | None, ConsensusLog]":
+) -> tuple[GroupService | None, PbftService | None, ConsensusLog]:
     """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
         pbft = PbftService(settings.pbft, ledger, settings, adapters.now, timeouts.pbft or PbftTimeouts())

@@ -40,7 +40,7 @@ class Map[Key, Value](Mapping[Key, Value]):
         self._layers: tuple[_Layer[Key, Value], ...] = ()
         """The newest comes first."""
 
-    def set(self, key: Key, value: Value) -> "Map[Key, Value]":
+    def set(self, key: Key, value: Value) -> Map[Key, Value]:
         """Return a new map in which ``key`` has ``value``."""
         changed: Map[Key, Value] = _create_object(Map)  # The fold writes so often that each call counts.
         layers = self._layers
@@ -55,7 +55,7 @@ class Map[Key, Value](Mapping[Key, Value]):
             return self._begin_layer(key, value)
         return changed
 
-    def delete(self, key: Key) -> "Map[Key, Value]":
+    def delete(self, key: Key) -> Map[Key, Value]:
         """Return a new map without ``key``. Raises KeyError if the key is missing."""
         if len(self._rows) < SMALL_SIZE:
             rows = self._rows.copy()
@@ -65,7 +65,7 @@ class Map[Key, Value](Mapping[Key, Value]):
             raise KeyError(key)
         return self.set(key, _DELETED)  # type: ignore[arg-type] # A map of this size writes into a layer.
 
-    def update(self, rows: Mapping[Key, Value]) -> "Map[Key, Value]":
+    def update(self, rows: Mapping[Key, Value]) -> Map[Key, Value]:
         """Return a new map that also has ``rows``. It copies the whole map."""
         return _assemble_map({**self._merge(), **rows}, ())
 
@@ -127,7 +127,7 @@ class Map[Key, Value](Mapping[Key, Value]):
     def __repr__(self) -> str:
         return f"Map({self._merge()!r})"
 
-    def _begin_layer(self, key: Key, value: Value) -> "Map[Key, Value]":
+    def _begin_layer(self, key: Key, value: Value) -> Map[Key, Value]:
         """Write to a large map whose newest layer is full or missing, and merge layers of similar sizes."""
         merged: _Layer[Key, Value] = {key: value}
         if not self._layers:

@@ -96,7 +96,7 @@ class LazyCommandGroup(click.Group):
             _describe_everyday_commands(formatter)
             _name_other_commands(formatter)
 
-    def shell_complete(self, ctx: click.Context, incomplete: str) -> list["CompletionItem"]:
+    def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
         matching_entries = (entry for entry in COMMANDS_BY_NAME.values() if entry.name.startswith(incomplete))
         completions = [CompletionItem(entry.name, help=entry.summary) for entry in matching_entries]
         return completions + click.Command.shell_complete(self, ctx, incomplete)
@@ -209,7 +209,7 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
     """Run one command and return its exit code. ``arguments`` default to those of the process."""
 
     @cache
-    def get_terminal() -> "Terminal":
+    def get_terminal() -> Terminal:
         return Terminal(os.environ if environment is None else environment)
 
     def redact(text: str) -> str:
@@ -227,7 +227,7 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
         return _report_error(redact(str(usage_error)), EXIT_USAGE_ERROR)
     except (UserMistake, Outage) as error:
         return _report_error(redact(str(error)), EXIT_FAILED)
-    except (KeyboardInterrupt, click.Abort):
+    except KeyboardInterrupt, click.Abort:
         return EXIT_INTERRUPTED
     except Exception as error:  # noqa: BLE001 any other error is a bug in ecos: print its traceback
         if is_closed_pipe(error):
@@ -244,7 +244,7 @@ def unquote_item(argument: str) -> str:
     return quoted[1] if quoted else argument
 
 
-def _run_command(arguments: list[str], get_terminal: Callable[[], "Terminal"]) -> int:
+def _run_command(arguments: list[str], get_terminal: Callable[[], Terminal]) -> int:
     # A shell that asks for completions passes no arguments.
     completion_variable = "" if arguments else COMPLETION_VARIABLE
     words = [*map(unquote_item, arguments)]

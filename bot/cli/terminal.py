@@ -66,7 +66,7 @@ class Terminal:
             self.environment = normalize_environment(extended_environment)
 
     @property
-    def redaction(self) -> "SecretRedactor":
+    def redaction(self) -> SecretRedactor:
         """The filter that hides secrets in output. It knows the secrets of all settings that were read."""
         if self._redaction is None:
             self._redaction = SecretRedactor(list_secret_settings(self.environment))

@@ -57,7 +57,7 @@ class HistoryWriter:
             self._loop.call_soon_threadsafe(_resolve_future, future, result)
 
 
-def _resolve_future(future: "asyncio.Future[_CommittedEntries]", result: _CommittedEntries | Exception) -> None:
+def _resolve_future(future: asyncio.Future[_CommittedEntries], result: _CommittedEntries | Exception) -> None:
     """Set the result or the exception of ``future``, unless it was cancelled."""
     if future.cancelled():
         return

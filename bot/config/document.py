@@ -76,7 +76,7 @@ def _find_unclosed_bracket_line(text: str, end: int) -> int | None:
                 lines.append(token.start_mark.line)
             elif isinstance(token, yaml.FlowSequenceEndToken | yaml.FlowMappingEndToken) and lines:
                 lines.pop()
-    except (yaml.YAMLError, ValueError, OverflowError):
+    except yaml.YAMLError, ValueError, OverflowError:
         pass  # This is the error that is being explained, or chr() failing for a later escape.
     return lines[0] if lines else None
 
@@ -260,7 +260,7 @@ class Entry:
         """Return an error that reports ``problem`` at the line of this value's key, for a key that is wrong."""
         return replace(self, node=self.key or self.node).build_mistake(problem, cause, subject)
 
-    def iter_mapping(self, example: str) -> Iterator[tuple[str, "Entry"]]:
+    def iter_mapping(self, example: str) -> Iterator[tuple[str, Entry]]:
         """Yield each key of this mapping with its entry. An empty value yields nothing.
 
         Raises ConfigMistake, which shows ``example``, if the value is not a mapping of names.
@@ -275,7 +275,7 @@ class Entry:
             keys = f"{self.keys}: {key}" if self.keys else key
             yield strip_quotes(key), Entry(value, self.source, keys, *nodes.get(key, (self.node,)))
 
-    def iter_list(self, example: str) -> Iterator["Entry"]:
+    def iter_list(self, example: str) -> Iterator[Entry]:
         """Yield an entry for each element of this list. An empty value yields nothing.
 
         Raises ConfigMistake, which shows ``example``, if the value is not a list.
@@ -388,5 +388,5 @@ def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_p
 def _compose_root_node(loader: _StrictLoader) -> yaml.Node | None:
     try:
         return loader.get_single_node()
-    except (ValueError, OverflowError):  # chr() raises these for an escape beyond Unicode.
+    except ValueError, OverflowError:  # chr() raises these for an escape beyond Unicode.
         raise _build_line_mistake(loader.line + 1, _INVALID_ESCAPE_ADVICE) from None

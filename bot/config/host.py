@@ -23,7 +23,7 @@ def validate_listen_host(name: str, text: str) -> str:
             inet_aton(text)
         elif not _HOST.fullmatch(text):
             raise ValueError
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Misconfigured(
             f"{name} is {quote_unless_secret(text)}: "
             "give an address of this machine, such as 127.0.0.1, or 0.0.0.0 for all"

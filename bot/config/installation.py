@@ -44,7 +44,7 @@ def remember_installation(environment: Mapping[str, str], data_dir: Path) -> boo
         temporary_file = record.with_name(f"{record.name}.{os.getpid()}.new")
         write_private_file(temporary_file, f"{data_dir.resolve()}\n")
         replace_file(temporary_file, record)
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return False
     return find_installation(environment) is not None
 
@@ -62,7 +62,7 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
             return None
         folder = Path(read_text(record).strip())
         is_usable = folder.is_absolute() and has_trusted_owner(folder) and get_settings_path(folder).is_file()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return folder if is_usable else None
 

@@ -44,7 +44,7 @@ def _normalize_path(value: str) -> str:
         if Path(value.strip()).exists():
             return value
         return str(Path(unquoted_path).expanduser()) if unquoted_path.startswith("~") else unquoted_path
-    except (OSError, ValueError, RuntimeError):  # It is not a path, or the user has no home folder.
+    except OSError, ValueError, RuntimeError:  # It is not a path, or the user has no home folder.
         return value
 
 

@@ -30,7 +30,7 @@ def read_program_output(program: str, *arguments: str, folder: Path | None = Non
             timeout=PROGRAM_TIMEOUT_SECONDS,
             check=True,
         )
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return None
     return process.stdout.decode(errors="replace").strip()
 

@@ -100,7 +100,7 @@ def _read_logical_lines(folder: Path) -> list[str]:
         is_owned = has_trusted_owner(path)
         exposed = is_exposed(path)
         may_be_foreign = not was_made_private(path)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
     except NotTextError as error:
         raise Misconfigured(f"{path}: {error}") from None

@@ -60,7 +60,7 @@ def is_plausible_path(text: str) -> bool:
     try:
         path = Path(text)
         return path.exists() or any(folder.name and folder.is_dir() for folder in path.parents)
-    except (OSError, ValueError):  # too long for a path
+    except OSError, ValueError:  # too long for a path
         return False
 
 

@@ -73,7 +73,7 @@ class ItemFilters:
     worker: str = ""
 
     @classmethod
-    def from_query(cls, query: Mapping[str, str]) -> "ItemFilters":
+    def from_query(cls, query: Mapping[str, str]) -> ItemFilters:
         """Parse the filters from the query of a URL. Raises UserMistake if one is too long or the status is unknown."""
         filters = cls(*(" ".join(query.get(filter_field.name, "").split()) for filter_field in fields(cls)))
         filters = replace(filters, status=filters.status.casefold())

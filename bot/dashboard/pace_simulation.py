@@ -70,7 +70,7 @@ class PaceHistory(NamedTuple):
         return self.period_days == 1
 
     @property
-    def window(self) -> "PaceHistory":
+    def window(self) -> PaceHistory:
         """The recent periods from which the simulations draw their samples."""
         start = -WINDOW_WEEKS * DAYS_PER_WEEK // self.period_days
         return PaceHistory(self.done[start:], self.added[start:], self.active[start:], self.period_days)

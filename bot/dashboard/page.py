@@ -52,7 +52,7 @@ class BotParts:
     pages: str
     """The base URL of GitHub's web pages."""
     messaging: MessagingService | None = None
-    group: "GroupService | PbftService | None" = None
+    group: GroupService | PbftService | None = None
     reports: ReportStore = field(default_factory=ReportStore)
     policy_file: Path | None = None
     """The policy file whose changes the bot follows."""
@@ -80,7 +80,7 @@ class BotParts:
         """Whether the bot has yet to catch up with one of ``repos``."""
         return self.calls.replica.freshness.find_staleness(repos) is not None
 
-    def get_shared[Kept](self, factory: "Callable[[BotParts], Kept]") -> Kept:
+    def get_shared[Kept](self, factory: Callable[[BotParts], Kept]) -> Kept:
         """Return the object that ``factory`` created at its first use, such as a cache or an index that
         requests share.
         """

@@ -93,7 +93,7 @@ class SignInFlow:
         try:
             async with self._concurrency_limit:
                 user = await self._fetch_user(self._build_client_params(request) | proof)
-        except (httpx2.HTTPError, ValueError, LookupError, TypeError):
+        except httpx2.HTTPError, ValueError, LookupError, TypeError:
             raise Outage("GitHub does not say at present who you are") from None
         host = urlsplit(self._build_callback_url(request)).hostname
         response = start_session(request, cookies, user, return_path, host=host)

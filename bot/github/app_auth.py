@@ -88,7 +88,7 @@ def load_private_key(pem: str, variable: str = "ECOS_PRIVATE_KEY") -> RSAPrivate
     unfolded = re.sub(r"\s*\n\s*", "\n", pem.replace("\\n", "\n").strip()) + "\n"
     try:
         key = load_pem_private_key(unfolded.encode(), password=None)
-    except (ValueError, TypeError, UnsupportedAlgorithm):
+    except ValueError, TypeError, UnsupportedAlgorithm:
         flaw = next((flaw for pattern, flaw in _KEY_FLAWS if re.search(pattern, unfolded)), _DEFAULT_KEY_FLAW)
         raise Misconfigured(f"{variable} {flaw}: give the .pem file that GitHub made") from None
     if not isinstance(key, RSAPrivateKey):

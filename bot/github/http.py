@@ -20,7 +20,7 @@ def decode_json(content: bytes | None) -> Any:
     """Parse a body. Returns ``None`` for anything but JSON, such as the HTML page of a proxy."""
     try:
         return json.loads(content) if content else None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -74,7 +74,7 @@ class RateLimits:
         """The time between two new pull requests of a long series."""
         return Duration(2 * self.write_gap)
 
-    def speed_up(self, factor: int) -> "RateLimits":
+    def speed_up(self, factor: int) -> RateLimits:
         """Return limits with the same counts in windows that are ``factor`` times shorter. Use them for a
         sandbox, never for GitHub.
         """

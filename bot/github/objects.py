@@ -66,7 +66,7 @@ def try_parse_shape[T](body: object, shape: type[T]) -> T | None:
     """Convert ``body`` to ``shape``, or return None if it has another one, which is no fault."""
     try:
         return msgspec.convert(body, shape)
-    except (msgspec.ValidationError, UnicodeEncodeError):
+    except msgspec.ValidationError, UnicodeEncodeError:
         return None
 
 

@@ -149,7 +149,7 @@ class FileGuard:
             with closing(open_reader(self._path, self._vfs)) as db:
                 has_same_head = not head.index or db.execute(_SELECT_ENTRY_HASH, (head.index,)).get == head.hash
                 return bool(has_same_head and db.execute(_SELECT_HAS_NO_GAPS).get and db.pragma("quick_check") == "ok")
-        except (apsw.Error, Misconfigured):
+        except apsw.Error, Misconfigured:
             return False
 
 
@@ -161,7 +161,7 @@ def _build_loss_error(ledger: Path, description: str) -> LedgerLost:
 def _stat_or_none(path: str) -> os.stat_result | None:
     try:
         return os.stat(path)  # noqa: PTH116 it runs for each commit
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return None
 
 

@@ -102,7 +102,7 @@ class SoloLog:
 
     def _submit_proposals(
         self, writer: GroupCommitWriter, proposals: tuple[Proposal, ...], size: int, *, starts_term: bool = False
-    ) -> "asyncio.Future[tuple[Receipt, ...]]":
+    ) -> asyncio.Future[tuple[Receipt, ...]]:
         """Pass ``proposals`` to the writer, and return a future for their receipts."""
         answer: asyncio.Future[tuple[Receipt, ...]] = writer.loop.create_future()
         self._waiting_proposals += len(proposals)

@@ -35,7 +35,7 @@ class AppendRequest:
     proposals: tuple[Proposal, ...]
     size: int
     """The size of the proposals in bytes, texts included."""
-    answer: "asyncio.Future[tuple[Receipt, ...]]"
+    answer: asyncio.Future[tuple[Receipt, ...]]
     claims: bool = False
     """Whether the request starts a new term. Such a request is written alone."""
 

@@ -54,11 +54,11 @@ class Details:
         """Return all details of the class ``detail_type``, in order."""
         return tuple(detail for detail in self._details if isinstance(detail, detail_type))
 
-    def without(self, detail_type: type[FeatureDetail]) -> "Details":
+    def without(self, detail_type: type[FeatureDetail]) -> Details:
         """Return a copy without the details of the class ``detail_type``."""
         return Details(*(detail for detail in self._details if not isinstance(detail, detail_type)))
 
-    def __or__(self, newer: "Details") -> "Details":
+    def __or__(self, newer: Details) -> Details:
         """Return these details merged with ``newer``, which replace those of the same class."""
         if not self._details:
             return newer

@@ -46,7 +46,7 @@ class CommittedEntry:
     first: bool
     """False if an entry with the same kind and key was committed before, within the retention period."""
 
-    def to_row(self) -> "EntryRow":
+    def to_row(self) -> EntryRow:
         """Return the entry and ``first`` as one flat tuple."""
         entry = self.entry
         return (entry.index, entry.term, entry.kind, entry.key, entry.payload, entry.recorded_at, self.first)

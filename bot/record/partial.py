@@ -110,7 +110,7 @@ def decode_partial_decision(payload: bytes) -> PartialDecision[Any] | None:
         return None
     try:
         effect = _get_partial_decision_decoder()(payload)
-    except (msgspec.MsgspecError, ValueError):
+    except msgspec.MsgspecError, ValueError:
         return None
     if effect.facts:
         effect.facts = (*map(codec.unwrap_tagged, effect.facts),)

@@ -182,7 +182,7 @@ class Folder:
         """The folder that holds the clones and workspaces."""
         return self.root / "work"
 
-    def create(self) -> "Folder":
+    def create(self) -> Folder:
         """Make the folder, and return it under the path by which other programs find it.
 
         The Python of the Microsoft Store redirects new folders in ``%LOCALAPPDATA%``, and git does not see that.
@@ -256,7 +256,7 @@ class Folder:
         """Return the name of this machine's runner ``number`` of ``profile``, or None if it has never run."""
         try:
             name = (self.root / "runners" / f"{profile}-{number}").read_text("ascii", "replace")
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return None
         return name if re.fullmatch("[0-9a-f]{8}", name) else None
 

@@ -316,7 +316,7 @@ class Preflight:
     document_repositories: tuple[str, ...] = ()
     """Those of ``repositories`` in which the work is known to change only documents."""
 
-    def limit_to_documents(self, repositories: Sequence[str]) -> "Preflight":
+    def limit_to_documents(self, repositories: Sequence[str]) -> Preflight:
         """Return the preflight for work that changes only documents in ``repositories``, and so needs no tests."""
         needless = {(Problem.NO_TESTS, repository) for repository in repositories}
         findings = tuple(row for row in self.findings if (row.problem, row.subject) not in needless)

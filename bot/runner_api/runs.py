@@ -207,7 +207,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     is_script: bool = False
     """Whether the profile is a script, which gets only the issues that name it."""
 
-    def for_fallback(self, fallback: Fallback) -> "Next":
+    def for_fallback(self, fallback: Fallback) -> Next:
         """Return this request as ``fallback`` would make it."""
         return replace(self, profile=fallback.profile, limits=fallback.limits, skills=fallback.skills, fallbacks=())
 
@@ -392,7 +392,7 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     """
     passed: PassedTests | None = None
     """The test result of ``pushing``."""
-    pushing: "PushedWork | None" = None
+    pushing: PushedWork | None = None
     """What the runner is about to push. The bot records it by itself if it finds it in a pull request."""
     broke_off: bool = False
     """Whether the agent did not finish that work."""

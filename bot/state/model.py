@@ -383,13 +383,13 @@ class State:
     versions: Table[str, Index] = field(default_factory=Map)
     """For each key, the index of the last log entry that changed it; see ``keys``."""
 
-    def create_branch(self) -> "State":
+    def create_branch(self) -> State:
         """Return a copy of the state to write on. It shares each table with this state until that table is replaced."""
         state = object.__new__(State)
         state.__dict__ = self.__dict__.copy()  # faster than ``__init__``
         return state
 
-    def to_transient(self) -> "State":
+    def to_transient(self) -> State:
         """Return a copy whose tables are changed in place, for folding many entries in a row.
 
         Call :meth:`to_persistent` on the copy afterwards.
@@ -400,7 +400,7 @@ class State:
         state.tables = Map({name: TransientTable(table) for name, table in self.tables.items()})
         return state
 
-    def to_persistent(self, skipped_tables: tuple[str, ...] = ()) -> "State":
+    def to_persistent(self, skipped_tables: tuple[str, ...] = ()) -> State:
         """Return an immutable copy of a transient state. The ``skipped_tables`` are not converted, and can
         still change.
         """
@@ -437,7 +437,7 @@ class State:
         """Whether this ecos runs under ``ecos sandbox --up``, which only a new start gives another agent."""
         return self.app is not None and self.app.is_practice
 
-    def include_unreachable_repos(self) -> "State":
+    def include_unreachable_repos(self) -> State:
         """Return the state that also contains the repositories that are out of reach.
 
         That is this state itself. Only a subclass that holds one viewer's part of a state returns another.

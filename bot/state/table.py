@@ -44,11 +44,11 @@ class TableView[Key, Value](Mapping[Key, Value]):
         self._keys = keys
         self._written: Map[Key, Value | _Sentinel] = _EMPTY_MAP
 
-    def set(self, key: Key, value: Value) -> "TableView[Key, Value]":
+    def set(self, key: Key, value: Value) -> TableView[Key, Value]:
         """Return a new view in which ``key`` has ``value``."""
         return self._copy_with_write(key, value)
 
-    def delete(self, key: Key) -> "TableView[Key, Value]":
+    def delete(self, key: Key) -> TableView[Key, Value]:
         """Return a new view without ``key``. Raises KeyError if the key is missing."""
         self[key]
         return self._copy_with_write(key, _DELETED)
@@ -81,7 +81,7 @@ class TableView[Key, Value](Mapping[Key, Value]):
     def __len__(self) -> int:
         return sum(1 for _ in self)
 
-    def _copy_with_write(self, key: Key, value: Value | _Sentinel) -> "TableView[Key, Value]":
+    def _copy_with_write(self, key: Key, value: Value | _Sentinel) -> TableView[Key, Value]:
         view = TableView(self._whole, self._sees, self._keys)
         view._written = self._written.set(key, value)
         return view

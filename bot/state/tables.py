@@ -148,7 +148,7 @@ class SlicedFeatureTables(Mapping[str, Table[Any, Any]]):
         """Return whether the table called ``name`` was replaced since the slice was made."""
         return name in self._written
 
-    def set(self, name: str, table: Table[Any, Any]) -> "SlicedFeatureTables":
+    def set(self, name: str, table: Table[Any, Any]) -> SlicedFeatureTables:
         """Return a copy in which ``table`` replaces the table called ``name``.
 
         The copy shares the other tables, so that a table that nobody wrote stays the same object.

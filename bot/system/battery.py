@@ -21,7 +21,7 @@ def is_on_battery() -> bool:
             return b"'Battery Power'" in answer
         else:
             return _is_linux_on_battery()
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return False
 
 

@@ -36,7 +36,7 @@ class LimitedProcess:
                 child.write(pickle.dumps((function, arguments, keywords)))
                 length = int.from_bytes(await child.stdout.readexactly(limited_program.LENGTH_BYTES))
                 answer = await child.stdout.readexactly(length)
-        except (TimeoutError, asyncio.IncompleteReadError):
+        except TimeoutError, asyncio.IncompleteReadError:
             await self.aclose()
             raise LimitExceeded from None
         return cast("Result", pickle.loads(answer))  # noqa: S301 from our own process
@@ -55,7 +55,7 @@ class LimitedProcess:
             self._child = await ChildProcess(_COMMAND, errors=DEVNULL).start()
             async with asyncio.timeout(_START_SECONDS):
                 await self._child.stdout.readuntil(limited_program.READY)
-        except (OSError, asyncio.IncompleteReadError):  # A time-out is an OSError too.
+        except OSError, asyncio.IncompleteReadError:  # A time-out is an OSError too.
             await self.aclose()
             raise LimitExceeded from None
         return self._child

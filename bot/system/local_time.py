@@ -10,5 +10,5 @@ def to_local_time(moment: datetime) -> datetime:
     """
     try:
         return moment.astimezone()
-    except (OSError, OverflowError, ValueError):
+    except OSError, OverflowError, ValueError:
         return moment

@@ -19,7 +19,7 @@ def repeat_lost_interrupts() -> Iterator[None]:
     """Send each Ctrl-C again that is dropped while the block runs."""
     earlier_hook = sys.unraisablehook
 
-    def handle_dropped_exception(dropped: "sys.UnraisableHookArgs") -> None:
+    def handle_dropped_exception(dropped: sys.UnraisableHookArgs) -> None:
         if dropped.exc_type is KeyboardInterrupt:
             timer = threading.Timer(_REPEAT_DELAY_SECONDS, _interrupt_main_thread)
             timer.daemon = True

@@ -20,7 +20,7 @@ def load_sleeps(path: Path) -> list[Sleep]:
     try:
         rows = map(str.split, path.read_text("ascii").splitlines())
         return [Sleep(Instant(int(began)), Instant(int(ended))) for began, ended in rows]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
 
 

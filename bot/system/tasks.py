@@ -17,7 +17,7 @@ async def wait_for[Result](work: Awaitable[Result], seconds: float | None) -> Re
         return await work
 
 
-async def cancel_and_wait(*tasks: "asyncio.Task[object]", repeat_seconds: float = 0.2) -> None:
+async def cancel_and_wait(*tasks: asyncio.Task[object], repeat_seconds: float = 0.2) -> None:
     """Cancel ``tasks``, and return when all have ended. Their errors are not raised.
 
     A library may swallow a cancellation, so it is repeated every ``repeat_seconds``. That also cuts a task's

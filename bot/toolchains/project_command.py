@@ -22,7 +22,7 @@ class ProjectCommand:
     variables: tuple[tuple[str, str], ...] = ()
     """The names and values of the environment variables that only this command gets."""
 
-    def as_proposed(self) -> "ProjectCommand":
+    def as_proposed(self) -> ProjectCommand:
         """Return the command as a proposal shows it: without ``CI=true``, which each proposal has."""
         return replace(self, variables=tuple(pair for pair in self.variables if pair != ("CI", "true")))
 

@@ -16,7 +16,7 @@ def parse_toml(text: str) -> Table:
     """Return the tables of a TOML file. A malformed file has none."""
     try:
         return load_toml(text.removeprefix("\ufeff"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 
@@ -36,7 +36,7 @@ def parse_documents(text: str) -> list[Table]:
             if depth > _MAX_DEPTH or isinstance(event, yaml.AliasEvent):
                 return []
         return [as_table(document) for document in yaml.load_all(text, loader)]
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return []
 
 

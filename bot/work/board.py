@@ -54,6 +54,7 @@ class StatusBoard:
                 is_,
                 get_state_parts_affecting_all_items(state),
                 get_state_parts_affecting_all_items(previous_work.state),
+                strict=False,
             )
         ):
             self._rebuild(work)

@@ -50,12 +50,12 @@ class Graph:
         self.contained_work_cache: dict[IssueId, Mapping[IssueId, IssueId]] = {}
         """The cache of :func:`bot.work.plan.find_contained_work`."""
 
-    def take_over_neighbour_cache(self, earlier: "Graph", changed_items: Iterable[IssueId]) -> None:
+    def take_over_neighbour_cache(self, earlier: Graph, changed_items: Iterable[IssueId]) -> None:
         """Take over the cached neighbours of ``earlier``, a graph for the same viewer, except those of
         ``changed_items``.
         """
-        cached_neighbours = self._neighbours = earlier._neighbours  # noqa: SLF001 of the same class
-        earlier._neighbours = {}  # noqa: SLF001 a copy would cost more than reading the few that it still needs
+        cached_neighbours = self._neighbours = earlier._neighbours
+        earlier._neighbours = {}
         for item in changed_items:
             cached_neighbours.pop(item, None)
             if item not in self._entries:

@@ -92,7 +92,7 @@ class WorkModel(DependencyGraph):
         return frozenset(repo for repo in unreachable if self._would_see(repo) and not self.sees(repo))
 
     @cached_property
-    def model_with_unreachable_repos(self) -> "WorkModel":
+    def model_with_unreachable_repos(self) -> WorkModel:
         """The model as it would be if the unreachable repositories were visible, based on what was last known
         of them.
         """

@@ -30,7 +30,7 @@ class PlayedStory:
     story: Story
     scene: Scene
 
-    def copy(self, to: Path) -> "PlayedStory":
+    def copy(self, to: Path) -> PlayedStory:
         """Copy the journal and the ledger into the folder ``to``, and return the story with those copies."""
         for file in (journal_of(self.folder), ledger_of(self.folder)):
             shutil.copy(file, to)

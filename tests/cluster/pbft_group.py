@@ -37,7 +37,7 @@ def make_ed25519_committee(size: int, me: int, group: str = "group") -> Committe
 class End:
     """An in-memory fake of the part of ``Peers`` that PBFT uses."""
 
-    group: "PbftTestGroup"
+    group: PbftTestGroup
     me: MemberIdentity
     heard: MessageHandler = lambda *_: None
     lost: Callable[[ReplicaId], None] = lambda _: None

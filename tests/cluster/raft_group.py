@@ -30,7 +30,7 @@ class FakeRaftNetwork:
     members: dict[NodeId, RaftEngine] = field(default_factory=dict)
     cut: set[NodeId] = field(default_factory=set)
     """The nodes that are cut off from the network."""
-    ends: dict[NodeId, "FakePeers"] = field(default_factory=dict)
+    ends: dict[NodeId, FakePeers] = field(default_factory=dict)
     largest: int = 0
     """The size in bytes of the largest message that was sent."""
 

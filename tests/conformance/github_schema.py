@@ -77,7 +77,7 @@ class GitHubSchema:
     _templates: dict[tuple[str, str], str] = field(default_factory=dict)
 
     @staticmethod
-    def load(folder: str) -> "GitHubSchema":
+    def load(folder: str) -> GitHubSchema:
         """Load ``github/openapi.json.gz`` from ``folder``. The file is read only once.
 
         The webhooks in this file are newer than those that GitHub publishes separately.

@@ -133,7 +133,7 @@ async def is_refused(action, user, roles, state=None, **settings):
     with suppress(Submitted, UserMistake):
         try:
             await FORM_HANDLERS[f"/actions/{action}"](viewer, Request(parts, {}, {}, form))
-        except (Forbidden, NotFound):
+        except Forbidden, NotFound:
             return True
     return False
 

@@ -7,7 +7,7 @@ from typing import Any
 from tests.dashboard.visitor import Visitor
 
 
-def open_event_stream(visitor: Visitor, address: str = "/") -> "tuple[list[bytes], asyncio.Task[None]]":
+def open_event_stream(visitor: Visitor, address: str = "/") -> tuple[list[bytes], asyncio.Task[None]]:
     """Open a page's live update stream. Return a list that receives its events, and the task that serves it."""
     heard: list[bytes] = []
 

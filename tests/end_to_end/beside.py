@@ -37,7 +37,7 @@ class Beside:
         )
 
     @contextmanager
-    def run_in_background(self, line: str, output: Path) -> Iterator["subprocess.Popen[bytes]"]:
+    def run_in_background(self, line: str, output: Path) -> Iterator[subprocess.Popen[bytes]]:
         """Run the command ``line`` during the ``with`` block, and terminate it at the end.
 
         Both its standard output and its standard error go to the file ``output``.
@@ -59,7 +59,7 @@ class Beside:
                 process.terminate()
 
 
-def wait_for_output(words: str, output: Path, process: "subprocess.Popen[bytes]") -> str:
+def wait_for_output(words: str, output: Path, process: subprocess.Popen[bytes]) -> str:
     """Wait until the file ``output`` contains ``words``, and return its whole text. Fail if ``process`` exits first."""
     while words not in (text := output.read_text()):
         assert process.poll() is None, output.read_text()

@@ -59,5 +59,5 @@ if __name__ == "__main__":
     while True:
         try:
             (consume_from_redis if len(where) == 1 else consume_over_http)(Path(name), *where)
-        except (OSError, httpx2.HTTPError, redis.RedisError):
+        except OSError, httpx2.HTTPError, redis.RedisError:
             time.sleep(0.05)

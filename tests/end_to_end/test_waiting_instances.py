@@ -28,7 +28,7 @@ async def call(bot: Running, path: str, token: str, tool: str, **arguments: Any)
 @pytest.mark.long
 @pytest.mark.parametrize("path", ["rpc", "mcp"])
 async def test_agent_long_poll_ends_on_new_work_disconnect_revocation_or_shutdown(tmp_path: Path, path: str) -> None:
-    async def waiting(secret: str) -> "asyncio.Task[Any]":
+    async def waiting(secret: str) -> asyncio.Task[Any]:
         task = asyncio.create_task(call(bot, path, secret, "next", wait=600))
         await wait_until(lambda: bool(turns) or task.done())
         return task

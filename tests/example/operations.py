@@ -24,7 +24,7 @@ class SaluteResult(Outcome):
 def _build_handler(parts: HandlerParts) -> Handler[Salute, SaluteResult]:
     """Build the tool's handler."""
 
-    async def handle_salute(caller: "Caller", arguments: Salute) -> SaluteResult:
+    async def handle_salute(caller: Caller, arguments: Salute) -> SaluteResult:
         item = caller.resolve_workable_item(arguments.item)
         provenance = await caller.fetch_provenance(item.repo)
         await parts[Calls].submit_and_await_decision(SaluteCalled(item, provenance))

@@ -83,7 +83,7 @@ class TinyServer:
         self.connections += 1
         try:
             await self._serve_requests(h11.Connection(h11.SERVER), reader, writer)
-        except (HangUp, asyncio.CancelledError, ConnectionError):
+        except HangUp, asyncio.CancelledError, ConnectionError:
             writer.transport.abort()
         finally:
             writer.close()

@@ -46,7 +46,7 @@ class QueueHarness:
             raise ValueError("nonsense")
         self.taken.append(output)
 
-    def work(self, perform: JobPerformer) -> "asyncio.Task[None]":
+    def work(self, perform: JobPerformer) -> asyncio.Task[None]:
         source = InProcessJobSource(JobBoard({"q": self.dispatcher}, ReplicaGroup()), "q")
         self.tasks.append(asyncio.create_task(JobWorker("w", source, perform).run()))
         return self.tasks[-1]

@@ -43,7 +43,7 @@ class Seat:
     catches up.
     """
 
-    def __init__(self, team: "Team", peers: Mesh) -> None:
+    def __init__(self, team: Team, peers: Mesh) -> None:
         self.team, self.peers, self.leader = team, peers, team.leader
         self.group = group = ReplicaGroup()
         self.dispatcher = JobDispatcher(JobQueue(team.bus, "q", wall_clock, QueueLimits(DAY, 5, DAY)), group)

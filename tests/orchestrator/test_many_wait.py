@@ -81,7 +81,7 @@ class Replica:
             shell.lead(Fence(Term(1), ReplicaId("one")), log.state.applied_index)
         self._events.turn()
 
-    def live(self, until: int) -> "Replica":
+    def live(self, until: int) -> Replica:
         """Let so many milliseconds pass. A moment is all that follows from one answer or timer."""
         end = self._now + until
         while self._due and self._due[0][0] <= end:

@@ -64,7 +64,7 @@ class Watched(ActionHarness):
     """``at``: before and after which call, counted from the start, the person does ``meddles``."""
 
     at: int = -1
-    meddles: Callable[["Watched"], None] = lambda stage: None
+    meddles: Callable[[Watched], None] = lambda stage: None
     moment: int = 0
     by_hand: set[object] = field(default_factory=set)
     watching: bool = False

@@ -42,7 +42,7 @@ class Pull:
     only_review: bool = False
     """The last repair began with a review alone, so a push takes it out of ``attempts``."""
 
-    def without(self, causes: frozenset[str]) -> "Pull":
+    def without(self, causes: frozenset[str]) -> Pull:
         left = self.causes - causes
         return replace(self, causes=left, handed=self.handed & left, old=self.old & left)
 

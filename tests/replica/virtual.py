@@ -424,7 +424,7 @@ class SimulatedProcess:
         if index > self._history.get_head().index:
             self._tail.add_entries(self._history.write(Change(commit_to=index)))
 
-    def _handle_call_at_github(self, call: Call, response: "asyncio.Future[Outcome]") -> None:
+    def _handle_call_at_github(self, call: Call, response: asyncio.Future[Outcome]) -> None:
         """Let the simulated GitHub handle ``call``, and schedule the response or the client's timeout."""
         harness = self._virtual_replica
         outcome = self._port.send(call, harness.now)
@@ -457,7 +457,7 @@ def _draw_latency_ms(most: int, seed: int, direction: str, request: str) -> int:
     return within(most, seed, direction, re.sub("[0-9]+", "N", request))
 
 
-def _resolve_unless_cancelled(response: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
+def _resolve_unless_cancelled(response: asyncio.Future[Outcome], outcome: Outcome) -> None:
     if not response.cancelled():
         response.set_result(outcome)
 

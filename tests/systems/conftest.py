@@ -52,7 +52,7 @@ else:
 class Running:
     """An ``ecos`` command that runs in the background, with its output going to the file ``log``."""
 
-    process: "subprocess.Popen[bytes]"
+    process: subprocess.Popen[bytes]
     log: Path
 
     @property
@@ -93,7 +93,7 @@ class User:
     environment: dict[str, str] = field(repr=False)
     stack: ExitStack = field(default_factory=ExitStack)
 
-    def popen(self, *words: str, name: str = "ecos", **options: Any) -> "subprocess.Popen[bytes]":
+    def popen(self, *words: str, name: str = "ecos", **options: Any) -> subprocess.Popen[bytes]:
         """Start the installed program ``name`` with the arguments ``words``. It is killed at the end of the test."""
         options.setdefault("stdin", subprocess.DEVNULL)
         command = [str(SCRIPTS_FOLDER / name), *words]

@@ -119,7 +119,7 @@ def _parse_result[Result](operation: Operation[Any, Result], response: HttpRespo
         if needs_same_version(operation.name) and response.status == HTTPStatus.OK:
             _refuse_bot_of_other_version(operation, document)
         result: Result = from_plain(result_type, document["result"])
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         raise build_response_error(response) from None
     return result
 
@@ -137,7 +137,7 @@ def build_response_error(response: HttpResponse) -> EcosError:
     try:
         error = json.loads(body)["error"]
         code, text = (None, error) if isinstance(error, str) else (error["code"], error["message"])
-    except (ValueError, LookupError, TypeError):
+    except ValueError, LookupError, TypeError:
         code = None
         text = None
     if status == 500:  # A proxy that cannot reach the bot answers 502, 503 or 504.

@@ -194,5 +194,5 @@ async def _read_json_body(request: Request, upload: RequestBody, max_bytes: int)
         return json.loads(body)
     except BodyRefused as refused:
         raise BodyRefused(refused.status, f"{refused}, so nothing was done: send at most {max_bytes:,} bytes") from None
-    except (zlib.error, ValueError, RecursionError):
+    except zlib.error, ValueError, RecursionError:
         raise _NotJson from None

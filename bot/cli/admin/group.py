@@ -127,7 +127,7 @@ def add_member(environment: Mapping[str, str], files: GroupFolder, seat: GroupMe
     try:
         read_group_file(files.get_config_path(seat.name))
         return send_group_request(environment, "add", seat=to_plain(seat))
-    except (UserMistake, Misconfigured):
+    except UserMistake, Misconfigured:
         files.delete_files(seat.name)
         raise
 

@@ -40,7 +40,7 @@ def connect_as_operator(environment: Mapping[str, str]) -> BotConnection:
 @asynccontextmanager
 async def _open_parts(
     environment: Mapping[str, str], folder: Folder, profile: AgentLaunchProfile
-) -> AsyncIterator["RunnerParts"]:
+) -> AsyncIterator[RunnerParts]:
     await preload_github_client()
     async with open_runner_parts(environment, profile, await asyncio.to_thread(folder.create)) as parts:
         yield parts

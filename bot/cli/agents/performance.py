@@ -142,7 +142,7 @@ def _render_table(
     lines += [[name, *(_format_metric_value(row[figure.name], figure) for figure in figures)] for name, row in rows]
     name_width, *widths = (max(map(len, column)) for column in zip(*lines, strict=True))
     for name, *cells in lines:
-        yield "  ".join((name.ljust(name_width), *map(str.rjust, cells, widths)))
+        yield "  ".join((name.ljust(name_width), *map(str.rjust, cells, widths, strict=False)))
 
 
 def _format_metric_value(value: float | None, figure: PerformanceMetric) -> str:

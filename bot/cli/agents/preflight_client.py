@@ -74,7 +74,7 @@ class PreflightClient:
             return ()
 
 
-async def _stop_jobs(jobs: "LocalJobs", task: asyncio.Task[None]) -> None:
+async def _stop_jobs(jobs: LocalJobs, task: asyncio.Task[None]) -> None:
     await cancel_and_wait(task)
     await jobs.loop.sign_off()
     await jobs.bot.aclose()

@@ -133,7 +133,7 @@ def _count_jobs_in_idle_queues(environment: Mapping[str, str]) -> dict[str, int]
     """Count the waiting jobs of each queue in which no job runs. Return None if the bot does not list its jobs."""
     try:
         jobs = call_as_operator(environment, LIST_JOBS, Nothing())
-    except (Outage, UserMistake):
+    except Outage, UserMistake:
         return None
     busy = {job.queue for job in jobs if job.state is JobState.RUNNING}
     return Counter(job.queue for job in jobs if job.state is JobState.WAITING and job.queue not in busy)

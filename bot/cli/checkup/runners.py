@@ -82,7 +82,7 @@ async def _check_rpc_route(url: str) -> Diagnosis:
     try:
         async with asyncio.timeout(ROUTE_TIMEOUT_SECONDS), aclosing(HttpxRpcClient(BotAddress(url, "none"))) as client:
             response = await client.post(b"{}", {"content-type": "application/json"})
-    except (Outage, TimeoutError):
+    except Outage, TimeoutError:
         return report_warning(
             "/rpc", f"{url} cannot be reached from here: check ECOS_URL, the proxy and its certificate"
         )

@@ -95,7 +95,7 @@ async def _follow_work(
         try:
             can_go_on = has_attempt() or await _ask_if_work_can_go_on(environment)
             unanswered_polls = 0
-        except (Misconfigured, Outage, UserMistake):  # The command's own calls report these.
+        except Misconfigured, Outage, UserMistake:  # The command's own calls report these.
             unanswered_polls += 1
         has_work = can_go_on and unanswered_polls <= MAX_UNANSWERED_POLLS
         idle_polls = 0 if has_work else idle_polls + 1

@@ -176,7 +176,7 @@ def _has_ledger_file(ledger: Path) -> bool:
     """Return whether the ledger file exists. Raises Misconfigured if its folder cannot be read."""
     try:
         ledger.stat()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return False
     except OSError as error:
         raise Misconfigured(

@@ -92,5 +92,5 @@ def _get_operator_name() -> str:
     """Return the user's login name, or "operator" on a machine that has none."""
     try:
         return getpass.getuser()
-    except (OSError, KeyError):
+    except OSError, KeyError:
         return "operator"

@@ -53,7 +53,7 @@ def resolve_address(environment: Mapping[str, str]) -> BotAddress:
     return BotAddress(url, remote_settings.token, derive_worktree_name())
 
 
-def create_rpc_client(environment: Mapping[str, str]) -> "HttpxRpcClient":
+def create_rpc_client(environment: Mapping[str, str]) -> HttpxRpcClient:
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
     if not find_remote_url(environment):
         _refuse_pbft_replica(environment)

@@ -30,7 +30,7 @@ def fetch_bot_report(environment: Mapping[str, str]) -> BotReport:
     try:
         # The bot builds this type. It is not validated, so that another version's report stays readable.
         return cast("BotReport", send_operator_request(environment, {"report": True}, REPORT_TIMEOUT_SECONDS))
-    except (Outage, Misconfigured):
+    except Outage, Misconfigured:
         return STOPPED_BOT_REPORT
 
 

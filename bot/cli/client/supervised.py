@@ -23,7 +23,7 @@ def attach_to_supervisor(descriptors: Sequence[int]) -> SharedSocket:
     """
     try:
         sockets = [socket.socket(fileno=descriptor) for descriptor in descriptors]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise Misconfigured("--shared is for `ecos orchestrate`: leave it out") from None
     for inherited_socket in sockets:
         inherited_socket.set_inheritable(False)

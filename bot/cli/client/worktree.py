@@ -19,7 +19,7 @@ def derive_worktree_name() -> str:
             # A submodule has such a file, too.
             if git_path.is_file() and (name := _read_linked_worktree_name(git_path)):
                 return name
-    except (OSError, ValueError):
+    except OSError, ValueError:
         pass
     return ""
 

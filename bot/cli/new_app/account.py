@@ -34,7 +34,7 @@ async def fetch_account_kind(api: str, login: str) -> AccountKind:
         async with create_anonymous_client(api, TIMEOUT_SECONDS) as client:
             response = await client.get(f"{api}/users/{quote(login, safe='')}")
         body = response.json()
-    except (httpx2.HTTPError, ValueError):
+    except httpx2.HTTPError, ValueError:
         return AccountKind.UNKNOWN
     match response.status_code, body:
         case 200, {"type": "User"}:

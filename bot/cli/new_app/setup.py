@@ -335,7 +335,7 @@ def _watch_stdin(loop: asyncio.AbstractEventLoop, on_line: Any) -> bool:
 
     try:
         loop.add_reader(sys.stdin.fileno(), read_available_lines)
-    except (OSError, ValueError, NotImplementedError):
+    except OSError, ValueError, NotImplementedError:
         return False
     return True
 

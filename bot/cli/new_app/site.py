@@ -41,7 +41,7 @@ class SetupSite:
     """The path of the start page. It is secret, since other users of this machine can reach the port too."""
     state: str = field(default_factory=token_urlsafe)
     """The random value that GitHub has to send back. It is accepted only once."""
-    stored_app: "asyncio.Future[RegisteredApp]" = field(default_factory=asyncio.Future)
+    stored_app: asyncio.Future[RegisteredApp] = field(default_factory=asyncio.Future)
     """The future that gets the App as its result once the App is stored."""
     received_app: RegisteredApp | None = None
     """The App that GitHub returned. GitHub gives its key only once, so it is kept here in case storing it fails."""

@@ -28,7 +28,7 @@ def load_records(folder: Path) -> dict[str, AddressRecord]:
     try:
         content = json.loads(get_notifications_path(folder).read_bytes())
         return from_plain(dict[str, AddressRecord], content)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
 
 

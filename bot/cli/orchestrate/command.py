@@ -133,7 +133,7 @@ def _find_demo_if_no_app(environment: Mapping[str, str]) -> Demo | None:
 
 
 def _run_group(
-    environment: Mapping[str, str], options: _GroupOptions, runner: asyncio.Runner, github: "SimulatedGitHub | None"
+    environment: Mapping[str, str], options: _GroupOptions, runner: asyncio.Runner, github: SimulatedGitHub | None
 ) -> None:
     """Check the settings, create or continue the local group, print its addresses, and supervise it until a signal."""
     settings = read_settings(environment, load_private_key)

@@ -127,7 +127,7 @@ def format_count(count: int, noun: str) -> str:
 def align_columns(rows: Sequence[Sequence[str]]) -> Iterator[str]:
     """Return one line for each row, with the cells padded so that the columns line up."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    return ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
+    return ("  ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in rows)
 
 
 def strip_github_markup(markdown: str) -> str:

@@ -23,7 +23,7 @@ def _find_dashboard_url(environment: Mapping[str, str], draft: str) -> str | Non
     try:
         saved_address = get_dashboard_address_path(get_data_dir(environment)).read_text("utf-8")
         address = urlsplit(saved_address.strip())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     # The saved address has the operator's key, which must stay out of logs and pasted output.
     return f"{address.scheme}://{address.netloc}/drafts/{draft}" if address.netloc else None

@@ -64,7 +64,7 @@ def fetch_current_review(
     environment = {**environment, "ECOS_REQUEST_DEADLINE": str(CHECKS_TIMEOUT_SECONDS)}
     try:
         judged = call_as_operator(environment, CHECKS_OPERATION, arguments)
-    except (Outage, Misconfigured, UserMistake):
+    except Outage, Misconfigured, UserMistake:
         return review, None  # The stored results stay, and are marked as such.
     return describe_judged_review(item, audience, live, pulls, judged)
 

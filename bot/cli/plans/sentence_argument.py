@@ -62,7 +62,7 @@ def find_similar_file(text: str, min_similarity: float = MIN_NAME_SIMILARITY) ->
     path = Path(text)
     try:
         files = [file for file in path.parent.iterdir() if file.name not in path.name.split()]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     names = {form.casefold(): file.as_posix() for file in files for form in (file.name, file.stem)}
     matches = get_close_matches(path.name.casefold(), names, 1, min_similarity)

@@ -109,7 +109,7 @@ def check_scan_folder(folder: Path) -> None:
 @asynccontextmanager
 async def run_scan_replica(
     folder: Path, github: ReadOnlyGitHub, host: str
-) -> AsyncIterator[tuple[WorkerContext, GatherDependencies, "asyncio.Task[None]"]]:
+) -> AsyncIterator[tuple[WorkerContext, GatherDependencies, asyncio.Task[None]]]:
     """Run a single replica as the leader on the ledger in ``folder``, for the duration of the block.
 
     Yield its context, its dependencies for gathering, and a task that ends if the replica does. Raises

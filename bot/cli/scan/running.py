@@ -50,7 +50,7 @@ class ScanClient:
     reads_manifests: bool = False
 
     @classmethod
-    def from_terminal(cls, terminal: Terminal, settings: Settings) -> "ScanClient":
+    def from_terminal(cls, terminal: Terminal, settings: Settings) -> ScanClient:
         """Create a client with the user's token, or an anonymous one, and have the terminal redact that token."""
         token, source = find_user_token(settings.github_host, terminal.environment)
         terminal.redaction.add([token.value] if token else [])

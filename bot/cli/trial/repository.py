@@ -110,7 +110,7 @@ class TrialRepository:
             if not (_README.fullmatch(path) or (self.last_run and is_own)):
                 raise RepositoryRefused(self.name, f"has a commit with a file {path} that no trial wrote")
 
-    async def push_first_code(self, run: int, library: "TrialRepository | None" = None) -> None:
+    async def push_first_code(self, run: int, library: TrialRepository | None = None) -> None:
         """Add one commit with the tutorial's code to the default branch. It pins ``library``, if that is given."""
         mark = _MARK.format(role=self.role, run=run)
         files = {**build_example(run)["files"][self.role], **_IGNORE_FILE, MARK_FILE: mark}

@@ -61,7 +61,7 @@ def _accept_commands(terminal: Terminal, repositories: Sequence[str], version: s
     return True
 
 
-def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "ProposedTests":
+def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> ProposedTests:
     """Call this in a thread: the runner's client of GitHub takes long to import."""
     names = [RepoName(*name.split("/")) for name in repositories]
     settings = terminal.load_settings()
@@ -71,7 +71,7 @@ def _fetch_proposals(terminal: Terminal, repositories: Sequence[str]) -> "Propos
     return fetch_test_proposals(terminal, settings, wanting, profiles)
 
 
-def _build_proposed_commands(terminal: Terminal, proposals: "ProposedTests") -> ProposedCommands:
+def _build_proposed_commands(terminal: Terminal, proposals: ProposedTests) -> ProposedCommands:
     commands = {
         name: "\n".join(map(format_proposed_command, (*(steps.setup or ()), *(steps.test or ()))))
         for name, steps in sorted(proposals.steps.items())

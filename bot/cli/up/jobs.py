@@ -20,7 +20,7 @@ class JobWorker:
 
     environment: Mapping[str, str]
     fault: str | None = None
-    _jobs: "LocalJobs | None" = None
+    _jobs: LocalJobs | None = None
 
     def wake(self) -> None:
         if self._jobs:
@@ -32,7 +32,7 @@ class JobWorker:
         await jobs.run()
 
 
-def _create_local_jobs(environment: Mapping[str, str]) -> "LocalJobs":
+def _create_local_jobs(environment: Mapping[str, str]) -> LocalJobs:
     """Call this in a thread: the import takes long, and the dashboard must answer meanwhile."""
     # Jobs run tests before any runner has started, and also without an agent.
     agent = environment.get(AGENT_VARIABLE, "").strip()

@@ -94,7 +94,7 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
             response = await client.get(f"{address}/models", headers=headers)
     except (ConnectionBlocked, Misconfigured) as blocked:
         return f"The model at {address} cannot be reached: {blocked}."
-    except (httpx2.HTTPError, httpx2.InvalidURL, UnicodeError):
+    except httpx2.HTTPError, httpx2.InvalidURL, UnicodeError:
         return f"The model does not answer at {address}: start it, or correct the address with {address_hint}."
     if response.status_code in (401, 403) and not model.list_secrets():
         return f"The model at {address} needs a key: name its variable with {key_hint}."

@@ -34,12 +34,12 @@ def offer_pull_request_tests(file: Path | None, agent: str, settings: Mapping[st
 def _lacks_key(file: Path) -> bool:
     try:
         return not re.search(rf"(?m)^{KEY}[ \t]*:", decode_text(file.read_bytes()))
-    except (OSError, NotTextError):
+    except OSError, NotTextError:
         return False  # The start says what is wrong with the file.
 
 
 def _has_test_commands(agent: str, settings: Mapping[str, str]) -> bool:
     try:
         return any(pattern.has_tests for pattern in load_profile(agent, None, settings).list_test_patterns())
-    except (Misconfigured, UserMistake):
+    except Misconfigured, UserMistake:
         return False

@@ -45,7 +45,7 @@ class Batch:
     """The revision of each key that lists texts which were sent ahead."""
 
     @staticmethod
-    def from_entries(entries: Sequence[Proposal | LogSlot], stamped_at: Instant) -> "Batch":
+    def from_entries(entries: Sequence[Proposal | LogSlot], stamped_at: Instant) -> Batch:
         """Build a batch from proposals or slots. Raises Refused if it is too large for etcd ever to accept."""
         batch = Batch()
         for entry in entries:
@@ -66,7 +66,7 @@ class Batch:
             )
         return batch
 
-    def try_merge(self, other: "Batch", max_bytes: int = MAX_TRANSACTION_BYTES) -> bool:
+    def try_merge(self, other: Batch, max_bytes: int = MAX_TRANSACTION_BYTES) -> bool:
         """Add the entries of ``other`` if this batch is empty or both fit into one transaction, and return
         whether it did.
         """

@@ -86,7 +86,7 @@ class EtcdElection:
                     await self._maintain_leadership()
                 elif self._can_campaign:
                     await self._campaign()
-            except (NoLeader, LeaseGone):
+            except NoLeader, LeaseGone:
                 self.step_down()
             await wait_for_event(self._wakeup, LEASE_RENEWAL_SECONDS)
 

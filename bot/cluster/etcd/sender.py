@@ -28,7 +28,7 @@ class _PendingAppend:
     batch: Batch
     term: Term | None
     """The only term in which the batch may be appended, or None if any term will do."""
-    answer: "asyncio.Future[tuple[Receipt, ...]]"
+    answer: asyncio.Future[tuple[Receipt, ...]]
 
 
 class BatchSender:

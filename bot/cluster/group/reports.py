@@ -24,7 +24,7 @@ class SettingsHashes:
     """For each webhook secret, the hash of the App's id together with that secret."""
 
     @classmethod
-    def from_settings(cls, settings: Settings) -> "SettingsHashes":
+    def from_settings(cls, settings: Settings) -> SettingsHashes:
         secrets = (codec.encode_document((settings.app_id, secret)) for secret in settings.webhook_secrets)
         policy = compute_policy_hash(settings.policy) if settings.policy else ""
         return cls(policy, frozenset(sha256(encoded).hexdigest() for encoded in secrets))
@@ -47,7 +47,7 @@ class Report:
     refused: tuple[tuple[int, int, str], ...] = ()
     """With PBFT, rows of a member's id, how many of its requests this member refused, and the last reason."""
 
-    def has_same_state(self, other: "Report") -> bool | None:
+    def has_same_state(self, other: Report) -> bool | None:
         """Return whether both members had the same state at their last common checkpoint.
 
         Returns None if the states cannot be compared.

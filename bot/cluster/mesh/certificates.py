@@ -32,13 +32,13 @@ class CertificateAuthority:
     certificate: x509.Certificate
 
     @classmethod
-    def generate(cls, group: str) -> "CertificateAuthority":
+    def generate(cls, group: str) -> CertificateAuthority:
         key, name = ec.generate_private_key(ec.SECP256R1()), f"ecos group {group}"
         unsigned = _build_unsigned_certificate(name, key, authority=True).issuer_name(_build_x509_name(name))
         return cls(key, unsigned.sign(key, hashes.SHA256()))
 
     @classmethod
-    def read(cls, path: Path) -> "CertificateAuthority":
+    def read(cls, path: Path) -> CertificateAuthority:
         """Load the authority from the PEM file at ``path``. Raises Misconfigured if it cannot be read."""
         try:
             pem = read_text(path).encode()
@@ -71,7 +71,7 @@ class TlsCredentials:
     client: ssl.SSLContext
 
     @classmethod
-    def read(cls, path: Path) -> "TlsCredentials":
+    def read(cls, path: Path) -> TlsCredentials:
         """Load the credentials from a file that holds the result of :meth:`CertificateAuthority.issue_certificate`."""
         server = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)

@@ -47,9 +47,9 @@ class PeerConnection(asyncio.Protocol):
 
     def __init__(
         self,
-        on_open: Callable[["PeerConnection"], None],
-        on_frame: Callable[["PeerConnection", Frame], None],
-        on_close: Callable[["PeerConnection"], None],
+        on_open: Callable[[PeerConnection], None],
+        on_frame: Callable[[PeerConnection, Frame], None],
+        on_close: Callable[[PeerConnection], None],
     ) -> None:
         self._on_open, self._on_frame, self._on_close = on_open, on_frame, on_close
         self._buffer = bytearray()

@@ -57,7 +57,7 @@ class _PendingCall:
     """A batch that this member has submitted, and the future on which its caller waits."""
 
     batch: Sequence[Proposal]
-    answer: "asyncio.Future[tuple[Receipt, ...]]"
+    answer: asyncio.Future[tuple[Receipt, ...]]
     until: float | None
     """The deadline in the event loop's time, or None if there is none."""
 
@@ -95,7 +95,7 @@ class PbftRunner(ProtocolDriver):
         )
         peers.on_member_lost(self._on_peer_lost)
 
-    def submit_batch(self, batch: Sequence[Proposal], *, no_deadline: bool) -> "asyncio.Future[tuple[Receipt, ...]]":
+    def submit_batch(self, batch: Sequence[Proposal], *, no_deadline: bool) -> asyncio.Future[tuple[Receipt, ...]]:
         """Submit ``batch`` as a request, and return the future of its receipts. Raises ``NotCommitted``.
 
         With ``no_deadline``, the call waits however long it takes.
@@ -106,7 +106,7 @@ class PbftRunner(ProtocolDriver):
         self._turn_needed.set()
         return call.answer
 
-    def submit_term_start(self) -> "asyncio.Future[tuple[Receipt, ...]]":
+    def submit_term_start(self) -> asyncio.Future[tuple[Receipt, ...]]:
         """Submit the entry that starts a new term of the executor, without a deadline."""
         return self.submit_batch(self._term_start_batch, no_deadline=True)
 

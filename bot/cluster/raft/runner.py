@@ -57,7 +57,7 @@ class RaftRunner(ProtocolDriver):
         peers.register_message_handler(wire.RAFT_TOPIC, self._receive_messages)
         peers.on_member_lost(self._on_peer_lost)
 
-    def register_call(self, ticket: CallTicket) -> "asyncio.Future[CallResult]":
+    def register_call(self, ticket: CallTicket) -> asyncio.Future[CallResult]:
         """Return a future for the result of the call with ``ticket``, and wake the runner."""
         future = self.pending_calls[ticket] = self._loop.create_future()
         self._turn_needed.set()

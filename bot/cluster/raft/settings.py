@@ -44,7 +44,7 @@ class MemberBootstrap:
     """The log index at which the group was founded. The entries up to it are only copied."""
 
     @classmethod
-    def from_replica_ids(cls, me: ReplicaId, founder: ReplicaId, founded: Index) -> "MemberBootstrap":
+    def from_replica_ids(cls, me: ReplicaId, founder: ReplicaId, founded: Index) -> MemberBootstrap:
         """Return the bootstrap for a disk whose ``Vote.member`` is ``me``, in a group that ``founder`` began alone.
 
         Raises ``Misconfigured`` for an invalid id.

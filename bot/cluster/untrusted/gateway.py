@@ -162,5 +162,5 @@ class ExecutorClient:
 def _parse_json_or_none(body: bytes) -> Any:
     try:
         return json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None

@@ -28,6 +28,6 @@ class Ed25519Keys:
     def verify(self, signer: NodeId, data: bytes, signature: bytes) -> bool:
         try:
             self._public_keys[signer].verify(signature, data)
-        except (KeyError, InvalidSignature):
+        except KeyError, InvalidSignature:
             return False
         return True

@@ -56,7 +56,7 @@ class Position(Sent):
     index: Index
     term: Term
 
-    def is_up_to_date_with(self, other: "Position") -> bool:
+    def is_up_to_date_with(self, other: Position) -> bool:
         """Return whether a log that ends here is at least as up to date as one that ends at ``other``."""
         return (self.term, self.index) >= (other.term, other.index)
 
@@ -85,7 +85,7 @@ class HardState:
     commit: Index = Index(0)
     """The commit index. It may be behind on disk, since peers send it again."""
 
-    def needs_sync(self, before: "HardState") -> bool:
+    def needs_sync(self, before: HardState) -> bool:
         """Return whether the term or the vote differs from ``before``, so that the write must be synced."""
         return (self.term, self.vote) != (before.term, before.vote)
 

@@ -86,7 +86,7 @@ class Configuration:
     def members(self) -> frozenset[NodeId]:
         return self.voters.voters | self.learners if self.learners else self.voters.voters
 
-    def apply_change(self, change: MembershipChange) -> "Configuration":
+    def apply_change(self, change: MembershipChange) -> Configuration:
         """Return the configuration after ``change``. Raises ``UserMistake`` if this configuration does not allow it."""
         if change.leaves_joint:
             return self.leave_joint()
@@ -94,7 +94,7 @@ class Configuration:
             return self.enter_joint(change.changes, auto_leave=change.transition is not EXPLICIT)
         return self.apply_simple_change(change.changes)
 
-    def enter_joint(self, changes: Iterable[Change], *, auto_leave: bool = False) -> "Configuration":
+    def enter_joint(self, changes: Iterable[Change], *, auto_leave: bool = False) -> Configuration:
         """Return the joint configuration with ``changes``, in which both majorities must agree until it is
         left (§4.3).
         """
@@ -105,14 +105,14 @@ class Configuration:
         joint = replace(self, voters=JointMajority(self.voters.incoming, self.voters.incoming))
         return replace(_apply_node_changes(joint, changes), auto_leave=auto_leave)
 
-    def leave_joint(self) -> "Configuration":
+    def leave_joint(self) -> Configuration:
         """Return the configuration that follows this joint one: only the incoming voters, and all learners."""
         if not self.is_joint:
             raise UserMistake("can't leave a non-joint config")
         learners = self.learners | self.learners_next
         return Configuration(JointMajority(self.voters.incoming), learners)
 
-    def apply_simple_change(self, changes: Iterable[Change]) -> "Configuration":
+    def apply_simple_change(self, changes: Iterable[Change]) -> Configuration:
         """Return the configuration with ``changes``, without a joint step.
 
         At most one voter may change, so that every old majority overlaps with every new one (§4.1).

@@ -31,7 +31,7 @@ class _MutableSession:
     placed: dict[int, Index] = field(default_factory=dict)
 
     @classmethod
-    def from_session(cls, session: ProposerSession) -> "_MutableSession":
+    def from_session(cls, session: ProposerSession) -> _MutableSession:
         return cls(session.incarnation, session.settled, dict(session.placed))
 
     def add(self, command: Command, index: Index) -> None:

@@ -245,7 +245,7 @@ def _parse_master_and_time(viewer: Viewer, request: Request) -> tuple[IssueId, I
         if request.query.get("zone") == "local":
             when = to_local_time(when)
         milliseconds = 1000 * max(1, int(when.replace(tzinfo=when.tzinfo or UTC).timestamp()))
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         raise UserMistake(
             message("Give the time as 2026-03-02, as 2026-03-02T09:30, or in seconds since 1970.")
         ) from None

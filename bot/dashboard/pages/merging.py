@@ -181,7 +181,7 @@ def _parse_merge_form(item: str, form: Mapping[str, str]) -> RequestMerge:
             wait_for_pins=form.get("pins") == "wait",
             without_ci="without_ci" in form,
         )
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         outdated = message("This form is out of date. Go back, reload the page, and try again.")
         raise UserMistake(outdated) from None
 

@@ -67,7 +67,7 @@ async def _fetch_jobs(parts: BotParts) -> list[JobRow] | None:
     try:
         async with asyncio.timeout(JOB_LIST_TIMEOUT_SECONDS):
             return await parts.messaging.board.list_jobs(Nothing()) if parts.messaging else []
-    except (Outage, TimeoutError):
+    except Outage, TimeoutError:
         return None
 
 

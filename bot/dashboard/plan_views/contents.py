@@ -41,7 +41,7 @@ class _LinePlacement(TypedDict, total=False):
 
     outside: bool
     """Whether the plan only waits for it."""
-    parts: "list[PlanLine]"
+    parts: list[PlanLine]
     more: int
     """The number of its parts that were left out."""
     matches: bool

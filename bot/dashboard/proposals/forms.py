@@ -106,7 +106,7 @@ async def _handle_form(press: _Button, viewer: Viewer, request: Request) -> str 
                 )
             )
         problems = [Problem(_ENDED_MESSAGE)]
-    except (Forbidden, NotFound):
+    except Forbidden, NotFound:
         raise
     except PageOutdated:
         problems = [Problem(_CHANGED_MESSAGE)]

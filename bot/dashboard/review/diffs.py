@@ -108,7 +108,7 @@ def _parse_patch_lines(path: str, patch: str) -> Iterator[DiffLine]:
 
 
 def _describe_line(
-    kind: LineKind, text: str, lexer: "Lexer | None", *, old: int | None = None, new: int | None = None
+    kind: LineKind, text: str, lexer: Lexer | None, *, old: int | None = None, new: int | None = None
 ) -> DiffLine:
     styled = _highlight_line(text[:MAX_LINE_LENGTH], lexer)
     parts = list(mark_hidden_characters(styled))
@@ -116,7 +116,7 @@ def _describe_line(
     return DiffLine(kind=kind, old=old, new=new, parts=tuple(parts[:MAX_PARTS_PER_LINE]), cut=is_cut)
 
 
-def _highlight_line(text: str, lexer: "Lexer | None") -> list[tuple[str, str]]:
+def _highlight_line(text: str, lexer: Lexer | None) -> list[tuple[str, str]]:
     """Split ``text`` into pairs of a style and a piece. It stays one plain piece if it is long or the lexer
     alters it.
     """
@@ -139,7 +139,7 @@ def _choose_style(token: tuple[str, ...]) -> str:
 
 
 @lru_cache(maxsize=256)
-def _find_lexer(file_name: str) -> "Lexer | None":
+def _find_lexer(file_name: str) -> Lexer | None:
     try:
         lexer: Lexer = get_lexer_for_filename(file_name)
     except ClassNotFound:

@@ -55,7 +55,7 @@ class NoteStore:
             else:
                 encoded = (self._folder / name).read_bytes()
             return msgspec.json.decode(encoded, type=kind.shape)
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             return kind.shape()
         except (msgspec.MsgspecError, UnicodeError) as error:
             structlog.get_logger().warning(f"dashboard: the note {name} is damaged: {error}")

@@ -109,7 +109,7 @@ class AuthorRewriter:
         try:
             event = json.loads(payload)
             attributed = self.attribute_body("", event)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return payload
         return payload if attributed is event else json.dumps(attributed).encode()
 

@@ -18,7 +18,7 @@ class NewIssues:
     """When the gap after the last issue ends."""
 
     @classmethod
-    def create_empty(cls, limits: RateLimits) -> "NewIssues":
+    def create_empty(cls, limits: RateLimits) -> NewIssues:
         # GitHub's hour begins when a request arrives, which is later than when it is counted here.
         return cls(limits, SlidingWindow(Duration(limits.hour + limits.minute)))
 

@@ -92,12 +92,12 @@ class CheckRun:
     """The commit status that is written in place of the check run, if any."""
     is_running: bool = False
     """Whether it has no ``conclusion`` yet."""
-    abandoned: "CheckRun | None" = None
+    abandoned: CheckRun | None = None
     """The end of the run on an earlier commit that GitHub still shows as running. It is written first."""
     earlier_digest: str = ""
     """The digest that an earlier version of ecos gave the same content in other words. It still counts."""
 
-    def convert_to_commit_status(self, description: str, address: str) -> "CheckRun":
+    def convert_to_commit_status(self, description: str, address: str) -> CheckRun:
         """Return a copy that is written as a commit status, with ``description`` and a link to ``address``."""
         status = CommitStatus.build(self.name, description, address, fails=self.conclusion is Conclusion.FAILURE)
         return replace(self, status=replace(status, state="pending") if self.is_running else status)

@@ -39,7 +39,7 @@ class CommitStatus:
     target_url: str
 
     @classmethod
-    def build(cls, context: str, description: str, address: str, *, fails: bool) -> "CommitStatus":
+    def build(cls, context: str, description: str, address: str, *, fails: bool) -> CommitStatus:
         """Build a status that fails or succeeds, with ``description`` reduced to what GitHub accepts.
 
         Statuses have no neutral state, and a pending one would block a pull request that requires it.

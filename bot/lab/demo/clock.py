@@ -21,7 +21,7 @@ class Clock:
         self._cell[0] = 2 * starts
 
     @classmethod
-    def shared_in(cls, path: Path) -> "Clock":
+    def shared_in(cls, path: Path) -> Clock:
         """The clock that another process has given to :meth:`share`."""
         clock = cls(Instant(0))
         clock._map(path)

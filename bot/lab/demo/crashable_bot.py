@@ -53,9 +53,9 @@ class CrashableBot:
     down: Callable[[], Awaitable[None]] | None = None
     kills: int = 0
     run: Running = field(init=False)
-    _life: "_Life" = field(init=False)
+    _life: _Life = field(init=False)
     _stack: AsyncExitStack = field(init=False)
-    _rising: "asyncio.Task[None] | None" = None
+    _rising: asyncio.Task[None] | None = None
 
     @property
     def up(self) -> bool:
@@ -114,7 +114,7 @@ class CrashableBot:
             await asyncio.wait({self._rising})
         await self._stack.aclose()
 
-    def _adapters(self, life: "_Life") -> ReplicaAdapters:
+    def _adapters(self, life: _Life) -> ReplicaAdapters:
         """What the bot is built on until its next death: a log and a GitHub that stop working when it dies."""
         below = self.adapters
         if self.machine is not None:

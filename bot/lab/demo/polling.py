@@ -51,7 +51,7 @@ class Polled:
     _unlisted: Instant = Instant(0)
 
     @classmethod
-    def begin(cls, world: World, way: PollAs) -> "Polled":
+    def begin(cls, world: World, way: PollAs) -> Polled:
         polled = cls(world, maintainer(world.store) if way is PollAs.TOKEN else None)
         polled.at_start = polled.reached()
         return polled

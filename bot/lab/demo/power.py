@@ -46,7 +46,7 @@ class Disk:
         self._lock = threading.RLock()
 
     @classmethod
-    def after(cls, survivors: dict[str, bytes], seed: int = 0, *, lies: bool = False) -> "Disk":
+    def after(cls, survivors: dict[str, bytes], seed: int = 0, *, lies: bool = False) -> Disk:
         """The disk when the power is back."""
         disk = cls(seed, lies=lies)
         for name, data in survivors.items():

@@ -36,7 +36,7 @@ class Limits:
     minute: Duration = Duration(60_000)
     hour: Duration = Duration(3_600_000)
 
-    def faster(self, factor: int) -> "Limits":
+    def faster(self, factor: int) -> Limits:
         """The same counts in shorter windows, so that waits of minutes become waits of a second."""
         minute, hour = Duration(self.minute // factor), Duration(self.hour // factor)
         return replace(self, minute=minute, hour=hour)
@@ -52,7 +52,7 @@ class Usage:
     issues: tuple[Instant, ...] = ()
     pulls: tuple[Instant, ...] = ()
 
-    def at(self, now: Instant, hour: Duration) -> "Usage":
+    def at(self, now: Instant, hour: Duration) -> Usage:
         """The same, without what has expired."""
         current = replace(self, since=now, used=0) if now - self.since >= hour else self
         return replace(current, created=_select_recent(self.created, hour, now))

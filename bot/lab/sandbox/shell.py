@@ -201,7 +201,7 @@ class Sandbox:
                     headers = dict(hook.headers)
                     sent = client.post(self.webhook_url, content=hook.body, headers=headers)
                     status = (await wait_for(sent, self.delivery_timeout)).status_code
-        except (httpx2.TransportError, httpx2.InvalidURL, TimeoutError):
+        except httpx2.TransportError, httpx2.InvalidURL, TimeoutError:
             pass  # recorded as a failed delivery, as on GitHub
         except Exception:  # recorded too, or the delivery would never be listed
             log.exception("the sandbox could not send a webhook")

@@ -42,7 +42,7 @@ class Electorate:
     learners: Names = NOBODY
     later: Names = NOBODY
 
-    def after(self, committed: CommittedEntry) -> "Electorate":
+    def after(self, committed: CommittedEntry) -> Electorate:
         """The electorate after a change of members, as the log entry describes it."""
         change: MembershipChanged = codec.from_bytes(MEMBERSHIP_CHANGED, committed.entry.payload)
         how, _, what = change.change.partition(":")

@@ -88,7 +88,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
     def time(self) -> float:
         return self._time.seconds()
 
-    def create_future(self) -> "asyncio.Future[Any]":
+    def create_future(self) -> asyncio.Future[Any]:
         return asyncio.Future(loop=self)
 
     def create_task[Result](
@@ -98,7 +98,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         name: str | None = None,
         context: Context | None = None,
         eager_start: bool | None = None,
-    ) -> "asyncio.Task[Result]":
+    ) -> asyncio.Task[Result]:
         return asyncio.Task(coro, loop=self, name=name, context=context, eager_start=bool(eager_start))
 
     def call_soon[*Arguments](
@@ -126,7 +126,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
 
     def run_in_executor[Result](  # type: ignore[override]
         self, executor: object, func: Callable[..., Result], *args: Any
-    ) -> "asyncio.Future[Result]":
+    ) -> asyncio.Future[Result]:
         done = self.create_future()
 
         def run() -> None:

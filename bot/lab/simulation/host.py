@@ -64,7 +64,7 @@ class Point(StrEnum):
 class Program(ABC):
     """One process. ``inbox`` is a list while it is paused: it handles what arrives afterwards."""
 
-    def __init__(self, host: "Host[Program]", world: World) -> None:
+    def __init__(self, host: Host[Program], world: World) -> None:
         self.host = host
         self.name = host.name
         self.ended = False

@@ -212,7 +212,7 @@ class RedisConnectionPool:
                 answer = await _send_pipeline(connection, commands)
             is_reusable = self._idle_connections.get(node) is idle
             return answer
-        except (InvalidResponse, ValueError):  # their text may repeat what was sent
+        except InvalidResponse, ValueError:  # their text may repeat what was sent
             raise InvalidResponse("the server is not a Redis") from None
         finally:
             if is_reusable:

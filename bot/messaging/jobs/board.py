@@ -71,7 +71,7 @@ class JobBoard:
             release_task.add_done_callback(self._release_tasks.discard)
             raise
 
-    async def _release_when_claimed(self, queue: str, claim_task: "asyncio.Task[JobClaimResponse]") -> None:
+    async def _release_when_claimed(self, queue: str, claim_task: asyncio.Task[JobClaimResponse]) -> None:
         """Wait for a claim whose worker is gone, and give its job back to the queue."""
         with suppress(EcosError):  # the lease then ends by itself
             if assignment := (await claim_task).assignment:

@@ -42,7 +42,7 @@ class JobHandler(Protocol):
     def on_unassigned(self) -> None:
         """Take note that no worker has the job at present."""
 
-    def accept_output(self, output: Any) -> "asyncio.Future[Any] | None":
+    def accept_output(self, output: Any) -> asyncio.Future[Any] | None:
         """Keep what a worker has found so far. The same output may come twice. Raises ValueError if it is not valid.
 
         Returns a future that must finish before the worker goes on, if there is one. If its result is a text,
@@ -273,7 +273,7 @@ class JobDispatcher:
             self._changed.notify_all()
 
 
-async def _await_output_handling(handling: "asyncio.Future[Any] | None") -> ReportReply:
+async def _await_output_handling(handling: asyncio.Future[Any] | None) -> ReportReply:
     """Wait briefly for the handling of a worker's output, and return its text or whether it succeeded.
 
     Raises Outage while the handling is still going on, so that the worker repeats its report.

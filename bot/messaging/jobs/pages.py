@@ -43,7 +43,7 @@ class _PageRequest:
 class _PageJobHandler:
     """The bot's side of a job that fetches one page: it supplies the request and keeps the outcome."""
 
-    pages: "QueuedPages"
+    pages: QueuedPages
     call: Call
     repository: RepoName
     outcome: Outcome | None = None

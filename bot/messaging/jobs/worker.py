@@ -179,7 +179,7 @@ class JobWorker:
             update_report(stage=JobStage.DONE, output=output)
 
 
-def _resolve_delivered_updates(updates: list["asyncio.Future[str | None]"], count: int, reply: ReportReply) -> None:
+def _resolve_delivered_updates(updates: list[asyncio.Future[str | None]], count: int, reply: ReportReply) -> None:
     """Resolve and remove the first ``count`` futures of ``updates``, whose changes have reached the bot."""
     for update in updates[:count]:
         if not update.cancelled():

@@ -112,7 +112,12 @@ async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[M
         return _render_for_audience(task, audience)
     rendered = await context.render_in_thread(lambda words: _render_for_audience(task, replace(audience, words=words)))
     if not all(
-        map(is_, get_state_parts_affecting_all_items(state), get_state_parts_affecting_all_items(context.state))
+        map(
+            is_,
+            get_state_parts_affecting_all_items(state),
+            get_state_parts_affecting_all_items(context.state),
+            strict=False,
+        )
     ):
         return None
     context.rendered_at[task.action] = context.now

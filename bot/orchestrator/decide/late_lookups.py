@@ -145,7 +145,7 @@ def _list_subjects(read_text: TextUpdate) -> list[CommandSubject]:
     return [get_command_subject(command) for command in commands if isinstance(command, Command)]
 
 
-async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> tuple[Change, ...]:
+async def _find_changes(read_text: TextUpdate, thread: _ItemHistoryReader) -> tuple[Change, ...]:
     """Return the changes, since the text was written, to the items that its commands depend on."""
     state = thread.asked.state
     thread_repository = thread.home

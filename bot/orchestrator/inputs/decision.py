@@ -14,7 +14,7 @@ class Decision:
     actions: tuple[Action, ...] = ()
     """The actions to take on GitHub. Within one thread they are performed in this order."""
 
-    def __add__(self, other: "Decision") -> "Decision":
+    def __add__(self, other: Decision) -> Decision:
         return Decision(self.facts + other.facts, self.actions + other.actions)
 
 

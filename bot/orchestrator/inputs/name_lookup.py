@@ -201,7 +201,7 @@ def get_thread_grammar(state: State, app: AppIdentitySeen, where: RepositorySnap
         *(state.repos_by_name, state.repos_by_former_name, state.repositories),
     )
     cached = _GRAMMAR_CACHE.get((app, where))
-    if cached is not None and all(map(is_, cached[0], inputs)):
+    if cached is not None and all(map(is_, cached[0], inputs, strict=False)):
         return cached[1]
     rows = reversed(resolve_settings(state, where).words)  # the first one counts
     words = {row.words: DirectedRelation(row.relation, row.inverse) for row in rows}

@@ -80,7 +80,7 @@ class TextRequest:
     parse: tuple[tuple[TextId, TextId | None], ...]
     """The texts to parse, each paired with a known text. If both have the same content, parsing is skipped."""
     grammar: GrammarSettings
-    spoken: "tuple[IncomingText, ...]" = ()
+    spoken: tuple[IncomingText, ...] = ()
     """The incoming texts, with their authors."""
     plans: tuple[TextId, ...] = ()
     """The texts that may list work."""
@@ -91,7 +91,7 @@ class TextRequest:
     pulls: tuple[TextId, ...] = ()
     """The descriptions of pull requests, in which even a bot can state dependencies and closed issues."""
 
-    def is_equivalent_to(self, other: "TextRequest | None") -> bool:
+    def is_equivalent_to(self, other: TextRequest | None) -> bool:
         """Return whether both requests ask for the same texts, and have them parsed in the same way."""
         own_values = (self.texts, self.parse, self.grammar, self.plans)
         return other is not None and own_values == (other.texts, other.parse, other.grammar, other.plans)
@@ -163,7 +163,7 @@ class Situation:
                 return observed_permission.permission
         return Permission.NONE
 
-    def with_facts_applied(self, facts: tuple[Fact, ...]) -> "Situation":
+    def with_facts_applied(self, facts: tuple[Fact, ...]) -> Situation:
         """Return a copy whose state has ``facts`` applied, as the fold will apply them once they are committed."""
         branch = self.known.create_branch()
         for fact in facts:

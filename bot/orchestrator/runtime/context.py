@@ -363,7 +363,7 @@ class WorkerContext:
         while True:
             try:
                 receipts = await self._ports.log.append(batch)
-            except (Overloaded, NoLeader):
+            except Overloaded, NoLeader:
                 await asyncio.sleep(APPEND_RETRY_SECONDS)
                 continue
             except OutcomeUnknown:

@@ -24,7 +24,7 @@ class WakeSignal:
 
     __slots__ = ("_future", "_scheduler", "_set", "queued", "until")
 
-    def __init__(self, scheduler: "Scheduler") -> None:
+    def __init__(self, scheduler: Scheduler) -> None:
         self._scheduler = scheduler
         self._future: asyncio.Future[None] | None = None
         self._set = False
@@ -84,7 +84,7 @@ class Scheduler:
         self.waiting_count = 0
         """The number of coroutines that wait for a signal or a time."""
 
-    def start[Result](self, work: Coroutine[Any, Any, Result], *, persistent: bool = False) -> "asyncio.Task[Result]":
+    def start[Result](self, work: Coroutine[Any, Any, Result], *, persistent: bool = False) -> asyncio.Task[Result]:
         """Start the coroutine ``work`` as a task. A ``persistent`` task keeps running when the others are restarted."""
         task = self._loop.create_task(work)
         self._tasks[task] = persistent
@@ -204,7 +204,7 @@ class Scheduler:
         except Exception as error:  # noqa: BLE001 whatever it is, it ends the replica
             self._on_error(error)
 
-    def _on_task_done(self, task: "asyncio.Task[Any]") -> None:
+    def _on_task_done(self, task: asyncio.Task[Any]) -> None:
         del self._tasks[task]
         error = None if task.cancelled() else task.exception()
         if error is not None:

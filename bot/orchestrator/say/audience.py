@@ -103,7 +103,7 @@ class Audience:
             self._work.append(WorkModel(self.state, can_see, self.now, would_see))
         return self._work[0]
 
-    def move_to_repo(self, repo: RepoId) -> "Audience":
+    def move_to_repo(self, repo: RepoId) -> Audience:
         """Return the readers of a thread in ``repo``.
 
         Those who see the same repositories share one model of work, so that a plan's links are not read again

@@ -136,7 +136,7 @@ def find_comparison_reach(comparison: CommitComparison | None) -> ChangeReach:
     return find_change_reach({*filter(None, paths)})
 
 
-async def _find_head_before_clean_merge(history: "_History", whole: CommitComparison, shown: _Pull) -> str:
+async def _find_head_before_clean_merge(history: _History, whole: CommitComparison, shown: _Pull) -> str:
     """Return the first parent of the head if that is a merge which has not changed the diff, or else nothing."""
     parents = next((commit.parents for commit in whole.commits if commit.sha == shown.head.sha), ())
     if len(parents) != 2 or len(whole.files) >= MAX_COMPARISON_FILES:

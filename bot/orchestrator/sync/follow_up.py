@@ -138,7 +138,12 @@ class FollowUps(FeatureWorker):
             before is None
             or previous_day != self._day
             or not all(
-                map(is_, get_state_parts_affecting_all_items(before), get_state_parts_affecting_all_items(state))
+                map(
+                    is_,
+                    get_state_parts_affecting_all_items(before),
+                    get_state_parts_affecting_all_items(state),
+                    strict=False,
+                )
             )
         ):
             work = build_work_for_readers(state, None, now)

@@ -58,7 +58,7 @@ class _RunningImport:
 
     def __init__(
         self,
-        worker: "ImportWorker",
+        worker: ImportWorker,
         around: GatherDependencies,
         installation: InstallationId,
         repo: RepoId,

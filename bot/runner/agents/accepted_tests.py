@@ -143,7 +143,9 @@ def _list_edits(text: str, name: str, steps_by_name: Mapping[str, RepositoryStep
         comments = _collect_comments(text, start, end)
         yield text[:start] + comments + _format_entry(name, steps_by_name[name]) + text[end:]
     # In a file that is written as JSON, or that uses aliases, one entry cannot change alone.
-    yield _collect_comments(text, 0, len(text)) + "".join(map(_format_entry, steps_by_name, steps_by_name.values()))
+    yield _collect_comments(text, 0, len(text)) + "".join(
+        map(_format_entry, steps_by_name, steps_by_name.values(), strict=True)
+    )
 
 
 def _extend_lists(text: str, entry: Entry, steps: RepositorySteps) -> str:

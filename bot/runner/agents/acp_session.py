@@ -94,7 +94,7 @@ class AcpSession:
             await agent.close()
         return "crashed", "it kept ending its turn with a command in the background"
 
-    async def _wait_for_turn(self, session: str, turn: "asyncio.Task[schema.PromptResponse]") -> schema.PromptResponse:
+    async def _wait_for_turn(self, session: str, turn: asyncio.Task[schema.PromptResponse]) -> schema.PromptResponse:
         """Return the agent's answer. If this call is cancelled, first give the agent a moment to end its turn."""
         try:
             await asyncio.wait([turn])

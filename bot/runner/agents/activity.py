@@ -12,7 +12,7 @@ MIN_SILENCE_SECONDS = 15
 """A shorter pause in an agent's output is not called a silence."""
 
 _current_tracker = ContextVar["ActivityTracker | None"]("activity_tracker", default=None)
-_following_trackers: list["ActivityTracker"] = []
+_following_trackers: list[ActivityTracker] = []
 
 
 class ActivityTracker:

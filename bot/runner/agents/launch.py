@@ -143,7 +143,7 @@ class LaunchJob:
         """The folder in which a program, or its wrapper, is started."""
         return self.workspace if self.profile.wrapper else self.workspace / self.subfolder
 
-    def prepare_for(self, command: ProjectCommand) -> "LaunchJob":
+    def prepare_for(self, command: ProjectCommand) -> LaunchJob:
         """Return the job with the folder and the variables of ``command``."""
         return replace(self, subfolder=command.folder, command_variables=command.variables)
 

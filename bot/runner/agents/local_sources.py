@@ -50,7 +50,7 @@ def _read_source(source: Path) -> FileContent:
         if source.exists() and not source.is_file():  # A pipe would block for ever.
             return FileContent(problem="its source is a folder or a device: list single files")
         data = read_secret_file(source, MAX_SOURCE_BYTES)
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return FileContent(problem="its source does not exist: create it, or correct the profile")
     except OSError as error:
         if error.errno == errno.EFBIG:

@@ -66,7 +66,7 @@ class SharedPaths:
     read: tuple[str, ...] = ()
     write: tuple[str, ...] = ()
 
-    def __add__(self, other: "SharedPaths") -> "SharedPaths":
+    def __add__(self, other: SharedPaths) -> SharedPaths:
         return SharedPaths((*self.read, *other.read), (*self.write, *other.write))
 
 

@@ -86,15 +86,15 @@ class AgentLaunchProfile:
     cleanup: Command = ()
     reviewer: str | None = None
     """The name of the profile that reviews this one's work. It is empty for none, and None without the key."""
-    reviewer_profile: "AgentLaunchProfile | None" = None
+    reviewer_profile: AgentLaunchProfile | None = None
     """The settings with which that reviewer starts. It has no reviewer itself."""
     fallback: str = ""
     """The name of the profile that continues the work which this one cannot finish."""
-    fallback_profiles: tuple["AgentLaunchProfile", ...] = ()
+    fallback_profiles: tuple[AgentLaunchProfile, ...] = ()
     """The settings with which that fallback starts, then those of its fallback, and so on."""
     works_for: tuple[str, ...] = ()
     """The logins for whom it works besides its user, and ``WRITE_ACCESS`` for all who may write."""
-    predecessor: "AgentLaunchProfile | None" = None
+    predecessor: AgentLaunchProfile | None = None
     """The profile whose test commands apply too: the one before a fallback, or for a script the set-up's agent."""
     file: Path = _SHIPPED_PROFILES_FILE
     """The file that defines this profile."""
@@ -129,11 +129,11 @@ class AgentLaunchProfile:
         words = " ".join(self.wrapper)
         return "{workspace}" in words and "{sibling}" not in words
 
-    def without_steps(self) -> "AgentLaunchProfile":
+    def without_steps(self) -> AgentLaunchProfile:
         """Return the profile without set-up and test commands, for a job that runs only the agent."""
         return replace(self, setup=(), test=(), repositories={}, accepted={}, predecessor=None)
 
-    def with_accepted(self, accepted: Mapping[str, RepositorySteps]) -> "AgentLaunchProfile":
+    def with_accepted(self, accepted: Mapping[str, RepositorySteps]) -> AgentLaunchProfile:
         """Return the profile with other accepted commands, which its predecessor and its fallbacks get too."""
         return replace(
             self,

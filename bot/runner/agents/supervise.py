@@ -161,7 +161,7 @@ def _write_agent_file(path: Path, content: bytes) -> None:
         file.write(content)
 
 
-def _create_acp_session(write: Callable[[bytes], None]) -> "AcpSession":
+def _create_acp_session(write: Callable[[bytes], None]) -> AcpSession:
     return AcpSession(write)
 
 
@@ -247,7 +247,7 @@ class _SupervisedProgram:
     """
 
     max_silence_seconds: float | None = None
-    session: "AcpSession | None" = None
+    session: AcpSession | None = None
     is_cleanup = False
     label = ""
     """The command as people know it, without its wrapper."""
@@ -347,7 +347,7 @@ class _SupervisedProgram:
         is_own = self._reader.end == "exited"
         self._progress.line = self._log.append_text(f"--- {description}", is_own=is_own)
 
-    async def _watch_limits(self, work: "asyncio.Task[None]") -> tuple[ExitKind, str] | None:
+    async def _watch_limits(self, work: asyncio.Task[None]) -> tuple[ExitKind, str] | None:
         """Wait until ``work`` is done or the program exceeds a limit.
 
         Return the kind of ending and the reason if the program must be stopped, or ``None`` if it is done.

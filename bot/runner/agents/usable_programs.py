@@ -26,6 +26,6 @@ def is_program_usable(name: str, environment: Mapping[str, str]) -> bool:
             timeout=_PROBE_SECONDS,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False
     return probe.returncode == 0

@@ -90,7 +90,7 @@ class TranscriptSender:
             if self._is_wanted:
                 try:
                     self._is_wanted = await self._parts.bot.call(APPEND_TRANSCRIPT, self._unsent[0])
-                except (Misconfigured, UserMistake):
+                except Misconfigured, UserMistake:
                     self._is_wanted = False
                 except OperationFailed as failure:
                     self._is_wanted = False

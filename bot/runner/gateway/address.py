@@ -70,7 +70,7 @@ def _parse_address(address: str) -> httpx2.URL | None:
         if url.scheme not in ("http", "https") or not url.host or not has_valid_port or has_cut_password:
             return None
         return httpx2.URL(scheme=url.scheme, host=url.host, port=url.port, path=f"{url.path.rstrip('/')}/models")
-    except (httpx2.InvalidURL, ValueError):
+    except httpx2.InvalidURL, ValueError:
         return None
 
 

@@ -273,7 +273,7 @@ class BareClone:
         refspecs = (f"+refs/heads/*:{ref_prefix}/heads/*", f"+refs/stash*:{ref_prefix}/stash*")
         await self._fetch_from_tree(git, tree, *refspecs, f"^refs/heads/{record.branch}")
 
-    async def copy_commit(self, source: "BareClone", commit: str) -> None:
+    async def copy_commit(self, source: BareClone, commit: str) -> None:
         """Fetch ``commit`` from another clone, without giving it a ref here."""
         async with self.unbound_git.take_lock(self.folder / "git.lock") as git:
             # Older protocols give out only the commits that have a ref.

@@ -37,7 +37,7 @@ class LocalProfiles:
     environment: Mapping[str, str]
     folder: Folder
     bot: BotConnection
-    open_runner_parts: Callable[[AgentLaunchProfile], AbstractAsyncContextManager["RunnerParts"]]
+    open_runner_parts: Callable[[AgentLaunchProfile], AbstractAsyncContextManager[RunnerParts]]
     tell: Callable[[str], None]
     machine_kinds: tuple[str, ...] = ()
     """The kinds of jobs for which the machine itself is offered. Their code finds out which profiles are meant."""
@@ -123,7 +123,7 @@ class LocalProfiles:
             self.tell(words)
 
     @asynccontextmanager
-    async def open_parts(self, profile: str) -> AsyncIterator["RunnerParts"]:
+    async def open_parts(self, profile: str) -> AsyncIterator[RunnerParts]:
         async with self.open_runner_parts(self._offered[profile]) as parts:
             yield replace(
                 parts, report=lambda event: self.tell(event.detail), is_for_one_command=bool(self.own_subjects)

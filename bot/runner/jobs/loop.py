@@ -52,7 +52,7 @@ class JobProfiles(Protocol):
     async def list_offered_profiles(self, waiting: Sequence[WaitingJob]) -> Sequence[OfferedProfile]:
         """Describe the profiles for the next request. ``waiting`` has the jobs of the last answer."""
 
-    def open_parts(self, profile: str) -> AbstractAsyncContextManager["RunnerParts"]:
+    def open_parts(self, profile: str) -> AbstractAsyncContextManager[RunnerParts]:
         """Open what a job of the offered ``profile`` works with. Raises Misconfigured and Outage."""
 
 

@@ -38,7 +38,7 @@ class CountedAgent(Protocol):
 class JobSession:
     """One job under its lease. ``memory`` is what this process keeps between the tries of that job."""
 
-    parts: "RunnerParts"
+    parts: RunnerParts
     """What the job works with. It is set before the job's code runs."""
 
     def __init__(
@@ -81,7 +81,7 @@ class JobSession:
         return False
 
     @asynccontextmanager
-    async def use_files(self, files: "IssueFiles", profile: "AgentLaunchProfile | None" = None) -> AsyncIterator[None]:
+    async def use_files(self, files: IssueFiles, profile: AgentLaunchProfile | None = None) -> AsyncIterator[None]:
         """Reserve ``files`` for the programs of ``profile`` or of the job's own, and clean up before and after."""
         parts = self.parts
         profile = profile or parts.profile
@@ -133,7 +133,7 @@ class JobSession:
             except Outage:
                 failed_reports += 1
                 continue
-            except (Misconfigured, UserMistake):  # The token is revoked.
+            except Misconfigured, UserMistake:  # The token is revoked.
                 answer = ReportResult()
             if not answer.may_go_on:
                 break

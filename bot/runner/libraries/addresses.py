@@ -27,7 +27,7 @@ class GitHost:
     netloc: str
 
     @classmethod
-    def of(cls, clone_url: str) -> "GitHost":
+    def of(cls, clone_url: str) -> GitHost:
         address = urlsplit(clone_url)
         return cls(address.scheme, address.netloc)
 

@@ -41,7 +41,7 @@ class _PlannedBuild:
     preparation: Sequence[ProjectCommand]
     """The set-up commands before the install. They may make the environment, or bring the package manager."""
     command: ProjectCommand
-    needs: Sequence["_PlannedBuild"]
+    needs: Sequence[_PlannedBuild]
     kept: KeptBuild
 
 

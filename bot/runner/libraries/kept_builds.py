@@ -31,7 +31,7 @@ class KeptBuild:
     key: str
 
     @classmethod
-    def locate(cls, clone_folder: Path, conditions: object) -> "KeptBuild":
+    def locate(cls, clone_folder: Path, conditions: object) -> KeptBuild:
         """Return the place for ``conditions``, whose ``repr`` must have all on which the archive depends."""
         return cls(clone_folder / _FOLDER_NAME, hashlib.sha256(ascii(conditions).encode()).hexdigest()[:32])
 

@@ -211,7 +211,7 @@ class _Inspection:
                 self._check_search_time()
                 if new and (targets := links.find_dead_targets(old, new, conventions)):
                     suspects.append((file, new, targets))
-            except (BeyondLimits, LimitExceeded):
+            except BeyondLimits, LimitExceeded:
                 self._leave_unchecked(file)
         return suspects
 

@@ -84,7 +84,7 @@ class ResultFile:
     path: Path
 
     @classmethod
-    def locate(cls, clone_folder: Path, conditions: object) -> "ResultFile":
+    def locate(cls, clone_folder: Path, conditions: object) -> ResultFile:
         """Return the place for ``conditions``, whose ``repr`` must have all on which the result depends."""
         return cls(clone_folder / "passed" / hashlib.sha256(ascii(conditions).encode()).hexdigest()[:32])
 

@@ -44,7 +44,7 @@ class CommandRun:
     """Whether this is the base's failure of a proposal that has never worked, since only documents differ."""
 
     @classmethod
-    def from_unproven_set_up(cls, failure: SetUpFailure) -> "CommandRun":
+    def from_unproven_set_up(cls, failure: SetUpFailure) -> CommandRun:
         return cls(
             failure.command,
             failure.label,

@@ -49,7 +49,7 @@ class Usage:
     assumed_review_cost: int = 0
     """The part of ``review_cost`` that was charged since a reviewer reported no cost."""
 
-    def __add__(self, other: "Usage") -> "Usage":
+    def __add__(self, other: Usage) -> Usage:
         return Usage(
             self.attempts + other.attempts,
             self.turns + other.turns,
@@ -213,7 +213,7 @@ class Run:
     is_scripted: bool = False
     """Whether a script does the work, which would only repeat a failure."""
 
-    def continue_with(self, profile: str, chain: tuple[str, ...]) -> "Run":
+    def continue_with(self, profile: str, chain: tuple[str, ...]) -> Run:
         """Return the run as the next attempt of ``profile`` finds it, whose runner has ``chain``."""
         last = self.attempts[-1].profile if self.attempts else profile
         others = dict(self.used_by_others)
@@ -223,14 +223,14 @@ class Run:
         used = others.pop(profile, Usage())
         return replace(self, chain=chain, used=used, used_by_others=(*others.items(), (last, self.used)))
 
-    def change_used(self, profile: str, change: Callable[[Usage], Usage]) -> "Run":
+    def change_used(self, profile: str, change: Callable[[Usage], Usage]) -> Run:
         """Return the run after ``change`` to the usage that counts against the limits of ``profile``."""
         others = dict(self.used_by_others)
         if profile not in others:
             return replace(self, used=change(self.used))
         return replace(self, used_by_others=tuple((others | {profile: change(others[profile])}).items()))
 
-    def recount_turns(self, turns: int) -> "Run":
+    def recount_turns(self, turns: int) -> Run:
         """Return the run with only ``turns`` repairs counted, since the others succeeded or a person asked anew."""
         others = tuple((name, replace(use, turns=min(use.turns, turns))) for name, use in self.used_by_others)
         return replace(self, used=replace(self.used, turns=turns), used_by_others=others)

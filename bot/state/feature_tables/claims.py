@@ -48,11 +48,11 @@ class ClaimHolder:
         """The name of the holder's inbox, as used in ``Change.inbox``."""
         return f"{self}/{self.instance}" if self.instance else str(self)
 
-    def is_same(self, other: "ClaimHolder") -> bool:
+    def is_same(self, other: ClaimHolder) -> bool:
         """Return whether both holders are the same person, or the same instance of the same agent."""
         return self.is_same_agent_or_person(other) and self.instance == other.instance
 
-    def is_same_agent_or_person(self, other: "ClaimHolder") -> bool:
+    def is_same_agent_or_person(self, other: ClaimHolder) -> bool:
         """Return whether both holders are the same person, or any instances of the same agent."""
         return (self.agent, self.user) == (other.agent, other.user)
 
@@ -140,7 +140,7 @@ class StoredMarks:
         """The assignees that somebody other than ecos has set."""
         return tuple(login for login in self.marks.assignees if login not in self.ours)
 
-    def set_assigned_by_ecos(self, login: str, by_ecos: bool) -> "StoredMarks":
+    def set_assigned_by_ecos(self, login: str, by_ecos: bool) -> StoredMarks:
         """Return a copy in which ``login`` is among the assignees that ecos set if ``by_ecos`` is true, and
         otherwise is not.
         """

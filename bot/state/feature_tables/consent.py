@@ -92,7 +92,7 @@ class RequestWait:
         """Return whether ``person`` is known to be one of those whom it waits for."""
         return person.is_operator or person.login.casefold() in map(str.casefold, self.logins)
 
-    def is_for_same_request(self, other: "RequestWait") -> bool:
+    def is_for_same_request(self, other: RequestWait) -> bool:
         return (self.kind, self.by.id, self.at) == (other.kind, other.by.id, other.at)
 
 

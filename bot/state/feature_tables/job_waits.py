@@ -39,7 +39,7 @@ class JobWait:
     closest: str = ""
     """The agent of that runner, if it works in the pull request's repository, whose readers may know it then."""
 
-    def is_for_same_job(self, other: "JobWait") -> bool:
+    def is_for_same_job(self, other: JobWait) -> bool:
         return (self.kind, self.since) == (other.kind, other.since)
 
 

@@ -54,7 +54,7 @@ class MergeTestGap:
         """What identifies each part of the gap."""
         return frozenset([self.outcome.value] if self.outcome else [command.digest for command in self.commands])
 
-    def is_covered_by(self, announced: "MergeTestGap | None") -> bool:
+    def is_covered_by(self, announced: MergeTestGap | None) -> bool:
         # A list which warned that nothing may be compared covers any gap.
         return announced is not None and (announced.outcome is not None or self.keys <= announced.keys)
 

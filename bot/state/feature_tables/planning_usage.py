@@ -17,7 +17,7 @@ class PlanningUsage:
     is_estimated: bool = False
     """Whether a planner reported no cost, and was charged its allowance."""
 
-    def __add__(self, other: "PlanningUsage") -> "PlanningUsage":
+    def __add__(self, other: PlanningUsage) -> PlanningUsage:
         return PlanningUsage(self.time + other.time, self.cost + other.cost, self.is_estimated or other.is_estimated)
 
 

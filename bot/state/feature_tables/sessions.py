@@ -52,7 +52,7 @@ class LoggedNote:
     def key(self) -> str:
         return self.original_key or f"{self.by}/{self.words.text[-16:]}{self.words.start:06}"
 
-    def move_to_copy(self, copy: TextId) -> "LoggedNote":
+    def move_to_copy(self, copy: TextId) -> LoggedNote:
         """Return the same note with its words in the text ``copy``, which contains nothing else."""
         words = Span(copy, 0, self.words.end - self.words.start)
         return replace(self, words=words, original_key=self.key)
@@ -118,7 +118,7 @@ class SessionRecord:
         usual_end = self.opened + SESSION_OPEN_DURATION
         return Instant(max(usual_end, self.warned_at + SESSION_WARNING_LEAD_TIME))
 
-    def mark_warned(self, now: Instant) -> "SessionRecord":
+    def mark_warned(self, now: Instant) -> SessionRecord:
         """Return the session as it is after the warning about its closing was given at ``now``."""
         return replace(self, warned=True, warned_at=now)
 

@@ -54,7 +54,7 @@ class InlineCleaner:
         if self._is_ambiguous:
             self._shown.hide(offsets[first_markup.start() :])
 
-    def run_rule(self, rule: InlineRule, edit: "_Edit", state: StateInline, *, silent: bool) -> bool:
+    def run_rule(self, rule: InlineRule, edit: _Edit, state: StateInline, *, silent: bool) -> bool:
         """Run a ``rule`` of markdown-it, and ``edit`` what it has matched."""
         if rule in (link, image) and (self._is_ambiguous or not self._may_have_links):
             return False  # No link would stay, and the search for one in thousands of brackets takes seconds.

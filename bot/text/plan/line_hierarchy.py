@@ -44,7 +44,7 @@ class LineWithAncestors:
     line: VisibleLine
     """The line itself, or the first cell if this is a row of a table."""
     topic: HeadingTopic
-    above: tuple["LineWithAncestors", ...]
+    above: tuple[LineWithAncestors, ...]
     """The headings, labels and list entries that the line is under, outermost first."""
     level: int = 0
     """The nesting level of a heading, a label or a list entry. It is 0 for a line that can have nothing under it."""
@@ -70,7 +70,7 @@ class LineWithAncestors:
         return not (self.number or self.has_box) and bool(_STATUS_LINE.match(self.line.text))
 
     @property
-    def enclosing_titles(self) -> list["LineWithAncestors"]:
+    def enclosing_titles(self) -> list[LineWithAncestors]:
         """The headings and labels that the line is under, innermost first."""
         return [place for place in reversed(self.above) if not place.is_list_entry]
 

@@ -41,8 +41,8 @@ class PlanSection:
     title: str = ""
     number: str = ""
     """The section's number, if it is an entry of a numbered list."""
-    parent: "PlanSection | None" = None
-    children: list["PlanSection"] = field(default_factory=list)
+    parent: PlanSection | None = None
+    children: list[PlanSection] = field(default_factory=list)
     entry: int | None = None
     """The index of the section's own entry in the outline, if its line is work."""
     work: list[int] = field(default_factory=list)

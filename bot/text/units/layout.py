@@ -43,9 +43,9 @@ class Block:
     first: int
     last: int
     entry: OutlineEntry | None
-    above: list["Block"]
+    above: list[Block]
     """The blocks that it stands under, outermost first."""
-    below: list["Block"] = field(default_factory=list)
+    below: list[Block] = field(default_factory=list)
     """The blocks that stand under it, at any depth."""
 
     @property
@@ -61,7 +61,7 @@ class Block:
         return self.name.kind if self.name else None
 
     @property
-    def heading(self) -> "Block | None":
+    def heading(self) -> Block | None:
         """The nearest heading above the block."""
         return next((outer for outer in reversed(self.above) if outer.place.is_heading), None)
 

@@ -35,9 +35,9 @@ class Unit:
     """The lines elsewhere that sum up or check the plan's work, and are done when this unit is."""
     introduction: set[int] = field(default_factory=set)
     """The headings and opening text of the sections that have this unit, but not all units."""
-    after: list["Unit"] | None = None
+    after: list[Unit] | None = None
     """The units that it waits for, or None if its list or table gives the order."""
-    always_after: list["Unit"] = field(default_factory=list)
+    always_after: list[Unit] = field(default_factory=list)
     """The units that it waits for whatever the plan says, such as those that name the same files."""
     states_sequence: bool = False
     """Whether the plan says what the unit waits for, so that ``after`` is not just the order of the text."""

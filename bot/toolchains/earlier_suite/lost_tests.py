@@ -52,7 +52,7 @@ class WrittenTest:
         return (_PESTER_PLACEHOLDER if self.path.endswith(".ps1") else _PLACEHOLDER).split(self.name)
 
     @property
-    def without_layout(self) -> "WrittenTest":
+    def without_layout(self) -> WrittenTest:
         """The test in a form that neither a formatter changes, nor another test that is added after it."""
         return WrittenTest(self.path, self.name, _squeeze(self.body).rstrip(")]}"))
 

@@ -59,7 +59,7 @@ class EarlierSuite:
         """The changed files in which tests cannot be told from code."""
         return tuple(path for path, role in self.roles.items() if role is FileRole.UNTOLD)
 
-    def limit_to(self, paths: Sequence[str]) -> "EarlierSuite":
+    def limit_to(self, paths: Sequence[str]) -> EarlierSuite:
         """Return a copy that undoes only the changes of ``paths``."""
         return replace(
             self,
@@ -160,7 +160,7 @@ class _RoleFinder:
             if inline_tests.are_in_file(path, self._change):
                 try:
                     text = inline_tests.restore(path, self._change)
-                except (ValueError, RecursionError):
+                except ValueError, RecursionError:
                     return FileRole.UNTOLD, None
                 if path not in self._change.before.paths:
                     # A new document may be a renamed one, whose tests would count twice. The build may need the file.
@@ -217,7 +217,7 @@ def _restore_settings(path: str, change: Change, steps: Sequence[Step]) -> tuple
         if text is None:
             return FileRole.NEITHER, None
         content = text.encode("utf-8", "surrogateescape")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return FileRole.UNTOLD, None
     is_whole_file = path not in change.after.paths or (not text.strip() and path not in change.before.paths)
     return FileRole.CONFIGURATION, None if is_whole_file else content

@@ -59,7 +59,7 @@ def find_syntax_fault(file: TextFile, *, expects_front_matter: bool = False) -> 
             return _parse_front_matter(file, is_expected=expects_front_matter)
         language = get_language(file.path)
         return _PARSERS[language](file) if language else None
-    except (RecursionError, MemoryError):  # Python's parser raises the second for deep nesting too.
+    except RecursionError, MemoryError:  # Python's parser raises the second for deep nesting too.
         raise BeyondLimits from None
 
 

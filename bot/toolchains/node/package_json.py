@@ -20,7 +20,7 @@ def parse_json(text: str) -> Table:
     """Return the object in ``text``. It is empty if the text is malformed."""
     try:
         return as_table(json.loads(text.removeprefix("\ufeff")))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 

@@ -82,7 +82,7 @@ def unlock_packages(text: str, old_text: str, is_unlocked: Callable[[ResolvedPac
         return old_text
     try:
         lock, old = (as_table([*yaml.safe_load_all(each)][-1]) for each in (text, old_text))
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return old_text
     unlocked = [row for row in list_locked_dependencies(parse_yaml(text)) if is_unlocked(row.package)]
     if not unlocked:

@@ -120,7 +120,7 @@ def _insert_overrides(text: str, overrides: Table) -> str:
         return text[: start.index] + f"\n{' ' * start.column}".join((*lines, text[start.index :]))
     try:
         settings = as_table(yaml.safe_load(text))
-    except (yaml.YAMLError, ValueError):
+    except yaml.YAMLError, ValueError:
         return text
     return yaml.safe_dump({**settings, "overrides": {**read_overrides(settings), **overrides}})
 

@@ -87,5 +87,5 @@ def _list_members(folder: str, files: CommitFiles) -> list[str]:
 def _read_manifest(folder: str, files: CommitFiles) -> Table:
     try:
         return as_table(json.loads(files.read_text(posixpath.join(folder, MANIFEST))))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}

@@ -107,7 +107,7 @@ def _follow_manager(call: Call, files: CommitFiles) -> Iterator[Step]:
 def _follow_scripts(manifest: str, names: Iterable[str], files: CommitFiles) -> Iterator[Step]:
     try:
         scripts = as_table(json.loads(files.read_text(manifest)), "scripts")
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return
     for pattern in (prefix + name for name in names for prefix in ("pre", "", "post")):
         yield ManifestScript(manifest, pattern)

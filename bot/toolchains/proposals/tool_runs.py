@@ -85,10 +85,10 @@ class ToolRun:
             return ""
         return "flake8" if self.tool == "flake" else self.tool.split()[0]
 
-    def has_same_tool(self, other: "ToolRun") -> bool:
+    def has_same_tool(self, other: ToolRun) -> bool:
         return (self.tool, self.folder) == (other.tool, other.folder)
 
-    def includes(self, other: "ToolRun") -> bool:
+    def includes(self, other: ToolRun) -> bool:
         """Return whether this run checks all that ``other`` checks."""
         if not self.has_same_tool(other) or self.settings != other.settings:
             return False

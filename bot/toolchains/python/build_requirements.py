@@ -33,7 +33,7 @@ def list_unusual_build_requirements(stand_in: StandIn) -> set[str]:
     for argument in find_setup_arguments(manifests["setup.py"], ("setup_requires",)):
         try:
             lines += ast.literal_eval(argument)
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             names.add(_COMPUTED)
     for line in map(str, lines):
         if "@" not in line and (name := re.match(NAME_PATTERN, line.strip())):

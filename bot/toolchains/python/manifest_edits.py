@@ -28,7 +28,7 @@ def rewrite_requirements(path: str, text: str, wanted: Sequence[str]) -> str:
     if PurePosixPath(path).name == "pyproject.toml":
         try:
             return _rewrite_toml(text, wanted)
-        except (TOMLKitError, ValueError, RecursionError):
+        except TOMLKitError, ValueError, RecursionError:
             return text
     lines = {
         span: _rewrite_line(text[slice(*span)], requirement, new)

@@ -259,7 +259,7 @@ def _iter_locked_sources(stand_in: StandIn, path: str, text: str) -> Iterator[So
     if path.endswith("Pipfile.lock"):
         try:
             yield from _iter_table_sources(path, as_table(json.loads(text)))
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             yield Source(path)
         return
     if not re.fullmatch(r"(?:uv|poetry|pdm)\.lock|pylock\..*", posixpath.basename(path)):

@@ -16,7 +16,7 @@ def read_nox_sessions(text: str) -> dict[str, Environment]:
     """Return the sessions by their name. A malformed file has none."""
     try:
         module = ast.parse(text.removeprefix("\ufeff"))
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return {}
     functions = {node.name: node for node in module.body if isinstance(node, ast.FunctionDef)}
     constants = dict(pair for node in module.body for pair in _list_assignments(node))

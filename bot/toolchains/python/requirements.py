@@ -188,7 +188,7 @@ def parse_requirement(text: str) -> Requirement | None:
     prefix = f"{fragment.get('egg', ['unnamed'])[0].partition('=')[0]} @ " if is_bare_address else ""
     try:
         parsed = requirements.Requirement(f"{prefix}{head.strip()} {separator}{marker.strip()}")
-    except (ValueError, SyntaxError, RecursionError):
+    except ValueError, SyntaxError, RecursionError:
         return None
     wanted = git or _RANGE.search(head)
     if wanted is None or parsed.url != (git[0] if git else None):
@@ -215,7 +215,7 @@ def find_setup_arguments(text: str, keywords: Collection[str]) -> list[ast.expr]
     """Return what a ``setup.py`` passes to ``setup`` for ``keywords``, directly or through a variable."""
     try:
         nodes = [*ast.walk(ast.parse(text.removeprefix("\ufeff")))]
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return []
     variables = {
         target.id: node.value

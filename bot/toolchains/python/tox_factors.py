@@ -78,7 +78,7 @@ def decide_condition(condition: str, name: str) -> bool | None:
         return None
     try:
         return bool(_evaluate(ast.parse(condition, mode="eval").body, name))
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return None
 
 

@@ -42,7 +42,7 @@ class Call:
         path = posixpath.normpath(posixpath.join(self.folder, word.replace("\\", "/")))
         return "" if path == "." else path
 
-    def skip_words(self, count: int) -> "Call":
+    def skip_words(self, count: int) -> Call:
         return Call(self.words[count:], self.folder)
 
     def list_values(self, options: Collection[str]) -> list[str]:
@@ -58,7 +58,7 @@ class Call:
             if not word.startswith("-") and previous not in options_with_value
         ]
 
-    def enter_folder(self, options: Collection[str]) -> "Call":
+    def enter_folder(self, options: Collection[str]) -> Call:
         """Return this call in the folder that one of ``options`` names, if it has one."""
         folders = self.list_values(options)
         return Call(self.words, self.locate(folders[-1])) if folders else self

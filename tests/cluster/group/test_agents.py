@@ -29,7 +29,7 @@ def test_long_poll_for_work_at_a_follower_wakes_up_even_after_leader_failover(
             open_session_harness(life, group.up) as ecos,
         ):
 
-            async def waiting(who: str, at: str) -> "asyncio.Task[Any]":
+            async def waiting(who: str, at: str) -> asyncio.Task[Any]:
                 call = asyncio.create_task(ecos.call("work.next", who, at, wait=600))
                 calls = group.up[at].bot.claims.backlog.waiting_calls
                 await group.until(lambda: calls._notifiers or call.done())

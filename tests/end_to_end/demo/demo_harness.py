@@ -26,7 +26,7 @@ def run_demo(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
 
 
 @contextmanager
-def start_demo(*arguments: str | Path) -> Iterator["subprocess.Popen[str]"]:
+def start_demo(*arguments: str | Path) -> Iterator[subprocess.Popen[str]]:
     """Run ``ecos demo`` in the background during the ``with`` block, and kill it at the end."""
     with subprocess.Popen(
         [*get_fork_client_command(), "demo", *map(str, arguments)],
@@ -41,7 +41,7 @@ def start_demo(*arguments: str | Path) -> Iterator["subprocess.Popen[str]"]:
             process.kill()
 
 
-def read_demo_url(process: "subprocess.Popen[str]") -> str:
+def read_demo_url(process: subprocess.Popen[str]) -> str:
     """Return the URL that the demo tells the user to open, and discard its earlier output."""
     assert process.stderr is not None
     for line in process.stderr:

@@ -16,7 +16,7 @@ from tests.end_to_end.demo.demo_harness import start_demo
 class RunningDemo:
     """A process of ``ecos demo``, and an HTTP client that visits its pages."""
 
-    process: "subprocess.Popen[str]"
+    process: subprocess.Popen[str]
     printed: str
     """All lines that the demo printed before it loaded the story."""
     visitor: httpx2.Client

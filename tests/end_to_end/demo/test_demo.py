@@ -32,7 +32,7 @@ KEYS = [
 ]
 
 
-def read_suggested_command(process: "subprocess.Popen[str]") -> str:
+def read_suggested_command(process: subprocess.Popen[str]) -> str:
     """Return the command that the demo suggests for a second terminal. The demo prints it after its URL."""
     assert process.stderr is not None
     for line in process.stderr:

@@ -18,7 +18,7 @@ SCRIPTS = ROOT / "tests/clients"
 
 
 @contextmanager
-def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subprocess.Popen[str]"]]:
+def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, subprocess.Popen[str]]]:
     """Run ``ecos sandbox``, and yield its startup output and its process."""
     command = [*get_fork_client_command(), "sandbox", "--port", "0", "--data", str(folder), *arguments]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:
@@ -36,7 +36,7 @@ def run_sandbox(folder: Path, *arguments: str) -> Iterator[tuple[str, "subproces
                 process.communicate()
 
 
-def run(*command: str, shell: bool = False) -> "subprocess.CompletedProcess[str]":
+def run(*command: str, shell: bool = False) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command[0] if shell else command, shell=shell, capture_output=True, text=True, check=False)
 
 

@@ -83,10 +83,10 @@ class Client:
         assert response.status < 300, (response.status, response.body)
         return json.loads(response.body) if response.body else None
 
-    def as_app(self) -> "Client":
+    def as_app(self) -> Client:
         return Client(self.world, self.now, app_jwt(self.now))
 
-    def signed_in(self, **narrow: Any) -> "Client":
+    def signed_in(self, **narrow: Any) -> Client:
         """A client with a fresh installation token."""
         app = self.as_app()
         number = app.json("GET", "/app/installations")[0]["id"]

@@ -39,9 +39,9 @@ class _Moment[Op, Result]:
 
     call: Call[Op, Result] | None = None
     bit: int = 0
-    returns: "_Moment[Op, Result] | None" = None
-    before: "_Moment[Op, Result] | None" = field(default=None, repr=False)
-    after: "_Moment[Op, Result] | None" = field(default=None, repr=False)
+    returns: _Moment[Op, Result] | None = None
+    before: _Moment[Op, Result] | None = field(default=None, repr=False)
+    after: _Moment[Op, Result] | None = field(default=None, repr=False)
 
     def lift(self) -> None:
         for one in (self, self.returns):

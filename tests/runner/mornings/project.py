@@ -120,7 +120,7 @@ class Task:
     repository: str
     number: int
     plan: str
-    builds_on: "Task | None" = None
+    builds_on: Task | None = None
     bumps_core: bool = False
 
     @property

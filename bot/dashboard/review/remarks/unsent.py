@@ -133,7 +133,7 @@ def _list_boxes(form: Mapping[str, str]) -> Iterator[tuple[str, str]]:
 def _parse_box_name(name: str) -> Remark:
     try:
         shown = msgspec.json.decode(name.removeprefix(BOX_PREFIX), type=Remark)
-    except (msgspec.MsgspecError, RecursionError):
+    except msgspec.MsgspecError, RecursionError:
         raise PageOutdated from None
     if not shown.pull and (shown.line or shown.issue):
         raise PageOutdated

@@ -234,7 +234,7 @@ class ProfileBudget:
         is_alone = all(other.token == own_token for other in self.account.running)
         return time if is_alone else min(time, max(MIN_TIME_SHARE, time // 2))
 
-    def compute_left_for_review(self, limit_name: str, author: "ProfileBudget", booking: AttemptBooking) -> int | None:
+    def compute_left_for_review(self, limit_name: str, author: ProfileBudget, booking: AttemptBooking) -> int | None:
         """Return what a review by this profile may use of ``minutes`` or ``dollars``, or None without a limit.
 
         ``booking`` is the attempt of ``author`` whose work is reviewed.

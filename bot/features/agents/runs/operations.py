@@ -12,7 +12,7 @@ from bot.runner_api import consent, drops
 from bot.runner_api import runs as types
 
 
-def _get_run_service(parts: HandlerParts) -> "RunService":
+def _get_run_service(parts: HandlerParts) -> RunService:
     return parts[RunService]
 
 

@@ -5,7 +5,7 @@ from bot.features.agents.sessions.tools import arguments as types
 from bot.features.agents.sessions.tools.service import SessionTools
 
 
-def _get_session_tools(parts: HandlerParts) -> "SessionTools":
+def _get_session_tools(parts: HandlerParts) -> SessionTools:
     return parts[SessionTools]
 
 

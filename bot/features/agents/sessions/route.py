@@ -91,7 +91,7 @@ class SessionEndpoint:
             )
         return grant
 
-    async def _serve_editor(self, socket: WebSocket, rights: "_ConnectionRights") -> None:
+    async def _serve_editor(self, socket: WebSocket, rights: _ConnectionRights) -> None:
         """Run the Yjs protocol on an accepted socket. After an error, close it with a code that says whether
         to reconnect.
         """

@@ -107,7 +107,7 @@ class SplitRunner(DraftRunner):
         is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR and not brief.issues_at_work
         return await planning.make_proposal(draft, is_from_terminal=is_from_terminal)
 
-    async def _fetch_files(self, brief: Brief, lookups: "SplitLookups") -> "FilesByRepo":
+    async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> FilesByRepo:
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
         audience = self._build_audience(brief.target)
         repos = await self._context.run_in_thread(lambda: UnitSplitter(brief, audience).list_repos_with_new_files())
@@ -179,7 +179,7 @@ class SplitRunner(DraftRunner):
         await self._write_without_planning(draft_id, choice, partial(render_batch_proposal, brief, draft, survey))
 
     async def _write_without_planning(
-        self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], "RenderedProposal"]
+        self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], RenderedProposal]
     ) -> None:
         draft, brief = self._require_draft_and_brief(draft_id)
         item = draft.item
@@ -209,7 +209,7 @@ class SplitRunner(DraftRunner):
         await context.wait_for_decision(cause)
         return self._get_unwritten_draft(draft_id) is not None
 
-    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: "SplitLookups") -> RepositoryChoice:
+    async def _log_planner_brief(self, draft_id: DraftId, draft: Draft, lookups: SplitLookups) -> RepositoryChoice:
         """Build the planner's brief, log it as the first step, and return its repositories. Raises NoDraft."""
         context = self._context
         item = draft.item
@@ -257,7 +257,7 @@ class SplitRunner(DraftRunner):
         self,
         draft_id: DraftId,
         item: IssueId,
-        split: "RenderedProposal",
+        split: RenderedProposal,
         *,
         brief: Brief,
         finished: Finished,

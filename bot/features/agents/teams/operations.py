@@ -8,7 +8,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.record.policy import WorkerSkillProfile
 
 
-def _get_staffing(parts: HandlerParts) -> "StaffingService":
+def _get_staffing(parts: HandlerParts) -> StaffingService:
     return parts[StaffingService]
 
 

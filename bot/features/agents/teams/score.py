@@ -84,7 +84,7 @@ class TeamScorer:
         return CandidateGroup(
             tuple(sorted((*group.members, candidate))),
             [a if a > b else b for a, b in zip(group.best, solo_group.best, strict=True)],  # noqa: FURB136 faster
-            list(map(add, group.mass, solo_group.mass)),
+            list(map(add, group.mass, solo_group.mass, strict=False)),
             group.cost + sum(map(costs.__getitem__, group.members)),
         )
 

@@ -69,7 +69,7 @@ class SolverProcess:
         try:
             process.write(line + b"\n")
             answer = await process.stdout.readuntil()
-        except (asyncio.IncompleteReadError, asyncio.LimitOverrunError):
+        except asyncio.IncompleteReadError, asyncio.LimitOverrunError:
             reason = await self._stop_process() or "it ended without an answer"
             advice = ""
             if "No module" in reason:

@@ -108,7 +108,7 @@ class StaffingService:
         assignment = await self._planner.assign_tasks(team_input.workers, team_input.tasks, newest_applied.algorithm)
         await self._record_changes(
             _list_offer_changes(team_input, assignment, assignments),
-            *map(AssignmentSet, assignments, assignments.values()),
+            *map(AssignmentSet, assignments, assignments.values(), strict=True),
         )
 
     async def _end_outdated_offers(self) -> None:

@@ -62,7 +62,7 @@ class TeamInput:
         self.item_by_task_name = {str(get_issue_ref(state, ranked.item)): ranked.item for ranked in ready[:MAX_TASKS]}
         urgency_groups = groupby(ready[:MAX_TASKS], RankedItem.get_urgency_key)
         ranks = (rank for rank, (_, group) in enumerate(urgency_groups) for _ in group)
-        self.tasks = [*map(self._build_task, self.item_by_task_name, ranks)]
+        self.tasks = [*map(self._build_task, self.item_by_task_name, ranks, strict=False)]
         self.offers = {item: offer.worker for item, offer in OFFERS.of(state).items() if item in items_in_scope}
         """The existing offers that a new assignment replaces, as the worker's name for each item."""
         self.workers = self.build_workers([item for item in OFFERS.of(state) if item not in items_in_scope])

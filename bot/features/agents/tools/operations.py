@@ -12,11 +12,11 @@ from bot.runner_api import agent_tools as types
 from bot.runner_api.agent_tools import AddAgentResult, AgentRow
 
 
-def _get_claim_tools(parts: HandlerParts) -> "ClaimTools":
+def _get_claim_tools(parts: HandlerParts) -> ClaimTools:
     return parts[ClaimTools]
 
 
-def _get_agent_registry(parts: HandlerParts) -> "AgentRegistry":
+def _get_agent_registry(parts: HandlerParts) -> AgentRegistry:
     return parts[AgentRegistry]
 
 

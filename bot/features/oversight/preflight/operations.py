@@ -8,11 +8,11 @@ from bot.messaging.jsonrpc import Nothing
 from bot.runner_api.preflight import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
 
 
-def _get_service(parts: HandlerParts) -> "PreflightService":
+def _get_service(parts: HandlerParts) -> PreflightService:
     return parts[PreflightService]
 
 
-def _get_server_checks(parts: HandlerParts) -> "ServerChecks":
+def _get_server_checks(parts: HandlerParts) -> ServerChecks:
     return parts[ServerChecks]
 
 

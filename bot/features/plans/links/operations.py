@@ -22,7 +22,7 @@ class Link(Arguments, frozen=True):
 
 
 def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
-    async def link(caller: "Caller", asked: Link) -> Outcome:
+    async def link(caller: Caller, asked: Link) -> Outcome:
         source = caller.resolve_item(asked.source)
         target = caller.resolve_item(asked.target)
         if source == target:

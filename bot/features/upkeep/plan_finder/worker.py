@@ -44,7 +44,7 @@ class PlanFinder(FeatureWorker):
         """The signals to set after the next pass."""
 
     @cached_property
-    def _manifests(self) -> "ManifestCache":
+    def _manifests(self) -> ManifestCache:
         return ManifestCache(self._context, self._send_in_background)
 
     async def run(self) -> None:

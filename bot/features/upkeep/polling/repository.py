@@ -52,7 +52,7 @@ class _ItemSummary:
     """A fingerprint of the item's fields that change with an issue event."""
 
     @classmethod
-    def from_item(cls, item: ChangedItem) -> "_ItemSummary":
+    def from_item(cls, item: ChangedItem) -> _ItemSummary:
         relations = item.parent_issue_url, item.sub_issues_summary, item.issue_dependencies_summary
         marks = item.state, item.closed_at, item.extract_marks(), relations
         return cls(_get_update_time(item), item.comments, repr(marks))

@@ -63,13 +63,13 @@ class PolledComment:
     """When the comment was last changed. It is ``None`` for a review, since GitHub does not say when one was edited."""
 
     @classmethod
-    def from_comment(cls, kind: CommentKind, comment: ListEntry[ChangedComment]) -> "PolledComment":
+    def from_comment(cls, kind: CommentKind, comment: ListEntry[ChangedComment]) -> PolledComment:
         parsed = comment.read
         times = to_instant(parsed.created_at), to_instant(parsed.updated_at)
         return cls(kind, comment.json, parsed.id, parsed.node_id, *times)
 
     @classmethod
-    def from_review(cls, review: ListEntry[Review], submitted_at: Instant) -> "PolledComment":
+    def from_review(cls, review: ListEntry[Review], submitted_at: Instant) -> PolledComment:
         return cls(CommentKind.REVIEW, review.json, review.read.id, review.read.node_id, submitted_at, None)
 
     @property

@@ -55,26 +55,26 @@ class Relations:
             ahead += fresh
         return False
 
-    def with_parent(self, child: IssueId, parent: IssueId) -> "Relations":
+    def with_parent(self, child: IssueId, parent: IssueId) -> Relations:
         """An issue has one parent at a time: a former one is replaced."""
         free = self.without_parent(child)
         return replace(free, parents=free.parents.set(child, parent), children=_grown(free.children, parent, child))
 
-    def without_parent(self, child: IssueId) -> "Relations":
+    def without_parent(self, child: IssueId) -> Relations:
         parent = self.parents.get(child)
         if parent is None:
             return self
         return replace(self, parents=self.parents.delete(child), children=_shrunk(self.children, parent, child))
 
-    def with_blocker(self, item: IssueId, blocker: IssueId) -> "Relations":
+    def with_blocker(self, item: IssueId, blocker: IssueId) -> Relations:
         return replace(self, blockers=_grown(self.blockers, item, blocker), blocked=_grown(self.blocked, blocker, item))
 
-    def without_blocker(self, item: IssueId, blocker: IssueId) -> "Relations":
+    def without_blocker(self, item: IssueId, blocker: IssueId) -> Relations:
         return replace(
             self, blockers=_shrunk(self.blockers, item, blocker), blocked=_shrunk(self.blocked, blocker, item)
         )
 
-    def without(self, gone: IssueId) -> "Relations":
+    def without(self, gone: IssueId) -> Relations:
         left = self.without_parent(gone)
         for child in left.sub_issues(gone):
             left = left.without_parent(child)
@@ -84,7 +84,7 @@ class Relations:
             left = left.without_blocker(other, gone)
         return left
 
-    def moved(self, old: IssueId, new: IssueId) -> "Relations":
+    def moved(self, old: IssueId, new: IssueId) -> Relations:
         """The relations of ``old`` become those of ``new``, at the same places in the lists."""
 
         def onward(at: IssueId) -> IssueId:

@@ -91,11 +91,11 @@ class Store:
     last_review: int = 0
     next_id: int = FIRST_ID
 
-    def fresh(self) -> tuple["Store", int]:
+    def fresh(self) -> tuple[Store, int]:
         """An unused database id, and the store in which it is used."""
         return replace(self, next_id=self.next_id + 1), self.next_id
 
-    def fresh_review(self) -> tuple["Store", int]:
+    def fresh_review(self) -> tuple[Store, int]:
         """An unused number for a review or a review comment.
 
         GitHub counts them apart from comments, so numbers may be equal. Here they are equal as often as possible.
@@ -115,15 +115,15 @@ class Store:
     def full_name(self, repo: Repository) -> RepoName:
         return RepoName(self.users[repo.owner].login, repo.name)
 
-    def with_user(self, user: User) -> "Store":
+    def with_user(self, user: User) -> Store:
         logins = self.logins.set(user.login.casefold(), user.id)
         return replace(self, users=self.users.set(user.id, user), logins=logins)
 
-    def with_repository(self, repo: Repository) -> "Store":
+    def with_repository(self, repo: Repository) -> Store:
         names = self.names.set(self.full_name(repo).casefold(), repo.id)
         return replace(self, repositories=self.repositories.set(repo.id, repo), names=names)
 
-    def with_issue(self, issue: Issue) -> "Store":
+    def with_issue(self, issue: Issue) -> Store:
         repo, before = issue.at.repo, self.issues.get(issue.at)
         last = max(self.last_numbers.get(repo, 0), issue.at.number)
         grown = issue.open - (before is not None and before.open)
@@ -135,7 +135,7 @@ class Store:
             open_items=self.open_items.set(repo, self.open_items.get(repo, 0) + grown),
         )
 
-    def without_issue(self, issue: Issue, to: IssueId | None) -> "Store":
+    def without_issue(self, issue: Issue, to: IssueId | None) -> Store:
         """The number stays used: ``moved`` says where the issue went, or that it is deleted."""
         repo = issue.at.repo
         return replace(
@@ -146,7 +146,7 @@ class Store:
             open_items=self.open_items.set(repo, self.open_items[repo] - issue.open),
         )
 
-    def with_comment(self, comment: Comment) -> "Store":
+    def with_comment(self, comment: Comment) -> Store:
         thread = self.threads.get(comment.on, ())
         if comment.id not in thread:
             thread = (*thread, comment.id)
@@ -154,11 +154,11 @@ class Store:
             self, comments=self.comments.set(comment.id, comment), threads=self.threads.set(comment.on, thread)
         )
 
-    def without_comment(self, comment: Comment) -> "Store":
+    def without_comment(self, comment: Comment) -> Store:
         thread = tuple(kept for kept in self.threads[comment.on] if kept != comment.id)
         return replace(self, comments=self.comments.delete(comment.id), threads=self.threads.set(comment.on, thread))
 
-    def with_check(self, run: CheckRun) -> "Store":
+    def with_check(self, run: CheckRun) -> Store:
         of_commit = self.checked.get(run.head_sha, ())
         if run.id not in of_commit:
             of_commit = (*of_commit, run.id)
@@ -183,13 +183,13 @@ class Store:
         statuses = self.statuses.get(sha, ())
         return tuple({status.context.casefold(): status for status in statuses}.values())
 
-    def with_reaction(self, reaction: Reaction) -> "Store":
+    def with_reaction(self, reaction: Reaction) -> Store:
         kept = (*self.reacted.get(reaction.on, ()), reaction.id)
         return replace(
             self, reactions=self.reactions.set(reaction.id, reaction), reacted=self.reacted.set(reaction.on, kept)
         )
 
-    def without_reaction(self, reaction: Reaction) -> "Store":
+    def without_reaction(self, reaction: Reaction) -> Store:
         kept = tuple(other for other in self.reacted[reaction.on] if other != reaction.id)
         return replace(self, reactions=self.reactions.delete(reaction.id), reacted=self.reacted.set(reaction.on, kept))
 

@@ -62,17 +62,17 @@ class Table:
         aware = found if found.tzinfo else found.replace(tzinfo=UTC)
         return Instant(int(aware.timestamp() * 1000))
 
-    def table(self, name: str) -> "Table":
+    def table(self, name: str) -> Table:
         return table_of(self[name])
 
-    def tables(self, name: str) -> Iterator["Table"]:
+    def tables(self, name: str) -> Iterator[Table]:
         """The rows of a list; none if the key is not there."""
         for row in self[name].iter_list("[{key: value}]"):
             if row.value is None:
                 raise row.build_mistake("there is an empty row: remove it")
             yield table_of(row)
 
-    def named(self, name: str) -> Iterator[tuple[str, "Table"]]:
+    def named(self, name: str) -> Iterator[tuple[str, Table]]:
         """The rows of a mapping; a row may be empty."""
         for key, value in self[name].iter_mapping("name: {key: value}"):
             yield key, table_of(value)

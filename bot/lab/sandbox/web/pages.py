@@ -46,7 +46,7 @@ class View:
     draft_of: str | None = None
     replicas: tuple[tuple[str, str], ...] = ()
 
-    def with_mistake(self, mistake: str) -> "View":
+    def with_mistake(self, mistake: str) -> View:
         return replace(self, mistake=mistake)
 
 

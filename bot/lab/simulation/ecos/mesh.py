@@ -27,8 +27,8 @@ class Packet:
 
     source: NodeId
     target: NodeId
-    sender: "Connections"
-    to: "Connections | None"
+    sender: Connections
+    to: Connections | None
     topic: str
     body: bytes = b""
 
@@ -111,7 +111,7 @@ class Connections:
             elif handler := self._hearing.get(packet.topic):
                 handler(peer, packet.body)
 
-    def _accepts(self, other: "Connections") -> bool:
+    def _accepts(self, other: Connections) -> bool:
         peer = other.me
         if peer.serial in self._revoked:
             self._send(other, _REVOKED)
@@ -135,6 +135,6 @@ class Connections:
                 hello = Packet(self.process.name, NodeId(int(address)), self, None, _HELLO)
                 self._world.network.send(hello)
 
-    def _send(self, to: "Connections", topic: str, body: bytes = b"") -> None:
+    def _send(self, to: Connections, topic: str, body: bytes = b"") -> None:
         if not self.process.ended:
             self._world.network.send(Packet(self.process.name, to.process.name, self, to, topic, body))

@@ -119,7 +119,7 @@ class Setup:
 class _Watched:
     """The member's log, and GitHub. ``_asked``: the term, and ``reigning``, when this task confirmed its lead."""
 
-    def __init__(self, process: "Pipeline", shared: SharedParts) -> None:
+    def __init__(self, process: Pipeline, shared: SharedParts) -> None:
         self._process = process
         self._shared = shared
         self._log = process.engine
@@ -196,7 +196,7 @@ class Pipeline(EngineProcess):
     def state(self) -> State:
         return self.replica.state
 
-    def start(self, work: Callable[[], Awaitable[object]]) -> "asyncio.Task[None]":
+    def start(self, work: Callable[[], Awaitable[object]]) -> asyncio.Task[None]:
         async def run() -> None:
             await work()
 
@@ -265,7 +265,7 @@ class Pipeline(EngineProcess):
         if not self.ended:
             self._shared.watch.started(self.name, self.leads, job, self.state.applied_index)
 
-    def _done(self, task: "asyncio.Task[None]") -> None:
+    def _done(self, task: asyncio.Task[None]) -> None:
         """An error ends the process if a fault explains it. Any other one fails the run."""
         self._tasks.remove(task)
         if self.ended or task.cancelled() or (error := task.exception()) is None:
@@ -286,7 +286,7 @@ def salt(dice: Dice) -> bytes:
     return (dice.bits() << 64 | dice.bits()).to_bytes(SALT_BYTES, "big")
 
 
-def _answer(future: "asyncio.Future[Outcome]", outcome: Outcome) -> None:
+def _answer(future: asyncio.Future[Outcome], outcome: Outcome) -> None:
     """The caller may have been cancelled meanwhile."""
     if not future.cancelled():
         future.set_result(outcome)

@@ -75,7 +75,7 @@ class Store:
 class Gossiper(Program):
     """``notified``: what it sent or got. ``announced``: its presence, which begins with its name."""
 
-    def __init__(self, host: Host[Program], world: World, group: "Gossipers") -> None:
+    def __init__(self, host: Host[Program], world: World, group: Gossipers) -> None:
         super().__init__(host, world)
         self.store = group.stores[host.name]
         self.origin = f"{host.name}.{world.counts['starts']}"
@@ -105,7 +105,7 @@ class Gossiper(Program):
         self.ended = True
         self.events.unwind()
 
-    def start(self, work: Coroutine[Any, Any, None]) -> "asyncio.Task[None]":
+    def start(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
         task = self.events.create_task(work)
         self._tasks.add(task)
         task.add_done_callback(self._done)
@@ -123,7 +123,7 @@ class Gossiper(Program):
         self.store.write(topic, self.origin, updates)
         self.events.call_soon(self.gossip.disseminate, topic, self.origin)
 
-    def _done(self, task: "asyncio.Task[None]") -> None:
+    def _done(self, task: asyncio.Task[None]) -> None:
         self._tasks.remove(task)
         if not task.cancelled():
             task.result()

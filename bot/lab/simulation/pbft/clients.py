@@ -81,7 +81,7 @@ class Clients:
                         yield Violation("texts are erased", f"{host.name} has a text of {key}")
 
     def _start(self, process: Process, work: Coroutine[Any, Any, Any]) -> None:
-        def done(task: "asyncio.Task[None]") -> None:
+        def done(task: asyncio.Task[None]) -> None:
             self._tasks.remove(task)
             task.result()
 

@@ -45,7 +45,7 @@ class Packet:
 class Process(Program):
     """It is also the part of ``Peers`` that its engine uses. ``honest``: neither a liar nor a twin."""
 
-    def __init__(self, host: Host[Program], world: World, group: "Group") -> None:
+    def __init__(self, host: Host[Program], world: World, group: Group) -> None:
         super().__init__(host, world)
         self.node = NodeId(host.name % TWIN)
         self.honest = self.node not in group.checker.faulty

@@ -98,6 +98,6 @@ def find_start_problem(environment: Mapping[str, str]) -> str | None:
             timeout=TRIAL_SECONDS,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return explain_failed_start("")
     return explain_failed_start(trial.stderr.decode(errors="replace")) if trial.returncode else None

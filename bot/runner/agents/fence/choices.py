@@ -49,7 +49,7 @@ def read_choices(settings: Mapping[str, str]) -> BubblewrapChoices:
             isolated=frozenset(file.stem for file in files if file.suffix == ".on"),
             obstacles={file.stem: file.read_text("utf-8", "replace") for file in files if file.suffix == ".off"},
         )
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return BubblewrapChoices()
     except OSError as error:
         raise Misconfigured(

@@ -20,7 +20,7 @@ class Losses:
     excused_count: int = 0
     """How many tests of a run :meth:`excuse` has taken out."""
 
-    def excuse(self, own: OwnTests) -> "Losses":
+    def excuse(self, own: OwnTests) -> Losses:
         """Return the losses without the ``own`` tests."""
         tests = tuple(test for test in self.tests if not own.has(test))
         own_names = {

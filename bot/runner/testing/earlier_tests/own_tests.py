@@ -37,7 +37,7 @@ class OwnTests:
     def has(self, test: WrittenTest) -> bool:
         return test.without_layout in self.tests
 
-    def keep_passing(self, start_run: SuiteRun, own_run: SuiteRun) -> "OwnTests":
+    def keep_passing(self, start_run: SuiteRun, own_run: SuiteRun) -> OwnTests:
         """Return only what passed in ``start_run``, before the repair whose run is ``own_run``."""
         if not start_run.is_complete:
             return OwnTests()

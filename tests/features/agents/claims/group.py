@@ -28,7 +28,7 @@ LAGS_MS = (0, 10, 120)
 class DelayedReplica(SimulatedProcess):
     """A replica of the group, with its own services for agents, that reaches the shared log with a delay."""
 
-    def __init__(self, group: "GroupHarness") -> None:
+    def __init__(self, group: GroupHarness) -> None:
         super().__init__(group)
         self._group, self.lag = group, 0
         self.services = AgentServices(self, EditStore(None))
@@ -119,12 +119,12 @@ class GroupHarness(AgentHarness):
         self._attach_services(leader.services)
         leader.lead()
 
-    def start_call(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
+    def start_call(self, who: str, arguments: Arguments) -> asyncio.Task[JsonObject]:
         """Start a call at a random member. The choice of the member does not depend on the calls of other agents."""
         route = self._routes.setdefault(who, Random(f"{self.course.seed} {who}"))
         return self.begin_at(route.randrange(len(LAGS_MS)), who, arguments)
 
-    def begin_at(self, member_index: int, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
+    def begin_at(self, member_index: int, who: str, arguments: Arguments) -> asyncio.Task[JsonObject]:
         """Start a call at the member with the given index, where 0 is the leader."""
         member = self.members[member_index]
         return member.services.start(member.request(build_grant(who), arguments))

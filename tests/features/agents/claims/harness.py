@@ -113,7 +113,7 @@ class AgentServices:
             build_output_validator(operation).validate(json.loads(dump_compact_json(to_plain(result))))
         return result
 
-    def start(self, work: Awaitable[Any]) -> "asyncio.Task[Any]":
+    def start(self, work: Awaitable[Any]) -> asyncio.Task[Any]:
         """Start ``work`` as a task on the virtual event loop, and return the task."""
         with self._events.running():
             task = asyncio.ensure_future(work)
@@ -154,11 +154,11 @@ class AgentHarness(ReplicaHarness):
         self.reports, self.job_service = services.runs.reports, services.runs.jobs
         self.collect_live_facts = services.runs.collect_live_facts
 
-    def start_call(self, who: str, arguments: Arguments) -> "asyncio.Task[JsonObject]":
+    def start_call(self, who: str, arguments: Arguments) -> asyncio.Task[JsonObject]:
         """Start a tool call as the agent, instance or terminal ``who``, and return its task without waiting."""
         return self._services.start(self.request(build_grant(who), arguments))
 
-    def wait_for_result(self, task: "asyncio.Task[JsonObject]") -> JsonObject:
+    def wait_for_result(self, task: asyncio.Task[JsonObject]) -> JsonObject:
         """Advance the simulation until ``task`` is done, and return its result."""
         while not task.done():
             assert self.step()

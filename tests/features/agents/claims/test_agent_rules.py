@@ -244,7 +244,7 @@ def test_agent_instances_get_one_claim_each_by_default_but_share_a_configured_ca
     def reason(instance: str, item: str) -> object:
         return harness.call(f"ada/{instance}", tools.Claim(item)).get("reason")
 
-    assert [*map(reason, ("left", "left", "right"), items)] == [None, "no-capacity", None]
+    assert [*map(reason, ("left", "left", "right"), items, strict=False)] == [None, "no-capacity", None]
     harness.request_staffing(ProfileChange("ada", capacity="2"))
     assert reason("third", CHORE) == "no-capacity"
 

@@ -48,7 +48,7 @@ def count_claim_requests(harness: AgentHarness) -> int:
     return sum(isinstance(call, WorkCalled) and call.verb is WorkCallVerb.CLAIM for call in calls)
 
 
-def start_waiting_calls(harness: AgentHarness, *names: str) -> list["asyncio.Task[JsonObject]"]:
+def start_waiting_calls(harness: AgentHarness, *names: str) -> list[asyncio.Task[JsonObject]]:
     """Start a ``next`` call for each agent in ``names``. The calls wait, because a person has the only issue."""
     harness.act_and_settle(acts.Assign, "anna", CHORE, "anna")
     calls = [harness.start_call(name, WAITING) for name in names]

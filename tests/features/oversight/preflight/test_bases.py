@@ -23,7 +23,7 @@ from tests.replica.harness import build_test_policy
 )
 def test_approval_names_repositories_only_where_their_bases_may_differ(branches, beginnings):
     names = ("o/a", "o/b", "o/c")
-    preflight = Preflight(names, bases=tuple(map(PlannedBase, names, branches)))
+    preflight = Preflight(names, bases=tuple(map(PlannedBase, names, branches, strict=False)))
     assert describe_settings(preflight) == [f"{beginning}, and is merged into it." for beginning in beginnings]
 
 

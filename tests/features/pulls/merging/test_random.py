@@ -73,7 +73,7 @@ class Story:
                 self.push(pull)
             self.consents.append(Consent(desk.now, frozenset(seen)))
             desk.ask(RequestMerge(desk.plan, shown))
-        except (UserMistake, Outage):
+        except UserMistake, Outage:
             return
 
     def ask_without_right(self, pull):

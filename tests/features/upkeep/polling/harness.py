@@ -46,7 +46,7 @@ class PollingHarness(ReplicaHarness):
         ReplicaHarness.__init__(self, _build_polling_course(user, polling), plan, policy=policy, store=store)
         self.catch_up()
 
-    def restart(self, user: str | None, polling: PollingSettings | None = PollingSettings()) -> "PollingHarness":
+    def restart(self, user: str | None, polling: PollingSettings | None = PollingSettings()) -> PollingHarness:
         """Restart the replica on the same data folder, and let it catch up.
 
         It then uses the token of ``user``, or acts as the App if ``user`` is None. If ``polling`` is None, it
@@ -56,7 +56,7 @@ class PollingHarness(ReplicaHarness):
         self.crash_and_restart()
         return self.catch_up()
 
-    def restore(self, upto: Index, journal: LazyDatabase | None) -> "PollingHarness":
+    def restore(self, upto: Index, journal: LazyDatabase | None) -> PollingHarness:
         """Restart the replica from a backup of the ledger that ends at entry ``upto``, and let it catch up.
 
         ``journal`` becomes the replica's journal of its own writes.

@@ -32,7 +32,7 @@ class Runner:
     lacks_disk_space: bool = False
     passed_over: frozenset[IssueId] = frozenset()
     """The issues that it has not begun for minutes, although it was free and they had no obstacle."""
-    fallbacks: tuple["Runner", ...] = ()
+    fallbacks: tuple[Runner, ...] = ()
     """The same process with each fallback of its profile. These take only what is handed over."""
     is_script: bool = False
     visible_repos: frozenset[RepoId] | None = None
@@ -41,7 +41,7 @@ class Runner:
     """For whom it works, or None if it is not described, or is imagined for a preview."""
 
     @property
-    def chain(self) -> tuple["Runner", ...]:
+    def chain(self) -> tuple[Runner, ...]:
         return self, *self.fallbacks
 
     def has_profile(self, profile: str) -> bool:

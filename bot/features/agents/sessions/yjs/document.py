@@ -58,7 +58,7 @@ class SessionDocument:
     def pad(self) -> str:
         return str(self._pad)
 
-    def copy_for_validation(self) -> "SessionDocument":
+    def copy_for_validation(self) -> SessionDocument:
         """Return a copy against which another thread can check an update while this document changes."""
         other = copy(self)
         other.clocks = {**self.clocks}

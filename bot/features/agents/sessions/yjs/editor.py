@@ -285,7 +285,7 @@ def _parse_cursors(reader: BinaryReader, agent_name: str) -> list[Cursor]:
             state = json.loads(text)
             size = len(json.dumps(state and state | {"by": ""}, allow_nan=False))
             text = json.dumps(None if state is None else state | {"by": agent_name})
-        except (ValueError, TypeError, RecursionError):
+        except ValueError, TypeError, RecursionError:
             raise Malformed from None
         if size > MAX_AWARENESS_CHARACTERS:
             raise UserMistake(f"an awareness state has at most {MAX_AWARENESS_CHARACTERS:,} characters")

@@ -23,7 +23,7 @@ class IdRangeSet:
             for start, end in zip(edges[::2], edges[1::2], strict=True):
                 yield client, start, end
 
-    def copy(self) -> "IdRangeSet":
+    def copy(self) -> IdRangeSet:
         other = IdRangeSet()
         other._edges = {client: [*edges] for client, edges in self._edges.items()}
         return other

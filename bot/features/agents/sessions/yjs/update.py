@@ -76,7 +76,7 @@ class YjsInsertion:
         wide_offsets = (offset for offset, character in enumerate(text) if character > "\uffff")
         return [(self.client, self.clock + offset + wide_count) for wide_count, offset in enumerate(wide_offsets, 1)]
 
-    def slice_by_clock(self, start: int, end: int) -> "YjsInsertion":
+    def slice_by_clock(self, start: int, end: int) -> YjsInsertion:
         """Return the part of this insertion within a range of the clock. Half a surrogate pair becomes
         U+FFFD, as in Yjs.
         """

@@ -120,7 +120,7 @@ def _build_scope(plan: IssueId, context: WorkerContext) -> ChoiceScope:
     return ChoiceScope(audience.state, visible, resolve, own=plan.repo, thread_repo=plan.repo)
 
 
-def add_choice_remarks(split: "RenderedProposal", choice: RepositoryChoice, audience: Audience) -> "RenderedProposal":
+def add_choice_remarks(split: RenderedProposal, choice: RepositoryChoice, audience: Audience) -> RenderedProposal:
     """Put the list of repositories below the proposal's heading, unless the person has named each of them."""
     if split.text is None or not (choice.is_expanded or choice.left_out):
         return split

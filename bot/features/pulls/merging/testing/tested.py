@@ -106,7 +106,7 @@ async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, s
     return any(repo != candidate.pinned.pull.repo for repo, _ in await fetch_commits_before_plan(candidate, send))
 
 
-async def _may_skip_file_check(candidate: MergeCandidate, outlook: "FilesAfterMerges") -> bool:
+async def _may_skip_file_check(candidate: MergeCandidate, outlook: FilesAfterMerges) -> bool:
     """Return whether no runner is there to check the files, or one has checked these very files at its push."""
     pinned = candidate.pinned
     state = candidate.audience.state
