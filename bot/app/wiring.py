@@ -107,6 +107,9 @@ from bot.system.supervisor import TaskSupervisor
 from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
 
+type _LazyPbftTimeouts = PbftTimeouts
+"""A dataclass evaluates the types of its fields, which would load PBFT. An alias is evaluated late."""
+
 
 @dataclass(frozen=True, slots=True)
 class ReplicaTimeouts:
@@ -123,7 +126,7 @@ class ReplicaTimeouts:
     polling: PollingSettings = PollingSettings()
     slow_polling: PollingSettings | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
-    pbft: PbftTimeouts | None = None
+    pbft: _LazyPbftTimeouts | None = None
     """None stands for the defaults."""
 
 

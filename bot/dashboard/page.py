@@ -42,6 +42,10 @@ class Forbidden(UserMistake):
     """Makes the dashboard answer 403. The message says who is allowed."""
 
 
+type _LazyGroupService = GroupService | PbftService
+"""A dataclass evaluates the types of its fields, which would load Raft and PBFT. An alias is evaluated late."""
+
+
 @dataclass(frozen=True, slots=True)
 class BotParts:
     """The parts of the running bot that pages use. They are not filtered by what a viewer may see."""
@@ -52,7 +56,7 @@ class BotParts:
     pages: str
     """The base URL of GitHub's web pages."""
     messaging: MessagingService | None = None
-    group: GroupService | PbftService | None = None
+    group: _LazyGroupService | None = None
     reports: ReportStore = field(default_factory=ReportStore)
     policy_file: Path | None = None
     """The policy file whose changes the bot follows."""

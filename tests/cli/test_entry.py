@@ -88,9 +88,10 @@ async def test_single_bot_starts_without_replication_planners_and_terminal_libra
         return [line.rpartition("|")[2].strip() for line in lines]
 
     async with open_live_sandbox(tmp_path) as life:
-        found = await asyncio.to_thread(list_modules_at_start, os.environ | life.environment)
+        dashboard = {"ECOS_DASHBOARD_PORT": "0"}
+        found = await asyncio.to_thread(list_modules_at_start, os.environ | life.environment | dashboard)
 
-    assert "uvicorn" in found
+    assert "bot.dashboard.page" in found
     assert [module for module in found if module.startswith(NOT_FOR_SINGLE_BOT)] == []
 
 

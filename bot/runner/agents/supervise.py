@@ -240,6 +240,10 @@ async def _run_shielded(work: Coroutine[Any, Any, None]) -> None:
         raise cancellation
 
 
+type _LazyAcpSession = AcpSession
+"""A dataclass evaluates the types of its fields, which would load the SDK of ACP. An alias is evaluated late."""
+
+
 class _SupervisedProgram:
     """One execution of a program: starts it, logs its output, enforces its limits, and ends its processes.
 
@@ -247,7 +251,7 @@ class _SupervisedProgram:
     """
 
     max_silence_seconds: float | None = None
-    session: AcpSession | None = None
+    session: _LazyAcpSession | None = None
     is_cleanup = False
     label = ""
     """The command as people know it, without its wrapper."""
