@@ -21,6 +21,16 @@ def run_or_exit(*command: str | Path, **variables: str) -> None:
         sys.exit(code)
 
 
+def copy_for_python_314(copy: Path) -> Path:
+    """Copy the package to ``copy``, and let it accept Python 3.14, the newest under Wine."""
+    shutil.copytree(ROOT / "bot", copy / "bot", ignore=shutil.ignore_patterns("__pycache__"))
+    for name in ("README.md", "LICENSE"):
+        shutil.copy(ROOT / name, copy)
+    project = (ROOT / "pyproject.toml").read_text("utf-8")
+    (copy / "pyproject.toml").write_text(project.replace('python = ">=3.15"', 'python = ">=3.14"'), "utf-8")
+    return copy
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
     parser.add_argument("--package", default=".")
@@ -31,7 +41,8 @@ def main() -> None:
 
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         places = {"UV_TOOL_DIR": str(Path(folder, "tools")), "UV_TOOL_BIN_DIR": str(Path(folder, "bin"))}
-        run_or_exit("uv", "tool", "install", "--quiet", "--python", options.python, options.package, **places)
+        project = copy_for_python_314(Path(folder, "project")) if sys.version_info < (3, 15) else options.package
+        run_or_exit("uv", "tool", "install", "--quiet", "--python", options.python, project, **places)
         python = Path(folder, "tools/ecos", "Scripts/python.exe" if os.name == "nt" else "bin/python")
         test_tools = ("-c", "requirements/dev.txt", "pytest-xdist", "lxml")
         run_or_exit("uv", "pip", "install", "--quiet", "--python", python, *test_tools)
