@@ -79,7 +79,7 @@ BREACHES = {
     "another file imports msgspec": Breach("bot/state/spelling.py", "import msgspec", "msgspec"),
     "a second file knows CrewAI": Breach("bot/crews/shell.py", "import crewai", "crewai"),
     "the bot imports what runs in a crew's process": Breach(
-        "bot/crews/shell.py", "import bot.crews.crewai_runner", "crews"
+        "bot/crews/shell.py", "import bot.crews.worker.tasks", "crews"
     ),
     "a clock in a crew's budget": Breach("bot/crews/run_budget.py", "import time", "pure"),
 }

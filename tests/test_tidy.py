@@ -33,7 +33,7 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         {entry.import_path for entry in COMMANDS_BY_NAME.values()},
         "only the command that runs is imported",
     ),
-    "bot.crews.crewai_runner": (set(), "parts of CrewAI that may not be installed"),
+    "bot.crews.worker.providers": (set(), "parts of CrewAI that may not be installed"),
     "bot.lab.runs.importing": (set(), "the tests of a story's repositories, in another process"),
     "bot.app.operations": (
         {
@@ -169,12 +169,12 @@ def test_source_code_never_uses_builtin_hash() -> None:
 
 @pytest.mark.slow
 def test_os_specific_apis_are_confined_to_the_system_package() -> None:
-    """Most of these are missing on Windows; the others mean something else there."""
+    """Most of these are missing on Windows; the others mean something else there. The crews' worker has its own."""
     uses = [
         f"{get_project_relative_path(file)}:{getattr(node, 'lineno', 0)}: {name}"
         for file, nodes in list_nodes_by_file().items()
         for node in nodes
-        if file.parent.name != "system"
+        if file.parent.name != "system" and file != ROOT / "bot/crews/worker/own_process.py"
         for name in _names(node)
         if OF_ONE_SYSTEM.fullmatch(name) and name not in POSIX_ONLY.get(get_project_relative_path(file), ())
     ]

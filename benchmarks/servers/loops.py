@@ -5,7 +5,7 @@ import os
 import signal
 
 from benchmarks.servers.run import until_told
-from bot.system.own_process import use_idle_priority
+from bot.crews.worker.own_process import use_idle_priority
 
 
 def _loop() -> int:

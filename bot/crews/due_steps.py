@@ -1,7 +1,7 @@
 """Decides which steps of a crew run are due after those that are done, and what the run's result is.
 
 The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more pass, except for a
-summary or an update. The bot and the crew's process both apply these rules, so neither has to trust the other.
+summary or an update.
 """
 
 from collections.abc import Collection, Sequence

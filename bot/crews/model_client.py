@@ -6,29 +6,24 @@ server refuses is left out of the crew run's further requests.
 
 import json
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from enum import Enum, auto
 from pathlib import Path
 from typing import Any
 
 from bot.basics.backoff import compute_backoff
 from bot.crews.llm import errors
 from bot.crews.llm.answer_parsing import strip_reasoning
-from bot.crews.llm.errors import ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
+from bot.crews.llm.errors import CrewAIError, ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
-from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
+from bot.crews.tape import AnswerTape, ModelAnswer
+from bot.crews.worker.messages import BYTES_PER_TOKEN, StreamingMode
 from bot.record.draft import ModelUsage
 
 ChatMessage = Mapping[str, Any]
 """One message of a chat. It has ``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
 
-BYTES_PER_TOKEN = 3
-"""The assumed size of a token, for estimates.
-
-Tokenizers make one token of 3 to 5 bytes of English, code or JSON. A lower number reserves more tokens.
-"""
 INITIAL_BACKOFF_SECONDS = 0.5
 """The wait before the second attempt, unless the server asks for more. It doubles before each further attempt."""
 REBOOK_INTERVAL_MS = 30_000
@@ -46,7 +41,7 @@ class ModelQuestion:
 
     messages: Sequence[ChatMessage]
     tools: Sequence[Mapping[str, Any]] = ()
-    schema: Mapping[str, Any] | None = None
+    schema: dict[str, Any] | None = None
 
     @property
     def prompt(self) -> str:
@@ -55,15 +50,8 @@ class ModelQuestion:
         return json.dumps([*contents, *self.tools])
 
 
-class StreamingMode(Enum):
-    """Whether an answer is requested as a stream, and with a report of the tokens used.
-
-    Some servers stream, but refuse the option that asks for the usage.
-    """
-
-    WITH_USAGE = auto()
-    WITHOUT_USAGE = auto()
-    OFF = auto()
+async def _always_go_on() -> bool:
+    return True
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,20 +66,15 @@ class Request:
     strict_parameters: bool
     """Whether the server refuses ``max_tokens``."""
     streaming: StreamingMode
-    go_on: Callable[[], bool] = lambda: True
+    go_on: Callable[[], Awaitable[bool]] = _always_go_on
     """A callback to call while the answer arrives. It returns false once the budget has no more time for the call."""
 
 
-CallModel = Callable[[Request], ModelAnswer]
-"""A function that sends one request to a model. A token count in its answer is 0 if the provider reports none."""
+CallModel = Callable[[Request], Awaitable[ModelAnswer]]
+"""A function that sends one request to a model. Raises :class:`CrewAIError` or :class:`ModelCallFailed`.
 
-
-class Unanswered(Exception):
-    """Raised to CrewAI if the model gave no answer. ``ModelClient.failure`` holds the reason.
-
-    The message leaves the reason out, because CrewAI searches it and asks again if it finds words such as
-    "rate limit".
-    """
+A token count in its answer is 0 if the provider reports none.
+"""
 
 
 class _RecordedRefusal(ModelCallFailed):
@@ -110,9 +93,9 @@ class ModelClient:
     budget: RunBudget
     clock: Callable[[], int]
     """Returns the monotonic time in milliseconds."""
-    sleep: Callable[[float], None]
+    sleep: Callable[[float], Awaitable[None]]
     """Waits for the given number of seconds."""
-    book: Callable[[ModelUsage], None] = lambda _: None
+    book: Callable[[ModelUsage], Awaitable[None]]
     """The callback that stores costs in advance.
 
     It is called before each call to the model, and again while the call lasts, with ``spent`` plus the most
@@ -159,28 +142,25 @@ class ModelClient:
         min_answer_tokens = min(self.model.get_max_answer_tokens(reasons=self.reasons), self.context // 4)
         return prompt_tokens + min_answer_tokens <= self.context
 
-    def get_answer(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer:
-        """Ask ``question``, with retries, and return the model's answer without its reasoning. Raises
-        :class:`Unanswered`.
+    async def get_answer(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer | None:
+        """Ask ``question``, with retries, and return the model's answer without its reasoning.
+
+        If there is none, this returns None, and ``failure`` has the reason.
         """
-        outcome = self._ask_with_retries(question, call_model)
+        outcome = await self._ask_with_retries(question, call_model)
         if isinstance(outcome, ModelAnswer):
             self.failure = None
             return outcome
-        # Raised here and not in an except block, since CrewAI follows an error to its cause.
         self.failure = outcome
-        if question.tools and not self.takes_tools:
-            # After these words CrewAI asks again, with the tools described in the prompt.
-            raise Unanswered("the model does not support tools")
-        raise Unanswered("the model gave no answer")
+        return None
 
-    def _ask_with_retries(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer | Exception:
+    async def _ask_with_retries(self, question: ModelQuestion, call_model: CallModel) -> ModelAnswer | Exception:
         """Ask until a complete answer arrives or no retry can help, and return that answer or the error."""
         attempt = 1
         prompt_tokens = _estimate_tokens(question.prompt)
         while self._has_room_for_answer(prompt_tokens):
             request = self._build_request(question, prompt_tokens)
-            outcome = self._ask_once(request, call_model)
+            outcome = await self._ask_once(request, call_model)
             if isinstance(outcome, ModelAnswer):
                 outcome = replace(outcome, text=strip_reasoning(outcome.text))
                 if not (incomplete_error := _detect_incomplete_answer(outcome, request)):
@@ -192,7 +172,7 @@ class ModelClient:
                 continue
             if attempt == self.model.attempts or not errors.is_retryable(outcome):
                 return outcome
-            if wait_error := self._wait_before_retry(outcome, attempt):
+            if wait_error := await self._wait_before_retry(outcome, attempt):
                 return wait_error
             attempt += 1
             if attempt == self.model.attempts and errors.find_http_status(outcome) == 500:
@@ -251,7 +231,7 @@ class ModelClient:
             return False
         return True
 
-    def _wait_before_retry(self, error: Exception, attempt: int) -> Exception | None:
+    async def _wait_before_retry(self, error: Exception, attempt: int) -> Exception | None:
         """Sleep before the next attempt, and charge that time to the budget.
 
         If the server asks for a longer wait than the budget has left, this returns an error instead.
@@ -263,25 +243,25 @@ class ModelClient:
                 f"the provider asks to wait {requested_seconds:.0f} s, and the budget has {millis_left // 1000} s left"
             )
         start = self.clock()
-        self.sleep(
+        await self.sleep(
             min(max(requested_seconds, compute_backoff(INITIAL_BACKOFF_SECONDS, attempt - 1)), millis_left / 1000)
         )
         self.spent += self.budget.settle_reservation(ModelUsage(), ModelUsage(millis=self.clock() - start))
         return None
 
-    def _ask_once(self, request: Request, call_model: CallModel) -> ModelAnswer | Exception:
+    async def _ask_once(self, request: Request, call_model: CallModel) -> ModelAnswer | Exception:
         """Make one call to the model within the budget, and return its answer or its error."""
         prompt = request.question.prompt
         try:
             reserved = self.budget.reserve(_estimate_tokens(prompt), request.answer_tokens)
         except BudgetExhausted as error:
             return error
-        self.book(self.spent + reserved + ModelUsage(millis=request.timeout))
+        await self.book(self.spent + reserved + ModelUsage(millis=request.timeout))
         start = self.clock()
         request = replace(request, go_on=self._build_time_check(reserved, request.timeout, start))
         try:
-            model_answer = self._replay_or_fetch_answer(request, prompt, call_model, start)
-        except Exception as error:  # noqa: BLE001 providers raise errors of any type
+            model_answer = await self._replay_or_fetch_answer(request, prompt, call_model, start)
+        except (CrewAIError, ModelCallFailed) as error:
             lost_time = ModelUsage(millis=self.clock() - start)
             self.budget.settle_reservation(ModelUsage(), lost_time)
             self.spent += reserved + lost_time
@@ -290,45 +270,48 @@ class ModelClient:
         self.spent += self.budget.settle_reservation(reserved, used)
         return model_answer
 
-    def _build_time_check(self, reserved: ModelUsage, timeout: int, start: int) -> Callable[[], bool]:
+    def _build_time_check(self, reserved: ModelUsage, timeout: int, start: int) -> Callable[[], Awaitable[bool]]:
         """Return the ``go_on`` callback for a call that began at ``start``. It keeps the booked time ahead of
         the call.
         """
         booked_at = start
 
-        def check_time_left() -> bool:
+        async def check_time_left() -> bool:
             nonlocal booked_at
             now = self.clock()
             if now - booked_at >= REBOOK_INTERVAL_MS:
                 booked_at = now
-                self.book(self.spent + reserved + self.budget.cap_time(now - start + timeout))
+                await self.book(self.spent + reserved + self.budget.cap_time(now - start + timeout))
             return now - start < self.budget.remaining.millis
 
         return check_time_left
 
-    def _replay_or_fetch_answer(self, request: Request, prompt: str, call_model: CallModel, start: int) -> ModelAnswer:
+    async def _replay_or_fetch_answer(
+        self, request: Request, prompt: str, call_model: CallModel, start: int
+    ) -> ModelAnswer:
         """Return the recorded answer in replay mode. Otherwise ask the model, and record its answer if
         recording is on.
         """
         if self._replay:
             model_answer = self._replay.replay(self._replay.allocate_name(self.model.name, prompt))
         else:
-            model_answer = replace(self._fetch_answer(request, prompt, call_model), millis=self.clock() - start)
+            model_answer = await self._fetch_answer(request, prompt, call_model)
+            model_answer = replace(model_answer, millis=self.clock() - start)
             if self._record:
                 self._record.record(self._record.allocate_name(self.model.name, prompt), model_answer)
         if model_answer.refused:
             raise _RecordedRefusal(model_answer)
         return model_answer
 
-    def _fetch_answer(self, request: Request, prompt: str, call_model: CallModel) -> ModelAnswer:
+    async def _fetch_answer(self, request: Request, prompt: str, call_model: CallModel) -> ModelAnswer:
         """Call the model, and return its answer with secrets removed and missing token counts estimated.
 
         A refusal of the prompt's length or of tools is returned as an answer, so that it can be recorded.
         """
         redact = self.model.redact_secrets
         try:
-            reply = call_model(request)
-        except Exception as error:
+            reply = await call_model(request)
+        except CrewAIError as error:
             refusal = errors.detect_refused_part(error)
             refuses_tools = refusal is RefusedPart.TOOLS and not _is_streaming_refusal(request, error)
             if refusal is RefusedPart.LENGTH or (refuses_tools and request.question.tools):
@@ -370,9 +353,9 @@ def summarize_error(error: BaseException, model: ModelSettings) -> str:
     ``no valid answer:`` and the guardrail's last error. The errors that ecos words itself are returned as
     they are.
     """
-    if isinstance(error, BudgetExhausted | RecordingMissing | ModelCallFailed):
+    if not isinstance(error, CrewAIError):
         return str(error)
     message = " ".join(model.redact_secrets(str(error)).split())
     guardrail_match = _GUARDRAIL_FAILURE.match(message)
-    line = f"no valid answer: {guardrail_match[1]}" if guardrail_match else f"{type(error).__name__}: {message}"
+    line = f"no valid answer: {guardrail_match[1]}" if guardrail_match else f"{error.causes[0]['type']}: {message}"
     return line[:300]

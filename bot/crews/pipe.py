@@ -1,41 +1,42 @@
 """The bot's connection to the crews' supervisor: starts it when it is first needed, and kills it when it fails.
 
 The supervisor's environment has only what is listed here. Its home and working directory are new, empty folders, and
-of the bot's import path it gets only the package ``bot``. The model's key is sent through the pipe, since other
+of the bot's code it gets only ``worker/``. The model's key is sent through the pipe, since other
 processes can read an environment in ``/proc``.
 """
 
 import asyncio
+import json
 import shutil
 import tempfile
 from asyncio.subprocess import DEVNULL
+from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
-import bot
+from bot.crews import worker
 from bot.crews.install_check import check_crewai, explain_missing_crewai
-from bot.crews.port import Job
+from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
-    FOREGROUND_OPTION,
-    MAX_LINE_BYTES,
     Broken,
     CrewRunId,
     Ended,
-    Kill,
     Line,
     MalformedLine,
     Ready,
-    Reply,
-    Start,
+    decode_run_message,
     decode_supervisor_message,
-    encode_command,
-    encode_model_settings,
 )
+from bot.crews.worker.messages import FOREGROUND_OPTION, MAX_LINE_BYTES
 from bot.system.child_process import ChildProcess
 from bot.system.places import create_home_folder
 
 KILL_GRACE_SECONDS = 60.0
 """How long the supervisor may take to end a run that it was told to kill. After that it is killed with all its runs."""
+
+WORKER_PACKAGE = "ecos_worker"
+"""The name under which the crews' interpreter imports ``worker/``."""
 
 FORCED_ENVIRONMENT = {
     "CREWAI_DISABLE_TELEMETRY": "true",
@@ -58,6 +59,10 @@ class SupervisorGone(Exception):
 
 class SupervisorNotInstalled(SupervisorGone):
     """Raised if there is no interpreter with CrewAI in which to start a supervisor."""
+
+
+class RunEnded(Exception):
+    """Raised if the process of a run has ended while it was needed. The message is one line for people."""
 
 
 class SupervisorConnection:
@@ -84,18 +89,34 @@ class SupervisorConnection:
             self._lifecycle_task.result()
         self._ready.result()
 
-    async def start_run(self, job: Job) -> CrewRunId:
-        """Start ``job`` in its own process, and return the number of its run. Raises :class:`SupervisorGone`."""
+    def start_run(self) -> CrewRunId:
+        """Start a process for one crew run, and return the run's number. Raises :class:`SupervisorGone`."""
         if self.gone:
             raise self.gone
         self._last_run_number += 1
         run = CrewRunId(self._last_run_number)
+        try:
+            variables = _create_home(self._folder / f"work/run-{run}")
+        except OSError as error:  # such as a cleaner that has emptied the temporary folder
+            self._abort(SupervisorGone(f"the crew's folder cannot be made: {error.strerror}"))
+            raise SupervisorGone(str(self.gone)) from None
         self._queue_by_run[run] = asyncio.Queue()
-        self._write(encode_command(Start(run, job)))
+        self._write(run=run, start=variables)
         return run
 
-    async def receive_message(self, run: CrewRunId) -> Line | Ended:
-        """Wait for the supervisor's next message about ``run``, and return it. Raises :class:`SupervisorGone`."""
+    async def exchange(self, run: CrewRunId, message: Mapping[str, object]) -> tuple[str, Any]:
+        """Send ``message`` to the process of ``run``, and return the kind and the content of its next message.
+
+        Raises :class:`SupervisorGone`, :class:`RunEnded` or :class:`MalformedLine`.
+        """
+        self._write(run=run, line=json.dumps(message))
+        match await self._receive_message(run):
+            case Ended(_, exit_description):
+                raise RunEnded(f"the crew's process ended before its course: {exit_description}")
+            case Line(_, text):
+                return decode_run_message(text)
+
+    async def _receive_message(self, run: CrewRunId) -> Line | Ended:
         message = await self._queue_by_run[run].get()
         if isinstance(message, SupervisorGone):
             raise message
@@ -103,17 +124,13 @@ class SupervisorConnection:
             del self._queue_by_run[run]
         return message
 
-    def send_reply(self, run: CrewRunId, answer: str = "") -> None:
-        """Reply to a booking or a question of ``run``, so that it can continue."""
-        self._write(encode_command(Reply(run, answer)))
-
     async def kill_run(self, run: CrewRunId) -> None:
         """Kill ``run`` and wait until its process is gone. If that takes too long, kill the supervisor too."""
-        self._write(encode_command(Kill(run)))
+        self._write(run=run, kill=True)
         try:
             async with asyncio.timeout(KILL_GRACE_SECONDS):
                 while run in self._queue_by_run and not self.gone:
-                    await self.receive_message(run)
+                    await self._receive_message(run)
         except SupervisorGone:
             pass  # The supervisor's runs have ended with it.
         except TimeoutError:
@@ -135,7 +152,7 @@ class SupervisorConnection:
             self._abort(SupervisorNotInstalled(explain_missing_crewai(python) if is_missing else cannot_start))
         else:
             if not self.gone:  # else it was closed during the start
-                self._write(encode_model_settings(self._settings.model))
+                self._write(provider=resolve_model_route(self._settings.model).provider)
                 reason = await self._dispatch_messages(self._process)
                 self._abort(await self._explain_end(reason))
             await self._process.stop()
@@ -149,29 +166,27 @@ class SupervisorConnection:
         return SupervisorNotInstalled(remedy) if remedy else SupervisorGone(reason)
 
     async def _spawn_supervisor(self) -> ChildProcess:
-        package = self._folder / "lib/bot"
+        package = self._folder / "lib" / WORKER_PACKAGE
         for folder in (package, self._folder / "work"):
             folder.mkdir(parents=True)
         # Not a link to the package: Windows lets only administrators make those.
-        real_package_path = str(Path(bot.__file__).parent.absolute())
+        real_package_path = str(Path(worker.__file__).parent.absolute())
         (package / "__init__.py").write_text(f"__path__ = [{real_package_path!a}]\n", "ascii")
-        home_folder = self._folder / "home"
         options = () if self._settings.background else (FOREGROUND_OPTION,)
         environment = {
             **dict(self._settings.environment),
             **FORCED_ENVIRONMENT,
             "PYTHONPATH": str(self._folder / "lib"),
-            "CREWAI_STORAGE_DIR": str(home_folder),
-            **create_home_folder(home_folder),
+            **_create_home(self._folder / "home"),
         }
-        command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
+        command = self._settings.python, "-P", "-m", f"{WORKER_PACKAGE}.supervisor", *options
         return await ChildProcess(
             command, environment, self._folder / "work", errors=DEVNULL, line_limit=2 * MAX_LINE_BYTES
         ).start()
 
-    def _write(self, line: bytes) -> None:
+    def _write(self, **message: object) -> None:
         if self._process is not None and not self.gone:
-            self._process.write(line)
+            self._process.write(json.dumps(message).encode() + b"\n")
 
     async def _dispatch_messages(self, process: ChildProcess) -> str:
         """Pass the supervisor's messages to their runs until it ends or sends something invalid, and return
@@ -207,3 +222,8 @@ class SupervisorConnection:
             self._ready.exception()  # mark it as retrieved: perhaps nothing waits for it
         if self._process is not None:
             self._process.kill()
+
+
+def _create_home(folder: Path) -> dict[str, str]:
+    """Create ``folder``, and return the variables that make CrewAI keep all its files there."""
+    return {**create_home_folder(folder), "CREWAI_STORAGE_DIR": str(folder)}

@@ -1,30 +1,22 @@
 """Runs crews: each job has its own process and ends with pairs, whatever happens to that process.
 
-If CrewAI is not installed, breaks, hangs, is killed or reports invalid steps, the pairs are those with similar words,
-and one line says why. The crew's process gets no secret except the model's key, and its steps are checked.
+If CrewAI is not installed, breaks, hangs, is killed or sends invalid messages, the pairs are those with similar words,
+and one line says why. The crew's process gets no secret except the model's key, and its answers are checked.
 """
 
 import asyncio
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 
-from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps, validate_next_step
-from bot.crews.pipe import SupervisorConnection, SupervisorGone, SupervisorNotInstalled
+from bot.crews.crew_run import CrewRunFailed, take_due_steps
+from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps
+from bot.crews.pipe import RunEnded, SupervisorConnection, SupervisorGone, SupervisorNotInstalled
 from bot.crews.port import Finished, Job, Step
-from bot.crews.proposal import LookupQuestion
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.crews.strict_json import MalformedJson
-from bot.crews.wire import CrewRunId, Ended, Line, MalformedLine, Stopped, decode_run_message
-from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
-
-
-class CrewRunFailed(Exception):
-    """Raised if the crew did not finish, or its result is invalid. The message is one line for the operator."""
-
-    def __init__(self, fault: CrewFault, message: str) -> None:
-        super().__init__(message)
-        self.fault = fault
+from bot.crews.wire import MalformedLine
+from bot.record.draft import CrewFault, DraftPurpose
 
 
 class CrewPool:
@@ -104,7 +96,7 @@ class CrewPool:
             raise CrewRunFailed(CrewFault.LATE, message) from None
         except SupervisorNotInstalled as error:
             raise CrewRunFailed(CrewFault.ABSENT, str(error)) from None
-        except (MalformedLine, SupervisorGone) as error:
+        except (MalformedLine, RunEnded, SupervisorGone) as error:
             raise CrewRunFailed(CrewFault.BROKEN, str(error)) from None
 
     async def _ensure_supervisor(self) -> SupervisorConnection:
@@ -136,42 +128,15 @@ class CrewPool:
     async def _drive_run(
         self, pipe: SupervisorConnection, job: Job, done: list[Step], on_step: Callable[[Step], None]
     ) -> None:
-        """Start the crew's process, serve its bookings and questions, and append each validated step to ``done``."""
-        run = await pipe.start_run(replace(job, done=tuple(done)))
+        """Start the crew's process, take the remaining steps with it, and append each to ``done``."""
+
+        def record_step(step: Step) -> None:
+            done.append(step)
+            on_step(step)
+
+        run = pipe.start_run()
         try:
-            while has_steps_left(done, job.brief):
-                message = await _receive_run_message(pipe, run)
-                if isinstance(message, ModelUsage):
-                    await job.book(message)
-                    pipe.send_reply(run)
-                    continue
-                if isinstance(message, LookupQuestion):
-                    pipe.send_reply(run, await job.ask(message))
-                    continue
-                try:
-                    validate_next_step(done, message, job.brief)
-                except MalformedJson as error:
-                    raise MalformedLine(f"the crew's process told of a step that is none: {error}") from None
-                done.append(message)
-                on_step(message)
+            exchange = partial(pipe.exchange, run)
+            await take_due_steps(replace(job, done=tuple(done)), self._settings.model, exchange, record_step)
         finally:
             await asyncio.shield(asyncio.create_task(pipe.kill_run(run)))
-
-
-async def _receive_run_message(pipe: SupervisorConnection, run: CrewRunId) -> Step | ModelUsage | LookupQuestion:
-    """Return the next step of ``run``, a cost to book or a question.
-
-    Raises :class:`CrewRunFailed` or :class:`MalformedLine` if the run ends or sends something else.
-    """
-    match await pipe.receive_message(run):
-        case Ended(_, exit_description):
-            raise CrewRunFailed(CrewFault.BROKEN, f"the crew's process ended before its course: {exit_description}")
-        case Line(_, text):
-            message = decode_run_message(text)
-    match message:
-        case Step() | ModelUsage() | LookupQuestion():
-            return message
-        case Stopped(str(reason), CrewFault() as fault):
-            raise CrewRunFailed(fault, reason)
-        case Stopped():
-            raise MalformedLine("the crew's process stopped before the end of its course")

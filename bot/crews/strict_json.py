@@ -1,8 +1,7 @@
-"""Converts briefs and steps to and from strict JSON, for the pipe to a crew's process and for the answers of models.
+"""Converts briefs and steps to and from strict JSON, for the store, for workers and for the answers of models.
 
 Input that does not match the types exactly is refused, in one line that tells a model what to correct. This
-module must never guess what was meant, and needs the standard library only: the crews' interpreter imports it
-too.
+module must never guess what was meant.
 """
 
 import json
@@ -60,7 +59,7 @@ _OPTIONAL_KEYS = (
 )
 """The keys that may be missing, and that :func:`serialize_dataclass` writes only where they have a value.
 
-Stored briefs and answers lack these keys, and older workers refuse them.
+Stored briefs and answers lack these keys.
 """
 
 

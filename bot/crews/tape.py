@@ -12,6 +12,7 @@ from dataclasses import asdict, dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
+from bot.crews.llm.errors import ModelCallFailed
 from bot.system.files import replace_file
 from bot.system.private_files import make_private_folder, write_private_file
 
@@ -30,8 +31,8 @@ class ModelAnswer:
     """The part of the request that the server refused, if any. ``text`` is then the server's error."""
 
 
-class RecordingMissing(Exception):
-    """Raised if the folder has no recording of the answer to replay. The message is one line for people."""
+class RecordingMissing(ModelCallFailed):
+    """Raised if the folder has no recording of the answer to replay."""
 
 
 class AnswerTape:
@@ -51,11 +52,14 @@ class AnswerTape:
         return f"{digest}-{self._count_by_digest[digest]}"
 
     def record(self, name: str, answer: ModelAnswer) -> None:
-        """Store ``answer`` under ``name``, writing the file atomically. Raises OSError."""
-        make_private_folder(self._folder)
+        """Store ``answer`` under ``name``, writing the file atomically. Raises :class:`ModelCallFailed`."""
         temporary_file = self._folder / f"{name}.{os.getpid()}.part"
-        write_private_file(temporary_file, json.dumps(asdict(answer)))
-        replace_file(temporary_file, self._folder / f"{name}.json")
+        try:
+            make_private_folder(self._folder)
+            write_private_file(temporary_file, json.dumps(asdict(answer)))
+            replace_file(temporary_file, self._folder / f"{name}.json")
+        except OSError as error:
+            raise ModelCallFailed(f"the answer cannot be recorded in ECOS_LLM_RECORD: {error.strerror}") from None
 
     def replay(self, name: str) -> ModelAnswer:
         """Return the answer that was recorded under ``name``. Raises :class:`RecordingMissing`."""

@@ -173,10 +173,6 @@ class WindowsJobObject:
             win32job.TerminateJobObject(self._job, 1)
 
 
-def lower_priority() -> None:
-    win32process.SetPriorityClass(win32api.GetCurrentProcess(), win32process.IDLE_PRIORITY_CLASS)
-
-
 class _ResetTolerantProactor(asyncio.IocpProactor):
     def accept(self, listener: Any) -> Any:
         """Accept the next connection, and skip the clients that leave before they are accepted.

@@ -2,6 +2,7 @@
 the locked CrewAI.
 """
 
+import ast
 import json
 import os
 import re
@@ -79,7 +80,7 @@ def test_crew_process_inherits_no_secrets_from_the_bot(
     assert (seen["CREWAI_DISABLE_TELEMETRY"], seen["PYTHON_DOTENV_DISABLED"]) == ("true", "1")
     assert not [name for name in seen if name.startswith(("GITHUB_", "ECOS_", "REDIS"))]
     assert seen["HOME"] != environment.get("HOME")
-    assert (here, home, path) == ([], [], ["bot"])
+    assert (here, home, path) == ([], [], ["ecos_worker"])
     assert not Path(folder).exists(), "its folders were left behind"
 
 
@@ -124,34 +125,17 @@ def test_crew_process_connects_to_its_provider_and_to_no_external_host(
     assert f"('127.0.0.1', {port})" in {where for event, where in heard if "connect" in event}
 
 
-@pytest.mark.long
-def test_serving_the_bot_does_not_import_crewai(python: Path) -> None:
-    """The check runs in an interpreter where CrewAI is installed beside all dependencies of the bot."""
-    code = (
-        "import importlib.util, sys\n"
-        "import bot.app.wiring, bot.cli.main, bot.crews.shell\n"
-        "print(importlib.util.find_spec('crewai') is not None, 'crewai' in sys.modules)"
-    )
+@pytest.mark.guard
+def test_worker_imports_nothing_of_ecos_and_is_written_for_crewais_python() -> None:
+    imported = set()
+    for file in (ROOT / "bot/crews/worker").glob("*.py"):
+        for node in ast.walk(ast.parse(file.read_text("utf-8"), feature_version=(3, 13))):
+            if isinstance(node, ast.Import):
+                imported.update(alias.name.partition(".")[0] for alias in node.names)
+            elif isinstance(node, ast.ImportFrom) and node.level != 1:
+                imported.add((node.module or "..").partition(".")[0])
 
-    told = subprocess.run([python, "-c", code], cwd=ROOT, capture_output=True, text=True, check=True).stdout
-
-    assert told.split() == ["True", "False"]
-
-
-def test_ecos_modules_in_the_crew_process_import_only_the_standard_library() -> None:
-    code = (
-        "import sys\nimport bot.crews.supervisor, bot.crews.due_steps\n"
-        "print(*{name.partition('.')[0] for name in sys.modules} - sys.stdlib_module_names)"
-    )
-
-    told = subprocess.run(
-        [sys.executable, "-I", "-S", "-c", f"import sys; sys.path.append({str(ROOT)!r})\n{code}"],
-        capture_output=True,
-        text=True,
-        check=True,
-    ).stdout
-
-    assert set(told.split()) <= {"bot", "__main__", "__mp_main__"}
+    assert imported - sys.stdlib_module_names == {"crewai", "httpx", "pydantic", "truststore"}
 
 
 def test_installed_crewai_version_matches_the_lock_file_and_supported_range(python: Path) -> None:

@@ -1,12 +1,14 @@
-"""Tests that an API key or password that the provider echoes never leaves the crew's process."""
+"""Tests that an API key or password that the provider echoes is never shown, stored or recorded."""
 
 import json
 from pathlib import Path
 
 import pytest
 
+from bot.crews.llm.errors import CrewAIError
 from bot.crews.model_client import summarize_error
 from bot.crews.settings import SECRET_PLACEHOLDER, CrewSettings, ModelSettings
+from bot.crews.worker.errors import describe_error
 from bot.record.draft import CrewFault
 from tests.crews.answering import make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
@@ -45,7 +47,9 @@ def test_api_key_is_redacted_from_provider_errors(asking: CrewHarness, provider:
 
 @pytest.mark.parametrize("before", range(280, 300))
 def test_truncated_error_does_not_end_in_part_of_the_api_key(before: int) -> None:
-    told = summarize_error(ValueError("x" * (before - len("ValueError: ")) + KEY), ModelSettings(key=KEY))
+    error = ValueError("x" * (before - len("ValueError: ")) + KEY)
+
+    told = summarize_error(CrewAIError(describe_error(error)), ModelSettings(key=KEY))
 
     assert len(told) <= 300
     assert told[before:] == SECRET_PLACEHOLDER[: 300 - before]

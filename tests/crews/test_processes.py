@@ -1,12 +1,13 @@
 """Tests that a crew run returns pairs and leaves no process behind, whatever happens to the crew's process."""
 
 import asyncio
+import json
 import os
-import select
 import signal
 import subprocess
 import sys
 import threading
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -18,8 +19,9 @@ from bot.crews.pipe import SupervisorConnection
 from bot.crews.port import Finished, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
+from bot.crews.worker.messages import MAX_LINE_BYTES
+from bot.crews.worker.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.processes_harness import list_child_pids
 from tests.crews.provider import Messages, Provider, Reply, answer_with_word_model, identify_agent
@@ -59,7 +61,7 @@ def test_crew_supervisor_uses_idle_scheduling_only_in_background_mode(
     python = write_fake_interpreter(
         tmp_path,
         "import os, sys\nsys.path.append(os.environ['PYTHONPATH'])\nsys.argv = sys.argv[3:]\n"
-        "from bot.crews import supervisor\n"
+        "from ecos_worker import supervisor\n"
         f"supervisor.Supervisor.serve = lambda _: open({str(told)!r}, 'w').write({say})\n"
         "supervisor.main()\n",
     )
@@ -180,7 +182,7 @@ def test_killing_the_supervisor_ends_its_crew_processes_and_the_next_run_replace
 
     def murder(messages: Messages) -> Reply:
         if not victims:
-            victims.extend(os.pidfd_open(child) for child in list_child_pids(before))
+            victims.extend(list_child_pids(before))
             provider.asked.clear()
             os.kill(before, signal.SIGKILL)
         return provider.hang(messages)
@@ -188,8 +190,8 @@ def test_killing_the_supervisor_ends_its_crew_processes_and_the_next_run_replace
     provider.behaviour = murder
     finished = asking.run(make_crew_job())
     (victim,) = victims
-    select.select([victim], [], [])  # until it is dead
-    os.close(victim)
+    while is_process_alive(victim):
+        time.sleep(0.01)
 
     assert finished.trouble == "the crews' supervisor ended"
     assert provider.asked == [], "it would have tried again before it ended by itself"
@@ -252,7 +254,7 @@ def test_crews_run_without_fork(
 ) -> None:
     """Crews must work with the ``spawn`` start method, as on Windows and macOS."""
     (tmp_path / "sitecustomize.py").write_text(
-        "import os, bot.system.own_process as own\nown.START_METHOD = 'spawn'\nos.fork = None\n"
+        "import os, ecos_worker.own_process as own\nown.START_METHOD = 'spawn'\nos.fork = None\n"
     )
     wrapped, python = tmp_path / "python", asking.crew_settings.python
     wrapped.write_text(f'#!/bin/sh\nPYTHONPATH="$PYTHONPATH:{tmp_path}" exec "{python}" "$@"\n')
@@ -297,7 +299,7 @@ def test_missing_crew_interpreter_falls_back_to_title_matching(homes: CrewHarnes
         ("print('[]')", "a crew wrote what is not JSON"),
         ('print(\'{"run": "x"}\')', "the crews' supervisor wrote what is not a message"),
         ('print(\'{"broken": "ImportError:\\\\nno"}\')', "ImportError: no"),
-        ("print('x' * 9_000_000)", "the crews' supervisor wrote a line that does not end"),
+        (f"print('x' * {2 * MAX_LINE_BYTES + 1})", "the crews' supervisor wrote a line that does not end"),
     ],
 )
 def test_supervisor_that_exits_or_prints_garbage_falls_back_to_title_matching(
@@ -311,22 +313,27 @@ def test_supervisor_that_exits_or_prints_garbage_falls_back_to_title_matching(
 
 
 READY = "import sys, time\nsys.stdin.readline()\nprint('{\"ready\": true}', flush=True)\n"
-STEP = (
-    r'{"run": 1, "line": "{\"step\": \"{\\\"name\\\": \\\"review\\\", \\\"answer\\\": \\\"\\\", '
-    r'\\\"spent\\\": {\\\"calls\\\": 0, \\\"tokens\\\": 0, \\\"millis\\\": 0, \\\"micros\\\": 0}}\"}"}'
-)
+
+
+def wrap_in_line(message: object) -> str:
+    return json.dumps({"run": 1, "line": json.dumps(message)})
 
 
 @pytest.mark.parametrize(
     ("line", "told"),
     [
         ('{"run": 1, "line": "garbage"}', "a crew wrote what is not JSON"),
-        ('{"run": 1, "line": "{}"}', "the crew's process wrote what is not a message"),
-        ('{"run": 1, "line": "{\\"step\\": \\"{}\\"}"}', "wrote what is no step"),
-        (STEP, "expected matching, found 'review'"),
-        ('{"run": 1, "line": "{\\"stopped\\": null}"}', "stopped before the end of its course"),
-        ('{"run": 1, "line": "{\\"stopped\\": \\"no luck\\"}"}', "wrote what is not a message"),
-        ('{"run": 1, "line": "{\\"stopped\\": \\"no luck\\", \\"fault\\": \\"late\\"}"}', "no luck"),
+        (wrap_in_line({}), "the crew's process wrote what is not a message"),
+        (wrap_in_line({"step": "{}"}), "the crew's process wrote what is not a message"),
+        (wrap_in_line({"question": {"messages": "none"}}), "wrote what is no question"),
+        (wrap_in_line({"question": {"messages": [{}], "tools": []}}), "wrote what is no question"),
+        (
+            wrap_in_line({"error": {"causes": [], "is_connection_lost": False, "retry_after": "", "date": ""}}),
+            "wrote what is no error",
+        ),
+        (wrap_in_line({"progress": None}), "not due: progress"),
+        (wrap_in_line({"tool_call": {"name": "search", "arguments": {}}}), "not due: tool_call"),
+        (wrap_in_line({"result": '{"pairs":[{"theory":"T9","work":["W1"]}]}'}), "returned an answer that was refused"),
         ('{"run": 1, "ended": "exit status 3"}', "ended before its course: exit status 3"),
     ],
 )
@@ -339,7 +346,7 @@ def test_invalid_messages_or_early_stop_of_a_crew_process_fall_back_to_title_mat
     finished = run_with_fake_interpreter(homes, tmp_path, say)
 
     assert finished.engine is DraftAuthorKind.TEMPLATE
-    assert finished.fault is (CrewFault.LATE if told == "no luck" else CrewFault.BROKEN)
+    assert finished.fault is CrewFault.BROKEN
     assert told in str(finished.trouble)
 
 

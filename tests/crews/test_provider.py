@@ -65,7 +65,7 @@ FAULTS = {
     [
         pytest.param(lambda _: Reply(500, b"{}"), "matching: InternalServerError", 2, marks=pytest.mark.long),
         (lambda _: Reply(429, b"{}"), "matching: RateLimitError", 2),
-        pytest.param(lambda _: Reply(429, RATE_LIMIT_BODY), "matching: RateLimitError", 2, marks=pytest.mark.long),
+        (lambda _: Reply(429, RATE_LIMIT_BODY), "matching: RateLimitError", 2),
         (lambda _: Reply(401, b"{}"), "matching: AuthenticationError", 1),
         pytest.param(reply_with_login_page, "matching: AttributeError", 1, marks=pytest.mark.long),
         pytest.param(lambda _: Reply(body=b"{not JSON"), "matching: ", 1, marks=pytest.mark.long),
@@ -109,6 +109,12 @@ def test_hanging_model_call_times_out_and_is_retried_once(
     assert "time" in str(finished.trouble).lower()
     assert finished.fault is CrewFault.TIMEOUT
     assert len(provider.asked) == 2
+
+
+def test_answer_with_half_a_character_is_refused_like_other_prose(asking: CrewHarness, provider: Provider) -> None:
+    provider.behaviour = lambda _: make_completion_reply("Done \ud83d")
+
+    assert asking.run(make_crew_job()).fault is CrewFault.INVALID_ANSWER
 
 
 def test_model_call_is_retried_after_a_503(asking: CrewHarness, provider: Provider) -> None:

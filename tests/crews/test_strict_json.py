@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.basics.vocabulary import DraftId, FactId, ItemState
+from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.answers import Match, Matching
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
-from bot.crews.port import Job, Step
+from bot.crews.port import Step
 from bot.crews.strict_json import (
     MalformedJson,
     _is_optional,
@@ -22,7 +22,6 @@ from bot.crews.strict_json import (
     serialize_brief,
     serialize_step,
 )
-from bot.crews.wire import MAX_LINE_BYTES, CrewRunId, Start, encode_command, encode_run_message
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS
 from bot.features.plans.drafts.writers.comparison import Comparison
 from tests.crews.briefs import briefs, steps
@@ -42,17 +41,8 @@ def test_crew_step_round_trips_through_json(step: Step) -> None:
 
 
 @pytest.mark.slow
-@given(briefs(), steps)
-def test_messages_to_and_from_the_crew_process_are_single_ascii_lines(brief: Brief, step: Step) -> None:
-    order = encode_command(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), brief, (step,))))
-    for line in (order, encode_run_message(step)):
-        assert line.isascii()
-        assert line.index(b"\n") == len(line) - 1
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize("letter", ["\N{GRINNING FACE}", "\N{CJK UNIFIED IDEOGRAPH-6F22}", '"'])
-def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> None:
+def test_largest_crew_brief_round_trips(letter: str) -> None:
     words = letter * MAX_FACT_TEXT_LENGTH
     full = replace(
         BRIEF,
@@ -63,7 +53,6 @@ def test_largest_crew_brief_round_trips_and_fits_the_line_limit(letter: str) -> 
         ),
     )
     assert parse_brief(serialize_brief(full)) == full
-    assert len(encode_command(Start(CrewRunId(1), Job(DraftId("1f0c7a2e"), full)))) < MAX_LINE_BYTES
 
 
 jsons = st.recursive(

@@ -10,13 +10,14 @@ from pathlib import Path
 import pytest
 
 from bot.basics.vocabulary import DAY
-from bot.crews.model_client import ModelClient, ModelQuestion, Unanswered
+from bot.crews.model_client import ModelClient, ModelQuestion
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings, TokenPrice
 from bot.crews.tape import AnswerTape, ModelAnswer, RecordingMissing
 from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today, record_model_usage
 from bot.state.model import State
+from tests.crews.client_harness import build_model_client, get_answer
 from tests.crews.conftest import CrewHarnessFactory
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job
@@ -65,7 +66,14 @@ def test_repeated_prompt_replays_its_recorded_answers_in_order(tmp_path: Path) -
         AnswerTape(tmp_path).replay(AnswerTape(tmp_path).allocate_name("another", "p"))
 
 
-# The desk: what is paid for, and when it asks again.
+def test_answer_that_cannot_be_recorded_fails_the_call_and_stays_paid(tmp_path: Path) -> None:
+    (tmp_path / "file").touch()
+    model = ModelSettings("openai/x", record=str(tmp_path / "file/tape"))
+    client = build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock(), model)
+
+    assert get_answer(client, PROMPT, lambda request: ModelAnswer("done", 10, 1)) is None
+    assert "cannot be recorded in ECOS_LLM_RECORD" in str(client.failure)
+    assert client.spent.calls == 1
 
 
 class Clock:
@@ -79,8 +87,8 @@ class Clock:
         self.slept.append(seconds)
 
 
-def build_client(budget: RunBudget, clock: Clock, model: ModelSettings | None = None) -> ModelClient:
-    return ModelClient(model or ModelSettings("openai/x"), budget, lambda: clock.now, clock.sleep)
+def build_client(budget: RunBudget, clock: Clock, model: ModelSettings | None = None, **options) -> ModelClient:
+    return build_model_client(model or ModelSettings("openai/x"), budget, lambda: clock.now, clock.sleep, **options)
 
 
 class ServiceUnavailable(Exception):
@@ -88,16 +96,15 @@ class ServiceUnavailable(Exception):
 
 
 def test_each_model_call_attempt_is_charged_before_the_request_is_sent() -> None:
-    here, booked = build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock()), list[ModelUsage]()
-    here.book = booked.append
+    booked = list[ModelUsage]()
+    here = build_client(RunBudget(AMPLE_ALLOWANCE, None), Clock(), book=booked.append)
     seen: list[int] = []
 
     def away(messages: object) -> ModelAnswer:
         seen.append(booked[-1].calls)
         raise ServiceUnavailable
 
-    with pytest.raises(Unanswered):
-        here.get_answer(PROMPT, away)
+    assert get_answer(here, PROMPT, away) is None
 
     assert seen == [1, 2, 3]
     assert booked[-1].tokens == here.spent.tokens
@@ -112,17 +119,13 @@ def test_transient_model_error_is_retried_with_backoff_and_every_attempt_is_char
         clock.now += 10
         raise ServiceUnavailable("try\nlater")
 
-    with pytest.raises(Unanswered) as failed:
-        here.get_answer(PROMPT, away)
+    assert get_answer(here, PROMPT, away) is None
 
-    assert "later" not in str(failed.value), "CrewAI asks again for some words of providers"
-    assert isinstance(here.failure, ServiceUnavailable)
-
+    assert str(here.failure) == "try\nlater"
     assert clock.slept == [0.5, 1.0]
     assert (budget.spent.calls, budget.spent.millis) == (3, 30)
     assert budget.spent.tokens >= 3 * 4_000, "an answer that never came may have been written"
     assert here.take_step_cost() == budget.spent
-    assert failed.value.__context__ is None, "CrewAI would see a reason to ask again"
 
 
 @pytest.mark.parametrize(
@@ -142,8 +145,7 @@ def test_permanent_model_error_is_not_retried() -> None:
     def broken(messages: object) -> ModelAnswer:
         raise AttributeError("no choices")
 
-    with pytest.raises(Unanswered):
-        build_client(RunBudget(AMPLE_ALLOWANCE, None), clock).get_answer(PROMPT, broken)
+    assert get_answer(build_client(RunBudget(AMPLE_ALLOWANCE, None), clock), PROMPT, broken) is None
 
     assert clock.slept == []
 
@@ -152,7 +154,7 @@ def test_budget_is_charged_for_actual_usage_instead_of_the_reservation() -> None
     budget = RunBudget(AMPLE_ALLOWANCE, TokenPrice(2_000_000, 10_000_000))
     here = build_client(budget, Clock())
 
-    here.get_answer(PROMPT, lambda messages: ModelAnswer("done", 1_000, 100))
+    get_answer(here, PROMPT, lambda messages: ModelAnswer("done", 1_000, 100))
 
     assert budget.spent == ModelUsage(calls=1, tokens=1_100, millis=0, micros=3_000)
     assert here.take_step_cost() == budget.spent
@@ -162,7 +164,7 @@ def test_budget_is_charged_for_actual_usage_instead_of_the_reservation() -> None
 def test_tokens_are_estimated_when_the_provider_reports_no_usage() -> None:
     budget = RunBudget(AMPLE_ALLOWANCE, None)
 
-    build_client(budget, Clock()).get_answer(PROMPT, lambda messages: ModelAnswer("done " * 60))
+    get_answer(build_client(budget, Clock()), PROMPT, lambda messages: ModelAnswer("done " * 60))
 
     assert budget.spent.tokens > 100
 

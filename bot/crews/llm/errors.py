@@ -1,12 +1,23 @@
 """Classifies the errors of model providers. Servers share no codes for most of them, so their messages are searched."""
 
 import re
-from collections.abc import Iterator
 from enum import StrEnum
 from math import isfinite
 
+from bot.crews.worker import messages
 from bot.record.draft import CrewFault
 from bot.system.http_date import parse_http_date
+
+
+class CrewAIError(Exception):
+    """An error that CrewAI or a provider's library raised in the worker. Its message may contain the model's key."""
+
+    def __init__(self, error: messages.Error) -> None:
+        self.causes = [error["exception"], *error["causes"]]
+        self.is_connection_lost = error["is_connection_lost"]
+        self.retry_after = error["retry_after"]
+        self.date = error["date"]
+        super().__init__(self.causes[0]["message"])
 
 
 class ModelCallFailed(Exception):
@@ -52,8 +63,7 @@ _CONTEXT_SIZE_PATTERN = re.compile(
 
 def find_http_status(error: BaseException) -> int | None:
     """Return the first HTTP status that ``error`` or one of its causes carries, or None."""
-    codes = (getattr(cause, "status_code", None) for cause in _walk_cause_chain(error))
-    return next((code for code in codes if isinstance(code, int)), None)
+    return next((cause["status"] for cause in _list_causes(error) if cause["status"] is not None), None)
 
 
 def detect_refused_part(error: BaseException) -> RefusedPart | None:
@@ -76,7 +86,7 @@ def is_streaming_refused(error: BaseException) -> bool:
 def _is_refusal_matching(pattern: str, error: BaseException) -> bool:
     if find_http_status(error) not in (400, 404, 422, 500, 501):
         return False
-    text = " ".join(map(str, _walk_cause_chain(error)))[:4_000]
+    text = " ".join(cause["message"] for cause in _list_causes(error))[:4_000]
     return bool(re.search(pattern, text, re.IGNORECASE | re.DOTALL))
 
 
@@ -90,8 +100,9 @@ def is_retryable(error: BaseException) -> bool:
     """Return whether a retry may help: after too many requests, a server error, a lost connection or a timeout."""
     if status := find_http_status(error):
         return status in (408, 429) or status >= 500
-    names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
-    return isinstance(error, ConnectionError | TimeoutError) or bool(names & {"APIConnectionError", "APITimeoutError"})
+    if isinstance(error, CrewAIError) and error.is_connection_lost:
+        return True
+    return any(cause["type"] in ("APIConnectionError", "APITimeoutError") for cause in _list_causes(error))
 
 
 def classify_model_error(error: BaseException) -> CrewFault:
@@ -100,7 +111,7 @@ def classify_model_error(error: BaseException) -> CrewFault:
     The drafts' template macro ``why_failed`` says what to do about each kind.
     """
     status = find_http_status(error)
-    names = {type(cause).__name__ for cause in _walk_cause_chain(error)}
+    names = {cause["type"] for cause in _list_causes(error)}
     applies_by_fault = {
         CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
         CrewFault.HUGE_ANSWER: isinstance(error, AnswerCutOff),
@@ -109,7 +120,7 @@ def classify_model_error(error: BaseException) -> CrewFault:
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},
         CrewFault.BUSY: isinstance(error, ProviderBusy) or (status and is_retryable(error)),
         CrewFault.UNREACHABLE: is_retryable(error),
-        CrewFault.NO_API: not isinstance(error, ModelCallFailed) and names & _UNREADABLE_RESPONSE_ERRORS,
+        CrewFault.NO_API: names & _UNREADABLE_RESPONSE_ERRORS,
     }
     return next((fault for fault, applies in applies_by_fault.items() if applies), CrewFault.UNANSWERED)
 
@@ -119,26 +130,17 @@ def parse_retry_after(error: BaseException) -> float:
 
     A date in that header is compared with the server's own ``Date``.
     """
-    header_sets = (getattr(getattr(cause, "response", None), "headers", None) for cause in _walk_cause_chain(error))
-    headers: dict[str, str] = next(filter(None, header_sets), {})
-    text = headers.get("retry-after", "")
+    if not isinstance(error, CrewAIError):
+        return 0
     try:
-        seconds = float(text)
+        seconds = float(error.retry_after)
     except ValueError:
-        retry_at, now = map(parse_http_date, (text, headers.get("date")))
+        retry_at, now = map(parse_http_date, (error.retry_after, error.date))
         if retry_at is None or now is None:
             return 0
         seconds = (retry_at - now).total_seconds()
     return max(0, seconds) if isfinite(seconds) else 0
 
 
-def _walk_cause_chain(error: BaseException | None) -> Iterator[BaseException]:
-    """Yield ``error`` and the chain of its causes, each once.
-
-    CrewAI wraps some errors, and makes others their own cause.
-    """
-    seen_ids = set()
-    while error is not None and id(error) not in seen_ids:
-        seen_ids.add(id(error))
-        yield error
-        error = error.__cause__ or error.__context__
+def _list_causes(error: BaseException) -> list[messages.Cause]:
+    return error.causes if isinstance(error, CrewAIError) else []

@@ -1,7 +1,7 @@
 """Decides which step of a split is due after those that are done, and what the split's result is.
 
 The planner proposes and ecos checks, until the proposal has no problem. Then the critic reads it once, and
-the planner answers its findings. The bot and the crew's process both apply these rules.
+the planner answers its findings.
 """
 
 import json
@@ -90,5 +90,5 @@ def dump_prompt_json(value: object, indent: int | None = None) -> str:
 
 
 def _to_json_object(record: Any) -> dict[str, object]:
-    # Older bots and workers refuse the keys of a wish.
+    # A planner that is not asked for the keys of a wish would fill them in if it saw them.
     return {name: value for name, value in asdict(record).items() if value or name not in WISH_FIELDS}

@@ -1,6 +1,7 @@
 """Runs crews as queued jobs. A worker reports steps; the bot checks them, and finds the pairs in them itself."""
 
 import asyncio
+import json
 from collections.abc import Callable
 from dataclasses import replace
 from itertools import count
@@ -8,7 +9,8 @@ from typing import Any
 
 from bot.basics.errors import Misconfigured
 from bot.basics.frozen import dataclass
-from bot.crews import due_steps, strict_json, wire
+from bot.basics.vocabulary import DraftId
+from bot.crews import due_steps, strict_json
 from bot.crews.port import Crews, Finished, Job, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
@@ -21,6 +23,16 @@ from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.plain import MAX_QUOTATION_CHARS, to_plain_line
+
+
+@dataclass(frozen=True, slots=True)
+class _CrewInput:
+    """What a worker gets for a crew run. The brief and the steps are JSON."""
+
+    draft: DraftId
+    brief: str
+    done: list[str]
+    allowance: ModelUsage
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +78,8 @@ class _CrewRunHandler:
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
-        return wire.encode_command(wire.Start(wire.CrewRunId(0), replace(job, allowance=allowance))).decode()
+        done = [strict_json.serialize_step(step) for step in job.done]
+        return json.dumps(to_plain(_CrewInput(job.draft, strict_json.serialize_brief(job.brief), done, allowance)))
 
     def on_unassigned(self) -> None:
         """Release the job's reserved budget while no worker has the job."""
@@ -133,16 +146,21 @@ class QueuedCrews:
         """Do nothing, since the workers close their own crews."""
 
 
+def _parse_job(job_input: str) -> Job:
+    crew_input = from_plain(_CrewInput, json.loads(job_input))
+    done = tuple(map(strict_json.parse_step, crew_input.done))
+    return Job(crew_input.draft, strict_json.parse_brief(crew_input.brief), done, crew_input.allowance)
+
+
 def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
     """Return the function with which a worker carries out a crew job and reports its steps, costs and questions."""
 
     async def perform_crew_job(job_input: str, progress: ProgressCallback) -> Any:
-        bot_command = wire.decode_command(job_input)
+        job = _parse_job(job_input)
         steps = list[str]()
         booked = list[ModelUsage]()
         questions = count(1)
-        assert isinstance(bot_command, wire.Start)
-        if model.is_unpriced and bot_command.job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
+        if model.is_unpriced and job.allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
         def report_step(step: Step) -> None:
@@ -157,7 +175,7 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
             output = _CrewProgress(steps, asked=next(questions), question=question)
             return await progress(to_plain(output)) or ""
 
-        finished = await crews.run(replace(bot_command.job, book=book_cost, ask=ask_question), report_step)
+        finished = await crews.run(replace(job, book=book_cost, ask=ask_question), report_step)
         return to_plain(_CrewProgress(steps, finished.trouble, finished.fault, model=finished.model))
 
     return perform_crew_job

@@ -5,6 +5,8 @@ No explanation quotes an error's message, which may contain a header or a passwo
 
 import re
 import ssl
+from collections.abc import Sequence
+from dataclasses import dataclass
 
 import httpx2
 
@@ -27,6 +29,17 @@ class ConnectionBlocked(httpx2.ConnectError):
     """
 
 
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """One exception in the chain that led to an error."""
+
+    type_name: str
+    module: str
+    message: str
+    certificate_code: int | None
+    """Why a certificate was refused, or 0 if that is not known. It is None for other errors."""
+
+
 def describe_connection_error(error: BaseException) -> str:
     """Return the cause of ``error`` and its remedy if they are known, and otherwise only the name of its type."""
     return str(error) if isinstance(error, ConnectionBlocked) else type(error).__name__
@@ -43,18 +56,21 @@ def explain_connection_error(error: BaseException, proxy: Proxy | None, *, is_co
     For any other cause the result is ``None``. ``is_connecting`` means that the caller knows that the request
     had not been sent yet.
     """
-    causes = _list_causes(error)
+    return explain_causes(list_causes(error), proxy, is_connecting=is_connecting)
+
+
+def explain_causes(causes: Sequence[Cause], proxy: Proxy | None, *, is_connecting: bool = False) -> str | None:
     for cause in causes:
-        if isinstance(cause, ssl.SSLCertVerificationError):
-            return _explain_certificate_error(cause)
+        if cause.certificate_code is not None:
+            return _explain_certificate_error(cause.certificate_code)
     if proxy is None:
         return None
     # httpx, httpx2 and their cores each have these classes.
-    causes_by_class_name = {type(cause).__name__: cause for cause in causes}
-    is_socks_error = any(type(cause).__module__.startswith("socksio") for cause in causes)
+    causes_by_class_name = {cause.type_name: cause for cause in causes}
+    is_socks_error = any(cause.module.startswith("socksio") for cause in causes)
     # httpcore2 also raises ProxyError for an answer that is not SOCKS at all, which is no refusal.
     if "ProxyError" in causes_by_class_name and not is_socks_error:
-        return explain_proxy_refusal(str(causes_by_class_name["ProxyError"]), proxy)
+        return explain_proxy_refusal(causes_by_class_name["ProxyError"].message, proxy)
     if is_connecting or is_socks_error or causes_by_class_name.keys() & {"ConnectError", "ConnectTimeout"}:
         return (
             f"no connection through the proxy in {proxy.source}: start it or the VPN, "
@@ -79,8 +95,7 @@ def explain_proxy_refusal(answer: str, proxy: Proxy) -> str:
     )
 
 
-def _explain_certificate_error(error: ssl.SSLCertVerificationError) -> str:
-    code = getattr(error, "verify_code", None)
+def _explain_certificate_error(code: int) -> str:
     if code in _CERTIFICATE_DATE_ERROR_CODES:
         return "the server's certificate has expired or is not valid yet: check this machine's date"
     if code in _HOST_MISMATCH_ERROR_CODES:
@@ -96,10 +111,15 @@ def _explain_certificate_error(error: ssl.SSLCertVerificationError) -> str:
     )
 
 
-def _list_causes(error: BaseException | None) -> list[BaseException]:
+def list_causes(error: BaseException | None) -> list[Cause]:
     """List ``error`` and the chain of exceptions that led to it."""
     causes: list[BaseException] = []
     while error is not None and error not in causes:
         causes.append(error)
         error = error.__cause__ or error.__context__
-    return causes
+    return [_describe_cause(cause) for cause in causes]
+
+
+def _describe_cause(cause: BaseException) -> Cause:
+    certificate_code = getattr(cause, "verify_code", 0) if isinstance(cause, ssl.SSLCertVerificationError) else None
+    return Cause(type(cause).__name__, type(cause).__module__, str(cause), certificate_code)

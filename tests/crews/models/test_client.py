@@ -1,5 +1,6 @@
 """How the model client handles each kind of error and of incomplete answer. The fake clock advances only on sleep."""
 
+import asyncio
 from base64 import b64encode
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -7,12 +8,14 @@ from pathlib import Path
 import httpx
 import pytest
 
-from bot.crews.llm.errors import PromptTooLong
-from bot.crews.model_client import ModelClient, ModelQuestion, Request, StreamingMode, Unanswered
+from bot.crews.llm.errors import ModelCallFailed, PromptTooLong
+from bot.crews.model_client import ModelQuestion, Request
 from bot.crews.run_budget import RunBudget
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET, SECRET_PLACEHOLDER, ModelSettings
 from bot.crews.tape import ModelAnswer
+from bot.crews.worker.messages import StreamingMode
 from bot.record.draft import ModelUsage
+from tests.crews.client_harness import build_model_client, get_answer
 from tests.crews.roadmap import AMPLE_ALLOWANCE
 
 QUESTION = ModelQuestion([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
@@ -35,17 +38,18 @@ class Server:
     allowance: ModelUsage = AMPLE_ALLOWANCE
     requests: list[Request] = field(default_factory=list)
     slept: list[float] = field(default_factory=list)
+    booked: list[ModelUsage] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         budget = RunBudget(self.allowance, None)
-        self.client = ModelClient(self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append)
+        self.client = build_model_client(
+            self.model, budget, lambda: round(1000 * sum(self.slept)), self.slept.append, self.booked.append
+        )
 
     def answer(self, question: ModelQuestion = QUESTION) -> str:
         """Return the client's answer to ``question``, or the failure message if it gets none."""
-        try:
-            return self.client.get_answer(question, self._reply).text
-        except Unanswered:
-            return str(self.client.failure)
+        answer = get_answer(self.client, question, self._reply)
+        return answer.text if answer else str(self.client.failure)
 
     def _reply(self, request: Request) -> ModelAnswer:
         self.requests.append(request)
@@ -174,18 +178,15 @@ def test_rejected_streaming_option_is_omitted_from_later_requests(refusals, stre
 
 
 def test_endless_streamed_answer_is_charged_periodically_and_stops_at_the_time_budget():
-    server, booked = Server([], allowance=replace(AMPLE_ALLOWANCE, millis=100_000)), []
-    server.client.book = booked.append
+    server = Server([], allowance=replace(AMPLE_ALLOWANCE, millis=100_000))
 
-    def write_forever(request):
-        while request.go_on():
+    async def write_forever(request):
+        while await request.go_on():
             server.slept.append(10)
-        raise TimeoutError
+        raise ModelCallFailed("stopped")
 
-    with pytest.raises(Unanswered):
-        server.client.get_answer(QUESTION, write_forever)
-
-    assert [spent.millis for spent in booked] == [60_000, 90_000, 100_000, 100_000]
+    assert asyncio.run(server.client.get_answer(QUESTION, write_forever)) is None
+    assert [spent.millis for spent in server.booked] == [60_000, 90_000, 100_000, 100_000]
 
 
 def test_default_split_budget_covers_20_tool_calls_and_4_proposals_at_20_tokens_a_second():
@@ -199,7 +200,7 @@ def test_default_split_budget_covers_20_tool_calls_and_4_proposals_at_20_tokens_
             server.slept.append(15 + answered.answer_tokens / 20)
             return answered
 
-        server.client.get_answer(ModelQuestion([{"role": "user", "content": "abc" * prompt_tokens}]), write)
+        get_answer(server.client, ModelQuestion([{"role": "user", "content": "abc" * prompt_tokens}]), write)
 
     assert server.client.spent.calls == len(answers)
     assert server.client.spent.millis < DEFAULT_SPLIT_BUDGET.millis

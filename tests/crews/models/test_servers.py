@@ -15,6 +15,7 @@ from bot.crews.answers import Part, parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.matching import match_by_similar_words
 from bot.record.draft import CrewFault, DraftAuthorKind
+from bot.system.places import PROXY_VARIABLES
 from tests.crews.answering import make_matching_answer, make_review_answer
 from tests.crews.conftest import CrewHarness, CrewHarnessFactory
 from tests.crews.provider import (
@@ -168,16 +169,28 @@ def test_retry_after_header_reaches_the_model_client_through_crewai(asking: Crew
     assert len(provider.asked) == 1
 
 
+@pytest.fixture
+def set_network(monkeypatch):
+    """A function that replaces this machine's proxies and authorities."""
+
+    def set_variables(**variables):
+        for name in (*PROXY_VARIABLES, "SSL_CERT_FILE", "SSL_CERT_DIR"):
+            monkeypatch.delenv(name, raising=False)
+        for name, value in variables.items():
+            monkeypatch.setenv(name, value)
+
+    return set_variables
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("name", ["azure/small", "gemini/gemini-2.5-flash", "ollama/org/small:7b"])
 def test_each_provider_is_called_at_the_configured_base_url(
-    homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider, name: str
+    homes: CrewHarnessFactory, asking: CrewHarness, provider: Provider, name: str, set_network
 ) -> None:
     """The server is also the proxy, so a request to another host would end here."""
-    proxy = provider.url.removesuffix("/v1")
-    environment = (("HTTPS_PROXY", proxy), *asking.crew_settings.environment)
+    set_network(HTTPS_PROXY=provider.url.removesuffix("/v1"))
     model = replace(asking.crew_settings.model, name=name)
-    home = homes.build(replace(asking.crew_settings, model=model, environment=environment))
+    home = homes.build(replace(asking.crew_settings, model=model))
 
     assert home.run(make_crew_job()).engine is DraftAuthorKind.CREW
     assert {(request["model"], request["max_tokens"]) for request in provider.settings} == {
@@ -188,7 +201,7 @@ def test_each_provider_is_called_at_the_configured_base_url(
 @pytest.mark.long
 @pytest.mark.parametrize("is_trusted", [True, False])
 def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate(
-    homes, asking, provider, tmp_path, is_trusted
+    homes, asking, provider, tmp_path, *, is_trusted, set_network
 ):
     certificate = office.write_certificate(tmp_path / "office.pem")
     model = replace(asking.crew_settings.model, base_url=f"https://{office.HOST}/v1", attempts=1)
@@ -199,6 +212,7 @@ def test_model_call_through_a_tls_intercepting_proxy_needs_a_trusted_certificate
         variables = {"ALL_PROXY": f"socks://127.0.0.1:{proxy}"}
         if is_trusted:
             variables["SSL_CERT_FILE"] = str(certificate)
+        set_network(**variables)
         settings = replace(asking.crew_settings, model=model, environment=tuple(variables.items()))
         finished = homes.build(settings).run(make_crew_job())
 

@@ -5,8 +5,8 @@ import json
 import httpx
 import pytest
 
-from bot.crews.model_client import ModelQuestion, Request, StreamingMode
-from bot.crews.streaming import StreamingClient
+from bot.crews.worker.messages import StreamingMode
+from bot.crews.worker.streaming import StreamingClient
 
 USAGE = {"prompt_tokens": 7, "completion_tokens": 3, "total_tokens": 10}
 DONE = b"data: [DONE]\n\n"
@@ -24,15 +24,15 @@ def receive(pieces, go_on=lambda: True):
     def send_slowly():
         nonlocal now
         for piece in pieces:
-            now += 10_000
+            now += 10
             yield piece
 
     def respond(request):
         assert json.loads(request.content)["stream"] is True
         return httpx.Response(200, content=send_slowly())
 
-    call = Request(ModelQuestion([]), 100, 60_000, 0, False, StreamingMode.WITH_USAGE, go_on)
-    with StreamingClient(call, lambda: now, transport=httpx.MockTransport(respond)) as client:
+    call = {"answer_tokens": 100, "timeout_ms": 60_000, "streaming": StreamingMode.WITH_USAGE}
+    with StreamingClient(call, go_on, lambda: now, transport=httpx.MockTransport(respond)) as client:
         return client.post("http://127.0.0.1/v1/chat/completions", json={}).json()
 
 

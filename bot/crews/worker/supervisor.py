@@ -1,50 +1,39 @@
-"""``python -m bot.crews.supervisor``: imports CrewAI, and starts one process for each run that the bot asks for.
+"""The worker's entry point: imports CrewAI, and starts one process for each run that ecos asks for.
 
-On Linux these are forks; elsewhere each imports CrewAI again. When its input ends, the bot is gone: it kills all runs
-and ends. It decides nothing: the bot says when a run must be killed, and what a run writes is passed on unread. It must
-get no secret except the model's key.
+On Linux these are forks; elsewhere each imports CrewAI again. When its input ends, ecos is gone: it kills all runs
+and ends. It decides nothing, and passes the messages of runs on unread. It must get no secret except the model's key.
+
+Each line of its input and output is a JSON object. ecos sends the ``provider``, and gets ``ready`` or ``broken``.
+Each later line has the number of a ``run``: ecos sends ``start``, ``line`` or ``kill``, and gets ``line`` or ``ended``.
 """
 
 import gc
+import json
 import multiprocessing
 import os
 import shutil
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
 from multiprocessing.process import BaseProcess
-from pathlib import Path
 from queue import SimpleQueue
 from threading import Thread
 from typing import Any, BinaryIO
 
-from bot.crews import child
-from bot.crews.wire import (
-    FOREGROUND_OPTION,
-    MAX_LINE_BYTES,
-    Broken,
-    CrewRunId,
-    Ended,
-    Kill,
-    Line,
-    Ready,
-    Reply,
-    Start,
-    decode_command,
-    decode_model_settings,
-    encode_supervisor_message,
-)
-from bot.system import own_process
+from . import own_process
+from .channel import PipeEnd
+from .messages import FOREGROUND_OPTION, MAX_LINE_BYTES
 
 
 @dataclass(slots=True)
 class RunProcess:
     """The process of one crew run, with its home folder and the pipe to it."""
 
-    run: CrewRunId
+    run: int
     process: BaseProcess
-    home: Path
-    channel: child.PipeEnd
+    home: str
+    channel: PipeEnd
 
 
 class Supervisor:
@@ -57,7 +46,7 @@ class Supervisor:
     def __init__(self, from_bot: BinaryIO, to_bot: BinaryIO) -> None:
         self._from_bot = from_bot
         self._to_bot = to_bot
-        self._workers: dict[CrewRunId, RunProcess] = {}
+        self._workers: dict[int, RunProcess] = {}
         self._inbox = SimpleQueue[tuple[RunProcess | None, bytes]]()
         """The lines that have arrived, each with the run's process that sent it, or with None if the bot did.
 
@@ -66,32 +55,32 @@ class Supervisor:
 
     def serve(self) -> None:
         """Import CrewAI, then carry out the bot's commands and relay the lines of runs until the bot is gone."""
-        model_bytes = self._from_bot.readline()
-        if not model_bytes:
+        first_line = self._from_bot.readline()
+        if not first_line:
             return
         gc.disable()  # imports leave little garbage
         try:
-            from bot.crews import crewai_runner  # noqa: PLC0415 errors here must be reported
-            from bot.crews.split import flow  # noqa: F401, PLC0415 runs then start faster
+            from .providers import preload_modules  # noqa: PLC0415 errors here must be reported
+            from .run import serve_tasks  # noqa: PLC0415
 
-            crewai_runner.preload_modules(decode_model_settings(model_bytes))
+            preload_modules(json.loads(first_line)["provider"])
         except Exception as error:  # noqa: BLE001 the import of CrewAI may fail in any way
-            self._send_to_bot(Broken(f"{type(error).__name__}: {error}"))
+            self._send_to_bot(broken=f"{type(error).__name__}: {error}")
             return
         gc.collect()
         gc.freeze()  # a collection in a forked process would copy every page that it touches
         gc.enable()
-        self._send_to_bot(Ready())
+        self._send_to_bot(ready=True)
         Thread(target=self._read_commands, daemon=True).start()
         try:
             while (message := self._inbox.get()) != (None, b""):
                 worker, line = message
                 if worker is None:
-                    self._handle_command(model_bytes, line)
+                    self._handle_command(json.loads(line), serve_tasks)
                 elif line:
-                    self._send_to_bot(Line(worker.run, line.decode("utf-8", "replace").rstrip("\n")))
+                    self._send_to_bot(run=worker.run, line=line.decode("utf-8", "replace"))
                 else:
-                    self._send_to_bot(Ended(worker.run, self._kill_and_clean_up(worker)))
+                    self._send_to_bot(run=worker.run, ended=self._kill_and_clean_up(worker))
                     worker.channel.close()
         finally:
             for worker in list(self._workers.values()):
@@ -109,28 +98,23 @@ class Supervisor:
                 self._inbox.put((worker, line))
         self._inbox.put((worker, b""))
 
-    def _handle_command(self, model_bytes: bytes, line: bytes) -> None:
-        match decode_command(line):
-            case Kill(run):
-                if run in self._workers:
-                    self._workers[run].process.kill()
-            case Reply(run, answer):
-                if run in self._workers:
-                    with suppress(OSError):  # it has just ended
-                        self._workers[run].channel.send_bytes(f"{answer}\n".encode(errors="replace"))
-            case Start(run):
-                self._start_run(run, model_bytes, line)
+    def _handle_command(self, command: dict[str, Any], serve_tasks: Callable[..., None]) -> None:
+        match command:
+            case {"run": run, "start": variables}:
+                self._start_run(run, variables, serve_tasks)
+            case {"run": run, "line": line} if run in self._workers:
+                with suppress(OSError):  # it has just ended
+                    self._workers[run].channel.send_bytes(line.encode())
+            case {"run": run, "kill": True} if run in self._workers:
+                self._workers[run].process.kill()
 
-    def _start_run(self, run: CrewRunId, model_bytes: bytes, bot_command: bytes) -> None:
+    def _start_run(self, run: int, variables: dict[str, str], serve_tasks: Callable[..., None]) -> None:
         context: Any = multiprocessing.get_context(own_process.START_METHOD)
-        home_folder = Path.cwd() / f"run-{run}"
         (parent_end, child_end) = context.Pipe()
         with child_end:
-            process = context.Process(
-                target=child.run_job_and_exit, args=(bot_command, model_bytes, home_folder, child_end, os.getpid())
-            )
+            process = context.Process(target=serve_tasks, args=(variables, child_end, os.getpid()))
             process.start()
-        worker = self._workers[run] = RunProcess(run, process, home_folder, parent_end)
+        worker = self._workers[run] = RunProcess(run, process, variables["HOME"], parent_end)
         Thread(target=self._read_run_output, args=(worker,), daemon=True).start()
 
     def _kill_and_clean_up(self, worker: RunProcess) -> str:
@@ -143,8 +127,8 @@ class Supervisor:
         shutil.rmtree(worker.home, ignore_errors=True)
         return f"killed by signal {-code}" if code < 0 else f"exit status {code}"
 
-    def _send_to_bot(self, message: Ready | Broken | Line | Ended) -> None:
-        self._to_bot.write(encode_supervisor_message(message))
+    def _send_to_bot(self, **message: object) -> None:
+        self._to_bot.write(json.dumps(message).encode() + b"\n")
         self._to_bot.flush()
 
 

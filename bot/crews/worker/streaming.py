@@ -11,7 +11,7 @@ from typing import Any
 
 import httpx
 
-from bot.crews.model_client import BYTES_PER_TOKEN, Request, StreamingMode
+from .messages import BYTES_PER_TOKEN, Call, StreamingMode
 
 Json = dict[str, Any]
 
@@ -19,17 +19,20 @@ _DATA_FIELD = b"data:"
 _LAST_EVENT = b"[DONE]"
 _OTHER_FIELDS = (b":", b"event:", b"id:", b"retry:")
 _REASONING_KEYS = ("reasoning_content", "reasoning")
+_PROGRESS_INTERVAL_SECONDS = 1
 
 
 class StreamingClient(httpx.Client):
     """An HTTP client for one model call, which requests the answer as a stream and returns it as one response.
 
-    ``clock`` returns the monotonic time in milliseconds.
+    While the answer arrives, ``may_go_on`` is asked whether the budget has more time. ``clock`` returns the monotonic
+    time in seconds.
     """
 
-    def __init__(self, call: Request, clock: Callable[[], int], **options: Any) -> None:
+    def __init__(self, call: Call, may_go_on: Callable[[], bool], clock: Callable[[], float], **options: Any) -> None:
         super().__init__(follow_redirects=True, **options)
         self._call = call
+        self._may_go_on = may_go_on
         self._clock = clock
 
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
@@ -50,7 +53,7 @@ class StreamingClient(httpx.Client):
 
     def _build_streaming_request(self, request: httpx.Request) -> httpx.Request:
         body = json.loads(request.content) | {"stream": True}
-        if self._call.streaming is StreamingMode.WITH_USAGE:
+        if self._call["streaming"] == StreamingMode.WITH_USAGE:
             body["stream_options"] = {"include_usage": True}
         headers = request.headers.copy()
         headers.pop("content-length", None)
@@ -61,7 +64,7 @@ class StreamingClient(httpx.Client):
         """Read the stream to its end, and return the body that the server would have sent without streaming."""
         answer = _StreamedAnswer()
         plain_lines = list[bytes]()
-        last_progress_at = self._clock()
+        last_progress_at = last_asked_at = self._clock()
         is_stream = False
         for line in _split_lines(response):
             size_before = answer.size
@@ -75,15 +78,17 @@ class StreamingClient(httpx.Client):
             if answer.size > size_before or not is_stream:
                 last_progress_at = self._clock()
             # A gateway may keep the connection busy while its model says nothing.
-            if self._clock() - last_progress_at > self._call.timeout:
+            if self._clock() - last_progress_at > self._call["timeout_ms"] / 1000:
                 raise httpx.ReadTimeout("the model has fallen silent")
-            if not self._call.go_on():
-                raise httpx.ReadTimeout("the budget of seconds is used up")
+            if self._clock() - last_asked_at >= _PROGRESS_INTERVAL_SECONDS:
+                last_asked_at = self._clock()
+                if not self._may_go_on():
+                    raise httpx.ReadTimeout("the budget of seconds is used up")
         if plain_lines and not answer.size:
             return b"\n".join(plain_lines)  # the server ignores `stream`
         if not (answer.is_closed or answer.finish_reason):
             raise httpx.RemoteProtocolError("the answer broke off")
-        return json.dumps(answer.build_completion(self._call.answer_tokens)).encode()
+        return json.dumps(answer.build_completion(self._call["answer_tokens"])).encode()
 
 
 def _split_lines(response: httpx.Response) -> Iterator[bytes]:

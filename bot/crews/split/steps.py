@@ -1,25 +1,19 @@
-"""Runs a split as a CrewAI Flow. Only the crews' processes import this file.
+"""Takes the steps of a split: those of the planner, of ecos's check, and of the critic.
 
 The planner has its tools for its first proposal only. Later tasks get what it looked up as data, so each takes one
 call, and can be held to a JSON schema, which would forbid calling tools.
 """
 
-from collections.abc import Callable, Sequence
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from threading import Lock
 from typing import Any
 
-from crewai import Agent, Task
-from crewai.flow import Flow, listen, or_, router, start
-from crewai.tasks import TaskOutput
-from crewai.tools import BaseTool
-from pydantic import Field, PrivateAttr, create_model
-
+from bot.crews.agent_tasks import FORCED_FINAL_ANSWER, AgentTask, AnswerForm, TaskRunner, Toolbox, build_answer_schema
 from bot.crews.brief import Brief
 from bot.crews.llm.answer_parsing import parse_model_answer
-from bot.crews.llm.errors import PromptTooLong
-from bot.crews.metered import FORCED_FINAL_ANSWER, build_metered_llm
+from bot.crews.llm.errors import CrewAIError, PromptTooLong
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
@@ -56,6 +50,7 @@ from bot.crews.split.planner_task import (
     wrap_in_data_block,
 )
 from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.crews.worker import messages
 from bot.text.mentions import count_possible_mentions
 
 MAX_TOOL_STEPS = 24
@@ -87,44 +82,27 @@ _TOOL_ARGUMENTS = {
 _NO_ROOM_ANSWER = '{"error":"There is no room for more. Give your answer now."}'
 
 
-def run_split_steps(
+async def run_split_steps(
     brief: Brief,
     done: Sequence[Step],
-    client: ModelClient,
+    runner: TaskRunner,
     on_step: Callable[[Step], None],
-    ask_bot: Callable[[LookupQuestion], str],
+    ask_bot: Callable[[LookupQuestion], Awaitable[str]],
 ) -> None:
     """Take all steps of a split that are due after ``done``, and call ``on_step`` with each.
 
-    Raises whatever CrewAI does.
+    Raises :class:`CrewAIError`.
     """
-    split = _SplitRun(brief, [*done], client, on_step, ask_bot)
-
-    class SplitFlow(Flow):  # type: ignore[misc]
-        # A split uses no memory. CrewAI would open a vector database for it, whose import takes seconds in each run.
-        _skip_auto_memory: bool = True
-
-        @start()  # type: ignore[untyped-decorator]
-        def begin(self) -> None:
-            """A run may go on from any step."""
-
-        @listen(SplitRole.PLANNER.value)  # type: ignore[untyped-decorator]
-        def propose(self) -> None:
-            split.run_planner()
-
-        @listen(SplitRole.CHECK.value)  # type: ignore[untyped-decorator]
-        def verify(self) -> None:
-            split.run_check()
-
-        @listen(SplitRole.CRITIC.value)  # type: ignore[untyped-decorator]
-        def review(self) -> None:
-            split.run_critic()
-
-        @router(or_("begin", "propose", "verify", "review"))  # type: ignore[untyped-decorator]
-        def choose(self) -> str:
-            return str(find_next_role(split.done) or "end")
-
-    SplitFlow(suppress_flow_events=True, tracing=False).kickoff()
+    split = _SplitRun(brief, [*done], runner, on_step, ask_bot)
+    await split.read_plan()
+    while role := find_next_role(split.done):
+        match role:
+            case SplitRole.PLANNER:
+                await split.run_planner()
+            case SplitRole.CHECK:
+                await split.run_check()
+            case SplitRole.CRITIC:
+                await split.run_critic()
 
 
 @dataclass(slots=True)
@@ -133,13 +111,11 @@ class _SplitRun:
 
     brief: Brief
     done: list[Step]
-    client: ModelClient
+    runner: TaskRunner
     stepped: Callable[[Step], None]
-    ask: Callable[[LookupQuestion], str]
+    ask: Callable[[LookupQuestion], Awaitable[str]]
     looked_up: dict[LookupQuestion, str] = field(default_factory=dict)
     """The answers of tools, by question. A run that resumes an earlier one has none."""
-    turn: Lock = field(default_factory=Lock)
-    """The lock that lets only one tool call run at a time."""
     exchanges: list[str] = field(default_factory=list)
     """The tool calls and their answers in the planner's conversation, including repeated and refused ones."""
     comments: str = ""
@@ -149,57 +125,60 @@ class _SplitRun:
     shown: Brief = field(init=False)
     """As much of ``brief`` as fits the model's context."""
 
-    def __post_init__(self) -> None:
+    @property
+    def client(self) -> ModelClient:
+        return self.runner.client
+
+    async def read_plan(self) -> None:
+        """Look up what each task is told about the plan, and choose how much of it is shown."""
         if self.brief.reads_code:
             room = self.client.context // 3  # in code points: about a tenth of the context
-            self.comments = self.ask(LookupQuestion(LookupKind.COMMENTS, str(room)))
+            self.comments = await self.ask(LookupQuestion(LookupKind.COMMENTS, str(room)))
             wish = self.brief.wish.words if self.brief.wish else ""
             if count_possible_mentions(f"{self.brief.title} {self.brief.text} {wish}"):
-                self.named_items = self.ask(LookupQuestion(LookupKind.NAMED_ITEMS, str(room)))
-        self._fit_brief_to_context()
+                self.named_items = await self.ask(LookupQuestion(LookupKind.NAMED_ITEMS, str(room)))
+        # This renders many prompts, which would hold up webhooks.
+        await asyncio.to_thread(self._fit_brief_to_context)
 
-    def run_planner(self) -> None:
+    async def run_planner(self) -> None:
         """Have the planner make its first proposal, or revise the last one after a review, and record the step."""
         if self.done:
             review = parse_dataclass(Review, self.done[-1].answer)
             task_data = {"proposal": get_answer_fields(self._find_last_proposal()), "review": review}
-            proposal = self._propose_without_tools(PROMPTS["revision"], task_data)
+            proposal = await self._propose_without_tools(PROMPTS["revision"], task_data)
         else:
-            proposal = self._propose_with_tools()
+            proposal = await self._propose_with_tools()
         lines_read = None if self.shown == self.brief else len(self.shown.theory)
         self._record_step(SplitRole.PLANNER, replace(proposal, lines_read=lines_read))
 
-    def run_check(self) -> None:
+    async def run_check(self) -> None:
         """Have the bot check the last proposal, and record its problems as a step.
 
         If the bot cannot check the proposal now, it does so after the run.
         """
-        answer = self.ask(LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done))))
+        answer = await self.ask(LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done))))
         try:
             review = parse_dataclass(Review, answer)
         except MalformedJson:
             review = Review(())
         self._record_step(SplitRole.CHECK, review)
 
-    def run_critic(self) -> None:
+    async def run_critic(self) -> None:
         """Have the critic review the last proposal, and record the step."""
         task_data = {"proposal": get_answer_fields(self._find_last_proposal())}
-        review = self._ask_for_valid_answer(SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data)
+        review = await self._ask_for_valid_answer(SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data)
         self._record_step(SplitRole.CRITIC, review)
 
-    def answer_tool_call(self, question: LookupQuestion) -> str:
-        """Return the bot's answer to a tool call as a data block, or an error if the conversation has no room for it.
-
-        This takes a lock, since CrewAI calls tools from several threads.
-        """
-        with self.turn:
-            answer = self.looked_up.get(question) or self.ask(question)
-            call = dump_prompt_json(question) + DATA_BLOCK_START + DATA_BLOCK_END
-            if self._has_room(call, answer):
-                self.looked_up[question] = answer
-            else:
-                answer = _NO_ROOM_ANSWER
-            self.exchanges += (call, answer)
+    async def _answer_tool_call(self, tool_call: messages.ToolCall) -> str:
+        """Return the answer to a tool call as a data block, or an error if the conversation has no room for it."""
+        question = _build_lookup_question(tool_call)
+        answer = self.looked_up.get(question) or await self.ask(question)
+        call = dump_prompt_json(question) + DATA_BLOCK_START + DATA_BLOCK_END
+        if self._has_room(call, answer):
+            self.looked_up[question] = answer
+        else:
+            answer = _NO_ROOM_ANSWER
+        self.exchanges += (call, answer)
         return wrap_in_data_block(answer)
 
     def _has_room(self, *additions: str) -> bool:
@@ -259,77 +238,53 @@ class _SplitRun:
     def _parse_planner_answer(self, text: str) -> Proposal:
         return parse_planner_answer(text, self._find_last_proposal())
 
-    def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
-        return self._ask_for_valid_answer(SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data)
+    async def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
+        return await self._ask_for_valid_answer(SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data)
 
-    def _propose_with_tools(self) -> Proposal:
+    async def _propose_with_tools(self) -> Proposal:
         """Have the planner research with its tools, and return its first proposal.
 
         If the prompt proves too long, the research starts again with a shorter excerpt of the plan.
         """
         offered = (name for name in _TOOL_ARGUMENTS if self.brief.reads_code or name not in CODE_LOOKUPS)
-        tools = [_build_lookup_tool(lookup, self.answer_tool_call) for lookup in offered]
-        instruction = _RESEARCH
+        toolbox = Toolbox(
+            tools=[_describe_lookup_tool(lookup) for lookup in offered],
+            answer_call=self._answer_tool_call,
+            max_steps=MAX_TOOL_STEPS,
+            must_stop=self._must_stop_tool_calls,
+        )
+        description = self._render_task_description(SplitRole.PLANNER, _RESEARCH, {}, ())
         tried_excerpt = self.shown
         try:
-            text = self._run_agent(
-                SplitRole.PLANNER, self._render_task_description(SplitRole.PLANNER, instruction, {}, ()), tools
-            )
-        except Exception:
-            self._fit_brief_to_context()  # the server may have said that its context is smaller
+            text = await self.runner.ask_with_tools(self._build_task(SplitRole.PLANNER, description), toolbox)
+        except CrewAIError:
+            await asyncio.to_thread(self._fit_brief_to_context)  # the server may have said that its context is smaller
             if self.shown == tried_excerpt or not isinstance(self.client.failure, PromptTooLong):
                 raise
             self.looked_up.clear()
             self.exchanges.clear()
-            return self._propose_with_tools()
+            return await self._propose_with_tools()
         if self._must_stop_tool_calls() and text in FORCED_FINAL_ANSWER:
-            return self._propose_without_tools("", {})
+            return await self._propose_without_tools("", {})
         try:
             return self._parse_planner_answer(text)
         except MalformedJson as error:
             task_data = {"answer": text, "error": str(error)}
-        return self._propose_without_tools(PROMPTS["repair"], task_data)
+        return await self._propose_without_tools(PROMPTS["repair"], task_data)
 
-    def _ask_for_valid_answer[AnswerT](
+    async def _ask_for_valid_answer[AnswerT](
         self, role: SplitRole, parse_answer: Callable[[str], AnswerT], instruction: str, task_data: dict[str, Any]
     ) -> AnswerT:
         """Run the agent of ``role`` without tools, with a JSON schema and a guardrail, and return its parsed answer."""
-
-        def validate_output(output: TaskOutput) -> tuple[bool, Any]:
-            try:
-                return True, dump_prompt_json(parse_answer(output.raw))
-            except MalformedJson as error:
-                return False, str(error)
-
-        description = self._render_task_with_lookups(role, instruction, task_data)
+        description = await asyncio.to_thread(self._render_task_with_lookups, role, instruction, task_data)
         kind = self._choose_answer_type(role)
         fields = list_answer_fields(kind, for_wish=bool(self.brief.issues_at_work))
-        hints: dict[str, Any] = {name: (hint, ...) for name, hint in fields.items()}
-        # CrewAI's output_pydantic is not used, since with it one wrong answer ends the run.
-        schema = create_model(kind.__name__, **hints)
-        text = self._run_agent(role, description, (), response_model=schema, guardrail=validate_output)
-        return parse_answer(text)
+        form = AnswerForm(build_answer_schema(kind.__name__, fields), parse_answer, MAX_ANSWER_RETRIES)
+        return await self.runner.ask_for_answer(self._build_task(role, description), form)
 
-    def _run_agent(self, role: SplitRole, description: str, tools: Sequence[BaseTool], **options: Any) -> str:
-        llm = build_metered_llm(self.client)
-        agent = Agent(
-            **PROMPTS["agents"][role],
-            llm=llm.set_stop_condition(self._must_stop_tool_calls) if tools else llm,
-            tools=[*tools],
-            max_iter=MAX_TOOL_STEPS if tools else 2,
-            max_retry_limit=0,
-            allow_delegation=False,
-            cache=False,
-            verbose=False,
-        )
-        task = Task(
-            description=description,
-            expected_output=render_answer_form(self._choose_answer_type(role), self.brief),
-            agent=agent,
-            guardrail_max_retries=MAX_ANSWER_RETRIES,
-            **options,
-        )
-        return str(task.execute_sync().raw)
+    def _build_task(self, role: SplitRole, description: str) -> AgentTask:
+        expected_output = render_answer_form(self._choose_answer_type(role), self.brief)
+        return AgentTask(PROMPTS["agents"][role], description, expected_output)
 
     def _render_task_description(
         self, role: SplitRole, instruction: str, task_data: dict[str, Any], lookup_results: Sequence[str]
@@ -368,24 +323,19 @@ class _SplitRun:
         self.stepped(self.done[-1])
 
 
-class _Tool(BaseTool):  # type: ignore[misc]
-    _look_up: Callable[[LookupQuestion], str] = PrivateAttr()
-
-    def _run(self, **arguments: str) -> str:
-        texts = {name: text.encode(errors="replace").decode() for name, text in arguments.items()}
-        lookup = LookupKind(self.name)
-        if lookup in CODE_LOOKUPS:
-            file_question = FileQuestion(texts["repository"], texts.get("path", ""), texts.get("words", ""))
-            return self._look_up(LookupQuestion(lookup, dump_prompt_json(file_question)))
-        return self._look_up(LookupQuestion(lookup, next(iter(texts.values()), "")))
+def _describe_lookup_tool(lookup: LookupKind) -> messages.Tool:
+    return messages.Tool(
+        name=lookup.value,
+        description=PROMPTS["tools"][lookup],
+        arguments=_TOOL_ARGUMENTS[lookup],
+        optional_arguments=["path"],
+    )
 
 
-def _build_lookup_tool(lookup: LookupKind, look_up: Callable[[LookupQuestion], str]) -> _Tool:
-    fields: dict[str, Any] = {
-        name: (str, Field("" if name == "path" else ..., description=text))
-        for name, text in _TOOL_ARGUMENTS[lookup].items()
-    }
-    schema = create_model(lookup.value, **fields)
-    tool = _Tool(name=lookup.value, description=PROMPTS["tools"][lookup], args_schema=schema)
-    tool._look_up = look_up  # noqa: SLF001 pydantic's constructor takes no private attributes
-    return tool
+def _build_lookup_question(tool_call: messages.ToolCall) -> LookupQuestion:
+    texts = tool_call["arguments"]
+    lookup = LookupKind(tool_call["name"])
+    if lookup in CODE_LOOKUPS:
+        file_question = FileQuestion(texts["repository"], texts.get("path", ""), texts.get("words", ""))
+        return LookupQuestion(lookup, dump_prompt_json(file_question))
+    return LookupQuestion(lookup, next(iter(texts.values()), ""))

@@ -3,12 +3,15 @@
 import ctypes
 import os
 import signal
+import subprocess
 import sys
 
 START_METHOD = "fork" if sys.platform == "linux" else "spawn"
 """The start method for ``multiprocessing``. Windows cannot fork, and libraries of macOS may crash after a fork."""
 LOWEST_PRIORITY_NICENESS = 19
 """The nice value of the lowest priority, for systems without idle scheduling."""
+_CURRENT_PROCESS = ctypes.c_void_p(-1)
+"""The handle by which a process of Windows names itself."""
 _PR_SET_PDEATHSIG = 1
 """The option of Linux's prctl(2) for the signal that a process gets when its parent dies."""
 
@@ -21,9 +24,7 @@ def use_idle_priority() -> None:
     the cores between sessions first.
     """
     if sys.platform == "win32":
-        from bot.system.windows import lower_priority  # noqa: PLC0415
-
-        lower_priority()
+        ctypes.windll.kernel32.SetPriorityClass(_CURRENT_PROCESS, subprocess.IDLE_PRIORITY_CLASS)
     elif sys.platform == "linux":
         try:
             os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))

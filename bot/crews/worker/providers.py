@@ -1,0 +1,96 @@
+"""Sends one question to a model, with CrewAI's client for its provider."""
+
+import importlib
+import json
+import os
+import time
+from collections.abc import Callable
+from contextlib import ExitStack
+from typing import Any
+
+import truststore
+from crewai import LLM
+from crewai.utilities.agent_utils import extract_tool_call_info
+from crewai.utilities.pydantic_schema_utils import sanitize_tool_params_for_openai_strict
+
+from .messages import Answer, Call, Question, StreamingMode
+from .streaming import StreamingClient
+
+
+class MissingLibrary(Exception):
+    """Raised if the library of the model's provider is not installed."""
+
+
+def preload_modules(provider: str | None) -> None:
+    """Import the modules that a run with ``provider`` needs, so that runs start faster.
+
+    If a provider is not installed, the run that needs it reports that.
+    """
+    _try_import("crewai.skills.tool")
+    _try_import("httpcore")
+    if provider == "openai" or not _try_import(f"crewai.llms.providers.{provider}.completion"):
+        _try_import("crewai.llms.providers.openai.completion")
+        _try_import("openai.resources")
+
+
+def _try_import(module: str) -> bool:
+    try:
+        importlib.import_module(module)
+    except ImportError:
+        return False
+    return True
+
+
+def call_provider(question: Question, call: Call, may_go_on: Callable[[], bool]) -> Answer:
+    """Send one request, and return the text or the tool calls of its answer. Raises whatever the provider does."""
+    _configure_network(call)
+    llm = _build_llm(call)
+    with ExitStack() as stack:
+        if call["streaming"] != StreamingMode.OFF:
+            client = stack.enter_context(StreamingClient(call, may_go_on, time.monotonic))
+            # CrewAI's public way to change requests, an interceptor, would bypass the proxies.
+            llm._client = llm._get_sync_client().with_options(http_client=client)  # noqa: SLF001
+        reply = llm.call([dict(message) for message in question["messages"]], list(question["tools"]) or None)
+    usage = llm.get_token_usage_summary()
+    is_text = not isinstance(reply, list)
+    return Answer(
+        text=str(reply or "") if is_text else "",
+        calls=[] if is_text else _list_tool_calls(reply, len(question["messages"])),
+        prompt_tokens=usage.prompt_tokens,
+        answer_tokens=usage.completion_tokens,
+    )
+
+
+def _configure_network(call: Call) -> None:
+    """Make the provider's library, which creates its own HTTP client, connect as ecos does."""
+    for name in list(os.environ):
+        if name.upper().endswith("_PROXY"):
+            del os.environ[name]
+    os.environ.update(call["proxy_variables"])
+    if call["uses_system_certificates"]:
+        truststore.inject_into_ssl()
+
+
+def _build_llm(call: Call) -> Any:
+    options = dict(call["llm"])
+    if schema := call["schema"]:
+        strict_schema = sanitize_tool_params_for_openai_strict(schema)
+        json_schema = {"name": schema["title"], "strict": True, "schema": strict_schema}
+        options["extra_body"] = {"response_format": {"type": "json_schema", "json_schema": json_schema}}
+    try:
+        return LLM(**options)
+    except ImportError as error:
+        if not isinstance(error.__cause__, ImportError | None):
+            raise  # CrewAI wraps every error of a provider's constructor in an ImportError.
+        raise MissingLibrary from None
+
+
+def _list_tool_calls(reply: list[Any], message_count: int) -> list[tuple[str, str, str]]:
+    return [
+        (
+            str(call_id or f"call-{message_count}-{position}"),
+            name,
+            arguments if isinstance(arguments, str) else json.dumps(arguments),
+        )
+        for position, (call_id, name, arguments) in enumerate(filter(None, map(extract_tool_call_info, reply)))
+    ]
