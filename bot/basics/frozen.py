@@ -20,55 +20,51 @@ if TYPE_CHECKING:
 else:
     from dataclasses import make_dataclass
 
-    try:
-        from msgspec import Struct, StructMeta, field
-        from msgspec.structs import replace  # a tenth of the time of the standard one
-    except ImportError:  # a crew's process may have the standard library only
-        from dataclasses import dataclass, field, replace  # noqa: F401 see above
-    else:
+    from msgspec import Struct, StructMeta, field  # noqa: F401 modules import it from here
+    from msgspec.structs import replace  # noqa: F401 a tenth of the time of the standard one
 
-        def dataclass(*, slots: bool, **options: bool) -> Callable[[type], type]:
-            return lambda cls: _add_dataclass_metadata(_convert_to_struct(cls, options))
+    def dataclass(*, slots: bool, **options: bool) -> Callable[[type], type]:
+        return lambda cls: _add_dataclass_metadata(_convert_to_struct(cls, options))
 
-        def _convert_to_struct(cls: type, options: dict[str, bool]) -> type:
-            if isinstance(cls, StructMeta):
-                return cls  # it inherits from a struct, with its options
-            bases = (base for base in cls.__bases__ if base is not object)
-            body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
-            if options.get("frozen") and cls.__module__.startswith(ACYCLIC_MODULE_PREFIXES):
-                options = options | {"gc": False}
-            if body.get("OMITS_DEFAULTS"):
-                options = options | {"omit_defaults": True}
-            if stored_names := body.get("STORED_NAMES"):
-                options = options | {"rename": stored_names}
-            return StructMeta(cls.__name__, (Struct, *bases), body, **options)
+    def _convert_to_struct(cls: type, options: dict[str, bool]) -> type:
+        if isinstance(cls, StructMeta):
+            return cls  # it inherits from a struct, with its options
+        bases = (base for base in cls.__bases__ if base is not object)
+        body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
+        if options.get("frozen") and cls.__module__.startswith(ACYCLIC_MODULE_PREFIXES):
+            options = options | {"gc": False}
+        if body.get("OMITS_DEFAULTS"):
+            options = options | {"omit_defaults": True}
+        if stored_names := body.get("STORED_NAMES"):
+            options = options | {"rename": stored_names}
+        return StructMeta(cls.__name__, (Struct, *bases), body, **options)
 
-        def _add_dataclass_metadata(struct: Any) -> type:
-            """Add the attributes that the functions of ``dataclasses`` read to ``struct``, and return it."""
-            struct.__dataclass_fields__ = _FIELDS_ON_DEMAND
-            struct.__dataclass_params__ = _INHERITANCE_GUARD
-            return struct
+    def _add_dataclass_metadata(struct: Any) -> type:
+        """Add the attributes that the functions of ``dataclasses`` read to ``struct``, and return it."""
+        struct.__dataclass_fields__ = _FIELDS_ON_DEMAND
+        struct.__dataclass_params__ = _INHERITANCE_GUARD
+        return struct
 
-        class _FieldsOnDemand:
-            """Describes the fields of a struct when they are first asked for, which for most types is never."""
+    class _FieldsOnDemand:
+        """Describes the fields of a struct when they are first asked for, which for most types is never."""
 
-            def __get__(self, instance: object, struct: Any) -> dict[str, Any]:
-                fields = [(name, Any) for name in struct.__struct_fields__]
-                body = {"__doc__": "-"}  # Else one is made from the signature, which is slow.
-                plain = make_dataclass(struct.__name__, fields, namespace=body, init=False, repr=False, eq=False)
-                struct.__dataclass_fields__ = plain.__dataclass_fields__
-                return plain.__dataclass_fields__
+        def __get__(self, instance: object, struct: Any) -> dict[str, Any]:
+            fields = [(name, Any) for name in struct.__struct_fields__]
+            body = {"__doc__": "-"}  # Else one is made from the signature, which is slow.
+            plain = make_dataclass(struct.__name__, fields, namespace=body, init=False, repr=False, eq=False)
+            struct.__dataclass_fields__ = plain.__dataclass_fields__
+            return plain.__dataclass_fields__
 
-        class _InheritanceGuard:
-            """Raises TypeError when the standard ``dataclass`` is applied to a type that inherits from a struct.
+    class _InheritanceGuard:
+        """Raises TypeError when the standard ``dataclass`` is applied to a type that inherits from a struct.
 
-            It stands in for ``__dataclass_params__``, which the standard ``dataclass`` reads from each base
-            class.
-            """
+        It stands in for ``__dataclass_params__``, which the standard ``dataclass`` reads from each base
+        class.
+        """
 
-            @property
-            def frozen(self) -> bool:
-                raise TypeError("import dataclass from bot.basics.frozen: this type inherits from one made there")
+        @property
+        def frozen(self) -> bool:
+            raise TypeError("import dataclass from bot.basics.frozen: this type inherits from one made there")
 
-        _FIELDS_ON_DEMAND = _FieldsOnDemand()
-        _INHERITANCE_GUARD = _InheritanceGuard()
+    _FIELDS_ON_DEMAND = _FieldsOnDemand()
+    _INHERITANCE_GUARD = _InheritanceGuard()

@@ -62,7 +62,7 @@ class RepoName:
     def __str__(self) -> str:
         return f"{self.owner}/{self.name}"
 
-    def casefold(self) -> "RepoName":
+    def casefold(self) -> RepoName:
         return RepoName(self.owner.casefold(), self.name.casefold())
 
 
@@ -131,7 +131,7 @@ class Permission(Enum):
     MAINTAIN = 4
     ADMIN = 5
 
-    def is_at_least(self, needed: "Permission") -> bool:
+    def is_at_least(self, needed: Permission) -> bool:
         return self._value_ >= needed._value_  # ``value`` is a property, and several times as slow.
 
 

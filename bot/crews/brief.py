@@ -191,6 +191,6 @@ class Explanation:
     def has_sentences(self) -> bool:
         return bool(self.how or self.missing or self.conflict)
 
-    def without_words(self) -> "Explanation":
+    def without_words(self) -> Explanation:
         """Return only whether there is a gap or a conflict."""
         return Explanation(self.theory, missing=self.missing and UNSAID, conflict=self.conflict and UNSAID)

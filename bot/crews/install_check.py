@@ -91,7 +91,7 @@ def check_crewai(settings: CrewSettings | None) -> str | None:
         )
     except subprocess.TimeoutExpired:
         return None  # The machine is busy. If CrewAI is missing, the first crew run will report it.
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return explain_missing_crewai(settings.python)
     return None
 
@@ -216,7 +216,7 @@ def _is_too_new_for_crewai(python: Path) -> bool:
             timeout=INTERPRETER_TIMEOUT_SECONDS,
             check=False,
         )
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False
     version = re.match(rb"Python (\d+)\.(\d+)", process.stdout)
     return version is not None and (int(version[1]), int(version[2])) > NEWEST_CREWAI_PYTHON
@@ -239,6 +239,6 @@ def _find_install_source() -> str | None:
             return f"git+{url}@{git['commit_id']}"
         parts = urlsplit(url)
         is_gone = parts.scheme == "file" and not Path(url2pathname(parts.path)).exists()
-    except (PackageNotFoundError, OSError, ValueError, KeyError):
+    except PackageNotFoundError, OSError, ValueError, KeyError:
         return None
     return None if is_gone else url

@@ -127,7 +127,7 @@ def _load_json(text: str) -> object:
     except json.JSONDecodeError as error:
         problem = f"a mistake at line {error.lineno}, column {error.colno}: {error.msg}"
         raise MalformedJson(_format_mismatch("$", "JSON and nothing else", problem)) from None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise MalformedJson(_format_mismatch("$", "JSON", "numbers too long or brackets too deep")) from None
 
 

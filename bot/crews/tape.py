@@ -65,5 +65,5 @@ class AnswerTape:
         """Return the answer that was recorded under ``name``. Raises :class:`RecordingMissing`."""
         try:
             return ModelAnswer(**json.loads((self._folder / f"{name}.json").read_text("utf-8")))
-        except (OSError, ValueError, TypeError):
+        except OSError, ValueError, TypeError:
             raise RecordingMissing(f"no answer is kept as {name}.json") from None

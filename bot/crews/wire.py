@@ -86,7 +86,7 @@ def decode_run_message(line: str) -> tuple[str, Any]:
 def _decode_json_object(line: bytes | str) -> dict[str, Any]:
     try:
         message = json.loads(line)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         message = None
     if not isinstance(message, dict):
         raise MalformedLine("a crew wrote what is not JSON")

@@ -135,7 +135,7 @@ class ModelUsage:
     micros: int = 0
     """The cost in millionths of a dollar."""
 
-    def cap_at(self, other: "ModelUsage") -> "ModelUsage":
+    def cap_at(self, other: ModelUsage) -> ModelUsage:
         """Return this usage with each field limited to its value in ``other``."""
         return ModelUsage(
             min(self.calls, other.calls),
@@ -144,7 +144,7 @@ class ModelUsage:
             min(self.micros, other.micros),
         )
 
-    def subtract(self, other: "ModelUsage") -> "ModelUsage":
+    def subtract(self, other: ModelUsage) -> ModelUsage:
         """Return what is left when ``other`` is spent. No field falls below 0."""
         return ModelUsage(
             max(0, self.calls - other.calls),
@@ -153,7 +153,7 @@ class ModelUsage:
             max(0, self.micros - other.micros),
         )
 
-    def __add__(self, other: "ModelUsage") -> "ModelUsage":
+    def __add__(self, other: ModelUsage) -> ModelUsage:
         return ModelUsage(
             self.calls + other.calls, self.tokens + other.tokens, self.millis + other.millis, self.micros + other.micros
         )

@@ -36,7 +36,7 @@ class Actor:
         return self.id == 0 and bool(self.login)
 
     @classmethod
-    def from_login(cls, login: str) -> "Actor":
+    def from_login(cls, login: str) -> Actor:
         """Return the account of which an earlier release has recorded only the login."""
         return cls(UserId(-1), login, bot=login.endswith("[bot]"))
 
@@ -124,7 +124,7 @@ class Branches:
         """The side branches that contain the pull request's change, each with the time since when."""
         return {**dict(self.onward), self.base: self.merged_at} if self.base and self.merged_at else {}
 
-    def apply_later_merge(self, merge: "Branches") -> "Branches | None":
+    def apply_later_merge(self, merge: Branches) -> Branches | None:
         """Return these branches after ``merge``, the merge of another pull request, has carried the change onward.
 
         Return ``None`` if that merge does not carry the change to a new branch.
@@ -139,7 +139,7 @@ class Branches:
     @classmethod
     def from_names(
         cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0, *, is_in_stack: bool = False
-    ) -> "Branches":
+    ) -> Branches:
         """Create the record from the plain names of the base and head branches."""
         return cls(hash_branch_name(base), hash_branch_name(head), merged_at, number=number, is_in_stack=is_in_stack)
 

@@ -34,7 +34,7 @@ class Place:
     number: int = 0
     comment: CommentId = CommentId(0)
 
-    def contains(self, other: "Place") -> bool:
+    def contains(self, other: Place) -> bool:
         """Return whether ``other`` is this place or lies within it."""
         here = (self.repo, self.number or other.number, self.comment or other.comment)
         return here == (other.repo, other.number, other.comment)

@@ -10,7 +10,7 @@ def parse_http_date(text: str | None) -> datetime | None:
     """Parse an HTTP date, which is in UTC unless it names a zone. Return None for anything else."""
     try:
         moment = parsedate_to_datetime(text or "")
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
     return moment if moment.tzinfo else moment.replace(tzinfo=UTC)
 

@@ -59,7 +59,7 @@ class CrewHarness:
 
 
 @pytest.fixture(scope="session")
-def homes() -> Iterator["CrewHarnessFactory"]:
+def homes() -> Iterator[CrewHarnessFactory]:
     homes = CrewHarnessFactory()
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as homes.runner:
         yield homes

@@ -121,5 +121,5 @@ def parse_data_block(text: str) -> dict[str, Any]:
         raise MalformedJson("$: expected a data block, found none")
     try:
         return cast("dict[str, Any]", json.loads(json_data))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise MalformedJson("$: expected a data block of JSON, found something else") from None

@@ -58,7 +58,7 @@ def _find_json_objects(text: str) -> Iterator[tuple[dict[str, Any], int, int]]:
     for start in islice(starts, _MAX_PARSE_ATTEMPTS):
         try:
             value, end = _LENIENT_DECODER.raw_decode(text, start)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             continue
         yield value, start, end
 

@@ -67,7 +67,7 @@ class _CrewRunHandler:
     """How many costs the current attempt has booked."""
     questions: int = 0
     """How many questions the current attempt has asked."""
-    pending_request: "asyncio.Future[Any] | None" = None
+    pending_request: asyncio.Future[Any] | None = None
     """The future of the last booking or question of the current attempt."""
 
     async def build_input(self, *, remote: bool) -> str | None:
@@ -86,7 +86,7 @@ class _CrewRunHandler:
         if self.job.reservation is not None:
             self.job.reservation.release()
 
-    def accept_output(self, output: Any) -> "asyncio.Future[Any] | None":
+    def accept_output(self, output: Any) -> asyncio.Future[Any] | None:
         """Keep the new steps of a worker's output, and start its new booking or question.
 
         Returns the future that the worker must wait for, if any. Raises ValueError if the output is not

@@ -66,7 +66,7 @@ def parse_proxy_address(address: str) -> httpx2.URL | None:
     """Parse the address of a proxy, and return ``None`` if ecos cannot use it."""
     try:
         url = httpx2.URL(address if "://" in address else f"http://{address}")
-    except (httpx2.InvalidURL, UnicodeError):
+    except httpx2.InvalidURL, UnicodeError:
         return None
     if url.scheme == "socks":  # as GNOME writes it
         url = url.copy_with(scheme="socks5")
