@@ -35,11 +35,13 @@ class WatchedConnection(BotConnection):
     """Records a runner's results, and reaches a group through a member that does not lead.
 
     With ``freezes``, the runner falls silent when it is about to send its first result, until ``thawed`` is set.
+    That result then goes first. If a renewal of a lost lease overtook it, the runner would rightly never send it.
     """
 
     def __init__(self, lab, token, *, freezes):
         super().__init__(lambda: BotAddress(lab.stage.bot.url, token), Duration(60_000))
         self.thawed = asyncio.Event()
+        self.result_answered = asyncio.Event()
         self.frozen_report = None
         self.results = []
         """Each report with a result, and whether that has counted."""
@@ -56,12 +58,13 @@ class WatchedConnection(BotConnection):
         if has_result and self._freezes:
             self.frozen_report = self.frozen_report or params
         if self.frozen_report:
-            await self.thawed.wait()
+            await (self.thawed if has_result else self.result_answered).wait()
         answer = await super().call(operation, params, token)
         if operation is TAKE_JOB and answer.job:
             self.kinds[answer.job.lease] = answer.job.kind
         if has_result:
             self.results.append((params, answer.is_recorded))
+            self.result_answered.set()
         return answer
 
 
@@ -83,6 +86,7 @@ async def start_runner(machine, name, *, has_token=True, once=False, freezes=Fal
             yield bot, task
         finally:
             bot.thawed.set()
+            bot.result_answered.set()
             await cancel_and_wait(task, repeat_seconds=60)
 
 
