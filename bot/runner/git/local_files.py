@@ -1,7 +1,5 @@
 """Defines local files, writes them into a working tree, whose content is not trusted, and takes them out again."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
