@@ -1,4 +1,4 @@
-# Everything a newcomer runs. Needs Python 3.15 (or 3.13 or 3.14), make and git; all else goes to folders named .venv*.
+# Everything a newcomer runs. Needs Python 3.15, make and git; all else goes to folders named .venv*.
 # The installers and the rarer targets are in make/.
 
 VENV := .venv
@@ -22,7 +22,7 @@ unexport PYTHONDONTWRITEBYTECODE
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@echo 'PYTHON=python3.14 make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
+	@echo 'PYTHON=/path/to/python make setup chooses the interpreter; JOBS=4 make test the number of test processes.'
 
 setup: chosen-python $(VENV)/.installed $(CREW)/.locked ## make .venv and .venv-crew (the tests make what they need themselves)
 

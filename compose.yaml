@@ -17,7 +17,7 @@ x-ecos: &ecos
   build:
     context: .
     dockerfile: Containerfile
-    args: {CREWS: "yes"}
+    args: {CREWS: "yes", ECOS_LLM: "${ECOS_LLM:-}"}
   env_file: [{path: .env, required: false}]
   init: true # collects the processes of a crew that was killed
   tmpfs: [/tmp] # crews work there

@@ -84,7 +84,7 @@ test-action: $(VENV)/.installed $(ACT)/.installed ## the shipped Action under ac
 	  'ip link set lo up && exec $(BIN)/pytest -q tests/end_to_end/test_action_under_act.py'
 
 # The git URL gives the last commit, and the wheel what is on disk. As for a user, no lock chooses the dependencies.
-test-install: $(VENV)/.installed ## ecos demo, scan and up from a wheel and a git URL; INSTALL_PYTHON=python3.15 for another Python
+test-install: $(VENV)/.installed ## ecos demo, scan, up and the install of CrewAI, from a wheel and a git URL; INSTALL_PYTHON=PATH for another Python
 	ECOS_LONG=1 $(BIN)/pytest -q tests/test_packaging.py tests/end_to_end/up/test_installed.py
 
 VERSION = $(shell sed -n 's/^__version__ = "\(.*\)"/\1/p' bot/__init__.py)

@@ -14,7 +14,6 @@ import httpx2
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.crews.install_check import NEWEST_CREWAI_PYTHON
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from tests.cli.living import LiveSandbox, open_live_sandbox
@@ -32,7 +31,6 @@ from tests.end_to_end.admin.setup_harness import create_app_on_github, read_line
 from tests.messaging import redis_servers
 
 UNITS = (ROOT / "deploy/ecos.service", ROOT / "deploy/ecos-runner.service")
-IMAGE_PYTHON = "{}.{}".format(*NEWEST_CREWAI_PYTHON)
 STORY = """
 name: acme
 ecosystem:
@@ -85,18 +83,10 @@ def test_container_runs_as_non_root_user_from_pinned_base_image() -> None:
     assert given[-2:] == [("ENTRYPOINT", '["ecos"]'), ("CMD", '["serve"]')]
 
 
-def test_image_has_the_newest_python_of_crewai() -> None:
-    assert all(f"/python:{IMAGE_PYTHON}." in rest for word, rest in read_instructions() if word == "FROM")
+def test_image_has_the_python_of_the_project() -> None:
+    version = (ROOT / ".python-version").read_text("utf-8").strip()
 
-
-def find_image_python() -> str:
-    """Return the image's version of Python if this machine has it, and else one on which CrewAI runs too."""
-    python = shutil.which(f"python{IMAGE_PYTHON}")
-    if python and subprocess.run([python, "-c", "import ensurepip"], capture_output=True, check=False).returncode == 0:
-        return python
-    if sys.version_info[:2] > NEWEST_CREWAI_PYTHON:
-        pytest.skip(f"there is no python{IMAGE_PYTHON}")
-    return sys.executable
+    assert all(f"/python:{version}." in rest for word, rest in read_instructions() if word == "FROM")
 
 
 async def set_up_app(project: ComposeProject, life: LiveSandbox, browser: httpx2.AsyncClient, server: str) -> None:
@@ -137,7 +127,7 @@ async def wait_for_comment(life: LiveSandbox, words: str) -> None:
 @pytest.mark.long
 @pytest.mark.anyio
 async def test_image_without_crews_has_no_pip_and_doctor_advises_to_build_it_with_crews(tmp_path: Path) -> None:
-    installation = run_build_stage(tmp_path, find_image_python(), {})
+    installation = run_build_stage(tmp_path, sys.executable, {})
     project = ComposeProject(tmp_path, installation, env_file={"ECOS_LLM": "openai/any"})
     async with (
         open_live_sandbox(tmp_path, story=STORY) as life,
@@ -149,13 +139,14 @@ async def test_image_without_crews_has_no_pip_and_doctor_advises_to_build_it_wit
 
     assert "--build-arg CREWS=yes" in report
     assert "pip" not in report
-    assert not [*installation.glob("bin/pip*"), *installation.glob("bin/flit"), *installation.glob("lib/*/*/crewai")]
+    assert not [*installation.glob("bin/pip*"), *installation.glob("bin/flit"), *installation.glob("share/*")]
 
 
 @pytest.mark.long
 @pytest.mark.anyio
 async def test_image_with_crews_goes_from_the_set_up_to_a_draft_an_update_and_the_dashboard(tmp_path: Path) -> None:
-    installation = run_build_stage(tmp_path, find_image_python(), read_services()["ecos"]["build"]["args"])
+    arguments = read_services()["ecos"]["build"]["args"] | {"ECOS_LLM": "openai/fake"}  # as Compose fills it in
+    installation = run_build_stage(tmp_path, sys.executable, arguments)
     with Provider() as provider:
         model = {"ECOS_LLM_PRICE": "0.40/1.60", "ECOS_LLM_DAY_BUDGET": "dollars=5", "OPENAI_API_KEY": "sk-invented-key"}
         patience = {"ECOS_CREW_DEADLINE": "3600", "ECOS_REQUEST_DEADLINE": "600"}

@@ -2,12 +2,10 @@
 
 import shutil
 import subprocess
-from email import message_from_bytes
 from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
-from packaging.requirements import Requirement
 
 from bot import __version__
 from tests.packaging_harness import ROOT
@@ -26,28 +24,6 @@ def test_the_wheel_has_every_file_of_the_package(wheel: Path) -> None:
     assert "bot/cli/new_app/app.yml" in packed
     assert packed == ours
     assert wheel.name.startswith(f"ecos-{__version__}-")
-
-
-def list_crew_requirements(wheel: Path, python_version: str) -> list[Requirement]:
-    """Return what the extra ``crew`` asks for on a Python, as an installer reads it from the wheel."""
-    with ZipFile(wheel) as files:
-        metadata = message_from_bytes(files.read(f"ecos-{__version__}.dist-info/METADATA"))
-    requirements = [Requirement(line) for line in metadata.get_all("Requires-Dist") if 'extra == "crew"' in line]
-    return [
-        needed for needed in requirements if needed.marker.evaluate({"python_version": python_version, "extra": "crew"})
-    ]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("python_version", ["3.14", "3.15"])
-def test_extra_for_crews_cannot_be_installed_on_a_newer_python_and_names_the_command(
-    wheel: Path, python_version: str
-) -> None:
-    (refusal,) = list_crew_requirements(wheel, python_version)
-
-    assert (refusal.name, str(refusal.specifier)) == ("crewai", "==0")
-    assert "uv tool install --python 3.13 '.[crew]'" in str(refusal)
-    assert [needed.name for needed in list_crew_requirements(wheel, "3.13")] == ["crewai", "scipy"]
 
 
 @pytest.fixture

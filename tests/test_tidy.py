@@ -260,7 +260,7 @@ def test_source_code_never_calls_asyncio_wait_for() -> None:
 def test_requirements_lock_files_are_consistent_and_cover_dependencies() -> None:
     locks = {
         name: set(re.findall(r"^[a-z0-9.-]+==[^ ]+", lock.read_text("utf-8"), re.MULTILINE))
-        for name in ("base", "dev", "crew")
+        for name in ("base", "dev")
         for lock in [ROOT / f"requirements/{name}.txt"]
     }
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))
@@ -269,7 +269,6 @@ def test_requirements_lock_files_are_consistent_and_cover_dependencies() -> None
 
     assert asked <= {pin.partition("==")[0] for pin in locks["base"]}
     assert locks["base"] <= locks["dev"]
-    assert locks["base"] <= locks["crew"]
 
 
 @pytest.mark.slow
@@ -287,8 +286,8 @@ def test_examples_outside_the_lab_name_no_real_account() -> None:
 
 
 def test_no_text_advises_to_install_an_extra_of_ecos_by_name() -> None:
-    """The package index has an unrelated ``ecos``, so a command must name the source: ``ecos[crew] @ URL``."""
-    advice = re.compile(r"install\b.*\becos\[(?:crew|bus)[\w,]*\](?! @|``)")
+    """The package index has an unrelated ``ecos``, so a command must name the source: ``ecos[bus] @ URL``."""
+    advice = re.compile(r"install\b.*\becos\[[\w,]+\](?! @|``)")
     found = [
         path
         for file, text in iter_project_text_files()

@@ -34,7 +34,7 @@ jobs:
           fetch-depth: 0 # a test installs ecos from this clone
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          # The last is the default. CrewAI and the earlier releases take the first.
+          # The last is the default. CrewAI takes the first.
           python-version: |
             3.13
             3.15

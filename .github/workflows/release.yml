@@ -12,10 +12,6 @@ jobs:
   install:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.13", "3.14", "3.15"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -23,7 +19,7 @@ jobs:
           fetch-depth: 0 # a test installs ecos from this clone
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: ${{ matrix.python }}
+          python-version-file: .python-version
       - run: make check-tag test-install PYTHON=python
         env:
           TAG: ${{ github.ref_name }}

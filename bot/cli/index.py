@@ -258,9 +258,9 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
         Entry(
             "crewai",
-            "Form a team, assign work, or report how the work went",
+            "Form a team, assign work, report on it, or install CrewAI",
             "agents",
-            ("--assign-tasks", "--monitor-performance --since 7d"),
+            ("--assign-tasks", "--monitor-performance --since 7d", "--install"),
         ),
     ),
     "Setting up": (

@@ -2,11 +2,9 @@
 
 import os
 import re
-import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
-from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -15,6 +13,7 @@ from bot.basics.vocabulary import Duration
 from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
+from bot.crews.install_check import CrewaiMissing, find_crew_environment, get_neighbouring_environment
 from bot.crews.llm.providers import is_providers_own_address, resolve_model_route
 from bot.crews.settings import (
     DEFAULT_DAY_BUDGET,
@@ -27,7 +26,7 @@ from bot.crews.settings import (
     TokenPrice,
 )
 from bot.system.files import is_missing
-from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
+from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES
 
 KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
 KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
@@ -65,7 +64,7 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
     def parse_number(name: str, minimum: int, maximum: int) -> int:
         return errors.try_parse(parse_whole_number, name, variables[name], minimum, maximum)
 
-    name = errors.try_parse(_validate_model_name, variables["ECOS_LLM"])
+    name = errors.try_parse(validate_model_name, variables["ECOS_LLM"])
     base_url = errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"])
     key_path = variables[KEY_FILE_VARIABLE]
     model = ModelSettings(
@@ -104,8 +103,9 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
             "ECOS_LLM_PRICE is not set, so a budget in dollars cannot be checked: "
             "give dollars for a million tokens, as 2.50/10"
         )
+    named_python = variables["ECOS_CREW_PYTHON"]
     return CrewSettings(
-        python=find_crew_python(variables["ECOS_CREW_PYTHON"]),
+        python=Path(named_python).absolute() if named_python else None,
         model=model,
         reads_code=reads_code,
         run=run_budget,
@@ -117,17 +117,12 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
     )
 
 
-def find_crew_python(configured_path: str = "") -> Path:
-    """Return the Python interpreter in which crews run.
-
-    That is ``configured_path`` if it is given, else the bot's own interpreter if it has CrewAI (the extra
-    ``crew``), else the one that ``make setup`` installs.
-    """
-    if configured_path:
-        return Path(configured_path).absolute()
-    if find_spec("crewai") is not None:
-        return Path(sys.executable)
-    return get_venv_python(Path(f"{sys.prefix}-crew"))
+def find_crew_python() -> Path:
+    """Return the interpreter that crews get without any setting, or else the path that ``make setup`` would give it."""
+    try:
+        return find_crew_environment().python
+    except CrewaiMissing:
+        return get_neighbouring_environment().python
 
 
 def parse_reads_code(text: str) -> bool:
@@ -137,7 +132,8 @@ def parse_reads_code(text: str) -> bool:
     return text.casefold() == "true"
 
 
-def _validate_model_name(name: str) -> str:
+def validate_model_name(name: str) -> str:
+    """Return ``name`` if it is a valid value of ``ECOS_LLM``. Raises Misconfigured."""
     if name != EXTRACTIVE and (len(name.split()) > 1 or not all(name.partition("/"))):
         raise Misconfigured(
             f"ECOS_LLM is {quote_unless_secret(name)}: give {EXTRACTIVE}, or provider/model. "

@@ -82,6 +82,11 @@ def get_sleeps_path(folder: Path) -> Path:
     return folder / "sleeps.txt"
 
 
+def get_declined_crewai_path(folder: Path) -> Path:
+    """Return the path of the file that names the model for which the user did not want `ecos up` to install CrewAI."""
+    return folder / "declined-crewai.txt"
+
+
 def get_settings_path(folder: Path) -> Path:
     """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
@@ -132,6 +137,7 @@ def list_private_files(folder: Path) -> list[Path]:
         get_bot_address_path,
         get_dashboard_address_path,
         get_dashboard_memory_path,
+        get_declined_crewai_path,
         get_notifications_path,
         get_settings_path,
         get_sleeps_path,

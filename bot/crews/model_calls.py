@@ -4,7 +4,7 @@ from typing import Any
 
 from bot.basics.errors import Misconfigured
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed
-from bot.crews.llm.providers import resolve_model_route
+from bot.crews.llm.providers import find_provider_library, resolve_model_route
 from bot.crews.model_client import Request
 from bot.crews.settings import ModelSettings
 from bot.crews.worker import messages
@@ -48,7 +48,7 @@ def convert_provider_error(model: ModelSettings, error: messages.Error) -> Excep
     if error["exception"]["type"] != "MissingLibrary":
         return CrewAIError(error)
     prefix = model.name.partition("/")[0]
-    extra = resolve_model_route(model).provider or ("bedrock" if prefix in ("aws", "bedrock") else "litellm")
+    extra = find_provider_library(model.name) or prefix
     return ModelCallFailed(
         f"{prefix}/ needs crewai[{extra}] in the crews' interpreter. "
         "For an OpenAI-compatible server, set ECOS_LLM=openai/NAME and ECOS_LLM_BASE_URL"

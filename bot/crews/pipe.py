@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.crews import worker
-from bot.crews.install_check import check_crewai, explain_missing_crewai
+from bot.crews.install_check import CrewaiMissing, check_crewai, explain_missing_crewai, select_crew_python
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import CrewSettings
 from bot.crews.wire import (
@@ -44,6 +44,7 @@ FORCED_ENVIRONMENT = {
     "CREWAI_DISABLE_VERSION_CHECK": "true",
     "CREWAI_TRACING_ENABLED": "false",
     "OTEL_SDK_DISABLED": "true",
+    "LITELLM_LOCAL_MODEL_COST_MAP": "True",  # or it downloads its list of prices at each start
     # On import, CrewAI loads the first `.env` above its own files, which under uv or pipx may be the home folder's.
     "PYTHON_DOTENV_DISABLED": "1",
     "PYTHONNOUSERSITE": "1",
@@ -144,12 +145,14 @@ class SupervisorConnection:
     async def _run_supervisor(self) -> None:
         """Start the supervisor, pass on its messages until it ends, and then delete its folder."""
         try:
-            self._process = await self._spawn_supervisor()
+            python = select_crew_python(self._settings)
+            self._process = await self._spawn_supervisor(python)
+        except CrewaiMissing as error:
+            self._abort(SupervisorNotInstalled(str(error)))
         except OSError as error:
-            python = self._settings.python
             is_missing = isinstance(error, FileNotFoundError)
             cannot_start = f"no interpreter for crews at {python}: {error.strerror}"
-            self._abort(SupervisorNotInstalled(explain_missing_crewai(python) if is_missing else cannot_start))
+            self._abort(SupervisorNotInstalled(explain_missing_crewai(self._settings) if is_missing else cannot_start))
         else:
             if not self.gone:  # else it was closed during the start
                 self._write(provider=resolve_model_route(self._settings.model).provider)
@@ -165,7 +168,7 @@ class SupervisorConnection:
             remedy = await asyncio.to_thread(check_crewai, self._settings)
         return SupervisorNotInstalled(remedy) if remedy else SupervisorGone(reason)
 
-    async def _spawn_supervisor(self) -> ChildProcess:
+    async def _spawn_supervisor(self, python: Path) -> ChildProcess:
         package = self._folder / "lib" / WORKER_PACKAGE
         for folder in (package, self._folder / "work"):
             folder.mkdir(parents=True)
@@ -179,7 +182,7 @@ class SupervisorConnection:
             "PYTHONPATH": str(self._folder / "lib"),
             **_create_home(self._folder / "home"),
         }
-        command = self._settings.python, "-P", "-m", f"{WORKER_PACKAGE}.supervisor", *options
+        command = python, "-P", "-m", f"{WORKER_PACKAGE}.supervisor", *options
         return await ChildProcess(
             command, environment, self._folder / "work", errors=DEVNULL, line_limit=2 * MAX_LINE_BYTES
         ).start()
@@ -200,7 +203,7 @@ class SupervisorConnection:
                         if not self._ready.done():
                             self._ready.set_result(None)
                     case Broken(reason):
-                        end_reason = f"no crew can work with {self._settings.python}: {reason}"
+                        end_reason = f"no crew can work with {process.command[0]}: {reason}"
                     case Line() | Ended() as message:
                         if message.run in self._queue_by_run:  # else it has ended already
                             self._queue_by_run[message.run].put_nowait(message)

@@ -118,8 +118,8 @@ class ModelSettings:
 class CrewSettings:
     """The settings for running crews: their interpreter, model, budgets and time limits."""
 
-    python: Path
-    """The interpreter that has CrewAI."""
+    python: Path | None
+    """The interpreter that ``ECOS_CREW_PYTHON`` names. Without one, each start looks for what ecos has installed."""
     model: ModelSettings = ModelSettings()
     run: ModelUsage = DEFAULT_RUN_BUDGET
     """The limits for the use of the model in one crew run."""

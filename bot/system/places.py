@@ -99,6 +99,12 @@ def get_state_folder(environment: Mapping[str, str]) -> Path:
     return _find_user_folder(environment, "XDG_STATE_HOME", variable, subfolder)
 
 
+def get_user_data_folder(environment: Mapping[str, str]) -> Path:
+    """Return the folder in which programs store what they install for this user. Raises OSError."""
+    variable, subfolder = ("LOCALAPPDATA", "") if WINDOWS else ("HOME", ".local/share")
+    return _find_user_folder(environment, "XDG_DATA_HOME", variable, subfolder)
+
+
 def get_config_folder(environment: Mapping[str, str]) -> Path:
     """Return the folder in which programs store this user's settings. Raises OSError."""
     variable, subfolder = ("APPDATA", "") if WINDOWS else ("HOME", ".config")

@@ -1,14 +1,13 @@
 """Tests that the crews' environment variables become settings, or an error that names the variable."""
 
 import os
-import sys
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.config.crews import BUDGET_VARIABLES, find_crew_python, read_crew_settings
+from bot.config.crews import BUDGET_VARIABLES, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.crews.settings import UNBOUNDED, CrewSettings, TokenPrice
 from bot.record.draft import ModelUsage
@@ -21,12 +20,8 @@ def crew_settings(environment: dict[str, str]) -> CrewSettings:
 def test_crew_settings_use_default_model_and_interpreter_when_unconfigured() -> None:
     read = crew_settings({"PATH": "/bin", "GITHUB_TOKEN": "s"})
 
-    defaults = CrewSettings(find_crew_python(), environment=(("PATH", "/bin"),))
+    defaults = CrewSettings(None, environment=(("PATH", "/bin"),))
     assert replace(read, split_run=None, split_deadline=None) == defaults
-    assert read.python in {
-        Path(sys.executable),
-        Path(sys.prefix).with_name(f"{Path(sys.prefix).name}-crew") / "bin/python",
-    }
 
 
 def test_llm_provider_key_price_and_budgets_are_read_from_the_environment(tmp_path: Path) -> None:

@@ -140,7 +140,7 @@ def test_worker_imports_nothing_of_ecos_and_is_written_for_crewais_python() -> N
 
 def test_installed_crewai_version_matches_the_lock_file_and_supported_range(python: Path) -> None:
     """A resolver silently falls back to a CrewAI that is years old if any requirement asks for newer libraries."""
-    lock = (ROOT / "requirements/crew.txt").read_text("utf-8")
+    lock = (ROOT / "bot/crews/locks/crewai.txt").read_text("utf-8")
     locked = re.findall(r"^crewai==([\d.]+)", lock, re.MULTILINE)
     code = "from importlib.metadata import version; print(version('crewai'))"
     installed = subprocess.run([python, "-c", code], capture_output=True, text=True, check=True)

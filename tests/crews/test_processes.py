@@ -287,7 +287,7 @@ def test_missing_crew_interpreter_falls_back_to_title_matching(homes: CrewHarnes
 
     assert finished.engine is DraftAuthorKind.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
-    assert "ECOS_CREW_PYTHON names no interpreter: unset it" in str(finished.trouble)
+    assert "ECOS_CREW_PYTHON names no interpreter: unset ECOS_CREW_PYTHON" in str(finished.trouble)
     assert finished.pairs == match_by_similar_words(PLAN)
 
 

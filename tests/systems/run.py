@@ -1,6 +1,6 @@
 """Installs ecos as the README says, but into a temporary folder, and runs the tests of this folder with it.
 
-    python tests/systems/run.py [--python 3.13 --package '.[crew]'] [OPTIONS OF PYTEST]
+    python tests/systems/run.py [--python PATH] [OPTIONS OF PYTEST]
 
 It needs git, uv and npm on the PATH.
 """
@@ -33,7 +33,6 @@ def copy_for_python_314(copy: Path) -> Path:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
-    parser.add_argument("--package", default=".")
     parser.add_argument("--python", default=sys.executable)
     options, pytest_options = parser.parse_known_args()
     if missing := [name for name in ("git", "uv", "npm") if not shutil.which(name)]:
@@ -41,7 +40,7 @@ def main() -> None:
 
     with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         places = {"UV_TOOL_DIR": str(Path(folder, "tools")), "UV_TOOL_BIN_DIR": str(Path(folder, "bin"))}
-        project = copy_for_python_314(Path(folder, "project")) if sys.version_info < (3, 15) else options.package
+        project = copy_for_python_314(Path(folder, "project")) if sys.version_info < (3, 15) else ROOT
         run_or_exit("uv", "tool", "install", "--quiet", "--python", options.python, project, **places)
         python = Path(folder, "tools/ecos", "Scripts/python.exe" if os.name == "nt" else "bin/python")
         test_tools = ("-c", "requirements/dev.txt", "pytest-xdist", "lxml")

@@ -13,12 +13,11 @@ from typing import Any
 import httpx2
 import pytest
 
-from bot.config.crews import find_crew_python
 from tests.crews.provider import Provider
 from tests.data_folders import require_outside_data
 from tests.end_to_end.up.tutorial_reader import follow_tutorial
 from tests.recorded_github import serve_recording
-from tests.systems.conftest import GitHub, Running, User, find_free_port, start_sandbox
+from tests.systems.conftest import IS_WINE, GitHub, Running, User, find_free_port, start_sandbox
 
 PLAN = "Déployer → 本番"
 ROLL_UP, REPLY = "Progress of", "Linked:"
@@ -182,8 +181,9 @@ def test_agent_claims_issue_through_mcp_over_stdio(user: User) -> None:
 
 @pytest.mark.long
 def test_docs_command_generates_draft_with_crewai_model(user: User, request: pytest.FixtureRequest) -> None:
-    if not find_crew_python().exists():
-        pytest.skip("CrewAI is not installed")
+    if IS_WINE:
+        pytest.skip("Wine has no Python for CrewAI")
+    user.run("crewai", "--install")
     user.environment |= user.stack.enter_context(Provider()).environment
     request.getfixturevalue("served")
 

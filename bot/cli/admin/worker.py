@@ -20,7 +20,7 @@ from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
 from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.install_check import explain_missing_crewai
+from bot.crews.install_check import explain_missing_crewai, select_crew_python
 from bot.crews.shell import CrewPool
 from bot.github.app_auth import parse_configured_token
 from bot.github.client import HttpGitHub
@@ -71,8 +71,8 @@ async def _run_workers(environment: Mapping[str, str], slots: int) -> None:
         performers = {IMPORTS_QUEUE: pages.build_page_performer(_create_github_client)}
         if CREWS_QUEUE in queues:
             settings = read_crew_settings(read_variables_with_defaults(environment), environment)
-            if not settings.python.exists():
-                raise Misconfigured(explain_missing_crewai(settings.python))
+            if not select_crew_python(settings).exists():
+                raise Misconfigured(explain_missing_crewai(settings))
             pool = CrewPool(replace(settings, at_once=slots, background=False))
             stack.push_async_callback(pool.close)
             performers[CREWS_QUEUE] = crews.build_crew_performer(pool, settings.model)

@@ -1,4 +1,4 @@
-"""The command ``ecos crewai``, which forms teams, assigns ready work, and reports on how the work went."""
+"""The command ``ecos crewai``, which forms teams, assigns ready work, reports on the work, and installs CrewAI."""
 
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -11,6 +11,7 @@ from click.core import ParameterSource
 from bot.api.arguments import JsonObject
 from bot.basics.vocabulary import AssignmentAlgorithm
 from bot.cli.agents import performance
+from bot.cli.agents.crewai_install import run_install
 from bot.cli.agents.team import EMPTY_ROSTER_MESSAGE, format_skills
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import (
@@ -126,6 +127,13 @@ def assign_tasks(environment: Mapping[str, str], /, as_json: bool, **options: An
     """Ask the bot to match the ready items with agents and people, and print the assignment."""
     request = AssignTasks(AssignmentAlgorithm(options["algorithm"]), options["issue"], options["apply"])
     _print_result(call_as_operator(environment, ASSIGN, request), _render_assignment, as_json)
+
+
+def install(environment: Mapping[str, str], /, as_json: bool, issue: str | None) -> None:
+    """Install CrewAI for this user. No bot is needed for that."""
+    if issue is not None:
+        raise click.UsageError("--issue does not go with --install.")
+    run_install(environment, as_json=as_json)
 
 
 def _print_result(
@@ -261,6 +269,9 @@ MODES: tuple[CrewaiMode, ...] = (
         performance.report_performance,
         performance.OPTIONS,
     ),
+    CrewaiMode(
+        "--install", "Install CrewAI, SciPy and the library for the model in ECOS_LLM, for this user.", install, ()
+    ),
 )
 SHARED_OPTIONS = (
     click.Option(["--issue"], metavar="REF", help="Consider only the work of this plan, such as 'api#12'."),
@@ -296,5 +307,5 @@ crewai_command = click.Command(
         ),
         *SHARED_OPTIONS,
     ],
-    help="Form a team, assign ready work, or report on how the work went.",
+    help="Form a team, assign ready work, report on how the work went, or install CrewAI.",
 )

@@ -6,7 +6,6 @@ No key is ever shown.
 import os
 import subprocess
 from collections.abc import Iterator, Mapping
-from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
@@ -14,7 +13,7 @@ from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, rep
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, get_provider_key_variable, read_crew_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
+from bot.crews.install_check import CrewaiMissing, advise_installing_crewai, explain_missing_crewai, select_crew_python
 from bot.crews.llm.providers import is_providers_own_address
 from bot.crews.run_budget import RunBudget, format_dollars
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
@@ -23,9 +22,9 @@ from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
 
 MIN_CREWAI_VERSION = (1, 15, 30)
-"""The oldest version of CrewAI that crews work with, as in ``pyproject.toml``."""
+"""The oldest version of CrewAI that crews work with, as in ``requirements/crew.in``."""
 FIRST_UNSUPPORTED_CREWAI_VERSION = (1, 16)
-"""The first version of CrewAI that is too new for crews, as in ``pyproject.toml``."""
+"""The first version of CrewAI that is too new for crews, as in ``requirements/crew.in``."""
 INTERPRETER_TIMEOUT_SECONDS = 30.0
 """The time that an interpreter gets to start and to report its version of CrewAI."""
 _PRINT_VERSION_SCRIPT = "from importlib.metadata import version; print(version('crewai'))"
@@ -47,7 +46,7 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
     if crew_settings.model.name == EXTRACTIVE:
         interpreter = report_skipped("crews, interpreter", "only CrewAI needs one, and ECOS_LLM names no model for it")
     else:
-        interpreter = _check_interpreter(crew_settings.python, is_named=bool(variables["ECOS_CREW_PYTHON"]))
+        interpreter = _check_interpreter(crew_settings)
     left_today = crew_settings.day.subtract(ModelUsage() if state is None else get_model_usage_today(state, now))
     budget = [] if state is None else [_check_daily_budget(crew_settings, left_today)]
     yield interpreter
@@ -56,17 +55,17 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
     yield from budget
 
 
-def _check_interpreter(python: Path, *, is_named: bool) -> Diagnosis:
-    """Check that the interpreter ``python`` runs and has a supported version of CrewAI.
-
-    ``is_named`` says whether the user has named it. If not, the path of a missing one would tell them nothing.
-    """
+def _check_interpreter(settings: CrewSettings) -> Diagnosis:
+    """Check that the crews have an interpreter, which runs and has a supported version of CrewAI."""
     subject = "crews, interpreter"
     consequence = "so drafts are made without a model"
-    remedy = explain_missing_crewai(python)
+    try:
+        python = select_crew_python(settings)
+    except CrewaiMissing as error:
+        return report_warning(subject, f"not found, {consequence}. {error}")
+    remedy = explain_missing_crewai(settings)
     if not os.access(python, os.F_OK):  # false, too, in a folder that is closed to this user
-        problem = f"not found at {python}" if is_named else "not found"
-        return report_warning(subject, f"{problem}, {consequence}. {remedy}")
+        return report_warning(subject, f"not found at {python}, {consequence}. {remedy}")
     try:
         process = subprocess.run(  # noqa: S603 the interpreter that the settings name
             [python, "-I", "-c", _PRINT_VERSION_SCRIPT],
@@ -77,7 +76,7 @@ def _check_interpreter(python: Path, *, is_named: bool) -> Diagnosis:
             check=False,
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        return report_warning(subject, f"{python} does not answer ({error}), {consequence}: check ECOS_CREW_PYTHON")
+        return report_warning(subject, f"{python} does not answer ({error}), {consequence}. {remedy}")
     version = process.stdout.strip()
     if process.returncode != 0 or not version:
         return report_warning(subject, f"{python} has no CrewAI, {consequence}. {remedy}")
@@ -86,7 +85,8 @@ def _check_interpreter(python: Path, *, is_named: bool) -> Diagnosis:
     )
     if not MIN_CREWAI_VERSION <= _parse_version(version) < FIRST_UNSUPPORTED_CREWAI_VERSION:
         wrong_version = f"{python} has CrewAI {version}, and crews need one {supported_range}"
-        return report_warning(subject, f"{wrong_version}; {consequence}: {advise_installing_crewai(python)}")
+        advice = advise_installing_crewai(is_named=settings.python is not None)
+        return report_warning(subject, f"{wrong_version}; {consequence}: {advice}")
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 

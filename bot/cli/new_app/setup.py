@@ -38,7 +38,7 @@ from bot.config.folder import get_app_key_path, get_settings_path
 from bot.config.settings import Settings, read_settings
 from bot.config.settings_file import read_settings_file
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
-from bot.crews.install_check import inspect_own_installation
+from bot.crews.install_check import is_container_image
 from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
 DEFAULT_PORT = 8027
@@ -389,7 +389,7 @@ def _show_next_steps(
 
 def list_start_steps(planned: PlannedApp, settings: Settings, exported: Mapping[str, str]) -> list[str]:
     """List the steps that start ecos and check it, with the commands that suit this installation."""
-    if inspect_own_installation().is_image:
+    if is_container_image():
         serve = "docker compose up --detach (without Compose, see docs/reference/running.md)"
         doctor = "docker compose exec ecos ecos doctor"
     else:

@@ -9,6 +9,7 @@ from bot.cli.init.options import Options, list_options
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_running_dashboard
+from bot.cli.up.crewai import offer_crewai
 from bot.cli.up.data_folder import choose_data_folder, is_hidden_by_scan, is_set_up
 from bot.cli.up.preparation import prepare_start
 from bot.cli.up.together import run_bot_and_runner
@@ -41,8 +42,9 @@ def up_command(
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
     The first time, it sets ecos up as `ecos init` does, and asks for an agent, a language model and test commands.
-    You can skip each of these. With --yes, it accepts no test command, and starts an agent only if --agent names
-    one. Your GitHub token comes from GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
+    You can skip each of these. A language model needs CrewAI, which it offers to install. With --yes, it installs
+    that, accepts no test command, and starts an agent only if --agent names one. Your GitHub token comes from
+    GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
     """
     if click.get_current_context().args:  # click's own error would repeat the secret
         raise click.UsageError(
@@ -64,5 +66,6 @@ def up_command(
     choices = prepare_start(terminal, options, agent, model, notify=notify)
     remember_installation(terminal.environment, folder)
 
+    offer_crewai(terminal.load_settings(), is_model_new=model is not None, says_yes=options.yes)
     run_bot_and_runner(terminal, choices, in_browser=not no_browser)
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))

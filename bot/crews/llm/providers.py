@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from bot.basics.errors import Misconfigured
-from bot.crews.settings import ModelSettings
+from bot.crews.settings import EXTRACTIVE, ModelSettings
 
 _PROVIDER_ALIASES = {"azure_openai": "azure", "google": "gemini", "claude": "anthropic", "aws": "bedrock"}
 _OPENAI_API_URL_BY_PROVIDER = {
@@ -82,6 +82,15 @@ def resolve_model_route(model: ModelSettings) -> ModelRoute:
             f"ECOS_LLM: {prefix}/ would ignore ECOS_LLM_BASE_URL: write openai/NAME for a gateway, or unset the address"
         )
     return ModelRoute(model.name, None, model.base_url)
+
+
+def find_provider_library(model_name: str) -> str | None:
+    """Return the extra of CrewAI that a model needs, or None if CrewAI can call it as it is."""
+    provider = _read_provider(model_name)
+    if provider in ("anthropic", "bedrock"):
+        return provider
+    built_in = (EXTRACTIVE, "azure", "snowflake", *_OPENAI_API_URL_BY_PROVIDER, *_OPENAI_COMPATIBLE_PROVIDERS)
+    return None if provider in built_in else "litellm"
 
 
 def is_providers_own_address(model_name: str, address: str | None) -> bool:

@@ -21,7 +21,6 @@ from bot.api.rpc.client import HttpxRpcClient
 from bot.app import wiring
 from bot.app.lifecycle import Running
 from bot.basics.vocabulary import Duration, Instant
-from bot.config.crews import find_crew_python
 from bot.config.folder import find_ledger_to_read
 from bot.config.policy import parse_policy
 from bot.config.research import build_sandbox_research_settings
@@ -256,7 +255,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
             host="127.0.0.1",
             port=0,
             policy=policy,
-            crews=variant.crews or CrewSettings(find_crew_python()),
+            crews=variant.crews or CrewSettings(python=None),
             planning_profile=variant.planning_profile,
             research=build_sandbox_research_settings(box.url),
         )

@@ -2,8 +2,6 @@
 
 import os
 import re
-import sys
-import tomllib
 import venv
 from dataclasses import replace
 from pathlib import Path
@@ -14,7 +12,6 @@ from bot.basics.vocabulary import DAY, Instant
 from bot.cli.checkup.crews import FIRST_UNSUPPORTED_CREWAI_VERSION, MIN_CREWAI_VERSION, check_crews
 from bot.cli.checkup.diagnosis import DiagnosisStatus
 from bot.cli.checkup.machine import check_settings
-from bot.crews.install_check import NEWEST_CREWAI_PYTHON
 from bot.record.draft import ModelUsage
 from bot.state.model import State
 
@@ -77,18 +74,14 @@ def test_doctor_names_install_command_for_real_interpreter_without_crewai(tmp_pa
 
     cause, _, advice = line.partition(". CrewAI is missing in ECOS_CREW_PYTHON: ")
     assert cause == f"warn {python} has no CrewAI, so drafts are made without a model"
-    if sys.version_info[:2] <= NEWEST_CREWAI_PYTHON:
-        assert advice == f"run `{python} -m pip install 'crewai>=1.15.30,<1.16' 'scipy>=1.15,<2'`"
-    else:
-        assert advice.startswith("unset ECOS_CREW_PYTHON, since crews need Python 3.13; then ")
+    assert advice == "unset ECOS_CREW_PYTHON, run `ecos crewai --install`, and restart ecos"
 
 
-def test_supported_crewai_version_range_matches_pyproject() -> None:
-    package = tomllib.loads((Path(__file__).parents[3] / "pyproject.toml").read_text("utf-8"))
+def test_supported_crewai_version_range_matches_the_requirements() -> None:
+    requirements = (Path(__file__).parents[3] / "requirements/crew.in").read_text("utf-8")
     lowest = ".".join(map(str, MIN_CREWAI_VERSION))
     first_unsupported = ".".join(map(str, FIRST_UNSUPPORTED_CREWAI_VERSION))
-    spelled = f"crewai>={lowest},<{first_unsupported}"
-    assert package["project"]["optional-dependencies"]["crew"][0].startswith(f"{spelled};")
+    assert f"crewai>={lowest},<{first_unsupported}" in requirements.splitlines()
 
 
 def test_doctor_requires_no_key_or_interpreter_for_built_in_model() -> None:
@@ -174,11 +167,13 @@ def test_doctor_names_no_path_of_a_missing_interpreter_that_the_user_did_not_nam
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("sys.prefix", str(tmp_path / "ecos"))
-    monkeypatch.setattr("bot.config.crews.find_spec", lambda _: None)
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
 
     line = told(ECOS_LLM=MODEL, ECOS_CREW_PYTHON="")["interpreter"]
 
-    assert line.startswith("warn not found, so drafts are made without a model. CrewAI is missing: ")
+    assert line == (
+        "warn not found, so drafts are made without a model. CrewAI is not installed: run `ecos crewai --install`"
+    )
 
 
 @pytest.mark.parametrize(("running", "status"), [(False, DiagnosisStatus.WRONG), (True, DiagnosisStatus.WARN)])

@@ -34,7 +34,7 @@ async def test_split_without_crewai_says_so_once_with_the_install_command(tmp_pa
 
     output = capfd.readouterr().out
     assert (code, "N1" in output) == (0, True)
-    assert f"run `{python} -m pip install 'crewai" in output
+    assert "unset ECOS_CREW_PYTHON, run `ecos crewai --install`" in output
     assert output.count("CrewAI is") == 1, output
     assert not any(advice in output for advice in ("ecos doctor", "ecos why"))
     assert any("CrewAI is not installed" in text for text in life.comments())

@@ -1,8 +1,9 @@
-"""What is installed from the wheel or from a git URL works in an empty folder, without the repository or CrewAI.
+"""What is installed from the wheel or from a git URL works without the repository, and installs CrewAI.
 
 ``make test-install`` runs this. ``INSTALL_PYTHON`` names the Python of the installation.
 """
 
+import asyncio
 import os
 import re
 import shutil
@@ -15,8 +16,11 @@ import httpx2
 import pytest
 
 from bot import __version__
+from bot.crews.install_check import CREW_PYTHON_VERSION
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts
+from bot.system.places import PROXY_VARIABLES
+from tests.crews.provider import Provider
 from tests.end_to_end.process import EcosProcess, spawn_ecos
 from tests.end_to_end.text_browser import PATIENCE_SECONDS
 from tests.end_to_end.up.harness import PLAN
@@ -26,7 +30,8 @@ from tests.packaging_harness import wheel as wheel
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
-UV = ROOT / ".venv/uv/bin/uv"
+UV = ROOT / ".venv/bin/uv"
+NETWORK_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "UV_DEFAULT_INDEX", *PROXY_VARIABLES)
 
 
 @pytest.fixture(params=["wheel", "git"])
@@ -101,3 +106,55 @@ async def test_demo_scan_up_and_merge_work_in_a_new_installation(installed_comma
         await run_to_success(laptop, "merge", "noor/core#1", "--yes")
     (pull,) = laptop.list_pulls("core")
     assert pull.merged_at
+
+
+def find_python_for_crewai():
+    """Return the Python that CrewAI needs, or skip the test, which is not to download it."""
+    command = [UV, "python", "find", "--no-project", "--system", "--resolve-links", CREW_PYTHON_VERSION]
+    variables = os.environ | {"PYENV_VERSION": CREW_PYTHON_VERSION}
+    found = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
+    return found.stdout.strip() or pytest.skip(f"uv finds no Python {CREW_PYTHON_VERSION}: make setup")
+
+
+async def kill_install_half_way(laptop):
+    """Kill ``ecos crewai --install`` and its uv as soon as the first large package has been downloaded."""
+    process = await asyncio.create_subprocess_exec(
+        *laptop.command, "crewai", "--install", env=laptop.environment, stderr=subprocess.PIPE, process_group=0
+    )
+    try:
+        await process.stderr.readuntil(b"Downloaded ")
+    finally:
+        os.killpg(process.pid, signal.SIGKILL)
+        await process.communicate()
+
+
+async def make_draft(laptop, up):
+    await up.says("Ctrl-C")
+    return await run_to_success(laptop, "docs", "--link-theory", "--issue", "noor/core#1")
+
+
+async def test_one_yes_leads_to_a_draft_by_real_crewai_and_a_killed_install_is_not_used(installed_command, laptop):
+    (laptop.folder / f"bin/python{CREW_PYTHON_VERSION}").symlink_to(find_python_for_crewai())
+    laptop.command = installed_command
+    laptop.environment |= {name: os.environ[name] for name in NETWORK_VARIABLES if name in os.environ}
+    laptop.environment |= {"UV_PYTHON_DOWNLOADS": "never", "ECOS_REQUEST_DEADLINE": "600"}
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", "- [ ] Weigh the pumpkins\n- [ ] Dry the onions")
+    laptop.act(acts.AddLabel, "core", 1, "epic")
+    laptop.act(acts.OpenIssue, "core", "Weigh the pumpkins", "Part of #1")
+    async with laptop.up("--yes", "--agent", "none") as up:
+        await up.says("Ctrl-C")
+    await kill_install_half_way(laptop)
+
+    with Provider() as provider:
+        async with laptop.up("--model", f"{provider.url} fake") as up:
+            draft = await make_draft(laptop, up)
+        assert "The install of CrewAI has not finished: run `ecos crewai --install`" in draft
+        assert provider.asked == []
+
+        async with laptop.up(answers=["y"]) as up:
+            draft = await make_draft(laptop, up)
+
+    assert re.findall(r"(.*\?) \[", up.output) == ["Install it now?"]
+    assert "found by a model" in draft
+    assert "You are Matcher." in provider.asked[0][0]["content"]
+    assert list(Path.cwd().iterdir()) == []

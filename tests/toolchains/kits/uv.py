@@ -20,7 +20,7 @@ dependencies = ["acme-numbers>=1.0"]
 
 
 def find_uv() -> str:
-    return find_server_program("ECOS_TEST_UV", ".venv/uv/bin/uv") or pytest.skip("uv is not installed")
+    return find_server_program("ECOS_TEST_UV", ".venv/bin/uv") or pytest.skip("uv is not installed")
 
 
 class UvKit(PythonKit):

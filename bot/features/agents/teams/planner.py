@@ -65,6 +65,6 @@ class TeamPlanner:
         if not any(map(any, problem.fit_matrix)):
             return {}
         if self._solver is None:
-            raise Outage("no interpreter for crews: run make setup, or set ECOS_CREW_PYTHON")
+            raise Outage("no interpreter for crews in this process")
         line = await asyncio.to_thread(lambda: json.dumps(problem.build_solver_input()).encode())
         return await self._solver.solve(line, problem.is_valid_assignment)

@@ -8,7 +8,12 @@ from collections.abc import Callable
 from pathlib import Path
 
 from bot.basics.errors import Outage
-from bot.crews.install_check import advise_installing_crewai, explain_missing_crewai
+from bot.crews.install_check import (
+    CrewaiMissing,
+    advise_installing_crewai,
+    explain_missing_crewai,
+    find_crew_environment,
+)
 from bot.crews.settings import CrewSettings
 from bot.system.child_process import ChildProcess
 
@@ -33,7 +38,6 @@ class SolverProcess:
 
         Raises Outage. If the call is cancelled, the process is killed.
         """
-        python = self._settings.python
         idle_timeout = self._settings.idle
         try:
             async with self._lock, asyncio.timeout(self._timeout_seconds):
@@ -42,16 +46,18 @@ class SolverProcess:
                         return await self._request_solution(self._process, line, is_valid)
                 if self._closed:
                     raise Outage("ecos is stopping")
+                python = self._settings.python or find_crew_environment().python
                 command = python, "-I", Path(__file__).with_name("solver.py"), idle_timeout / 1000
                 environment = {**dict(self._settings.environment), "OPENBLAS_NUM_THREADS": "1"}
                 self._process = await ChildProcess(command, environment, errors=PIPE).start()
                 return await self._request_solution(self._process, line, is_valid)
         except TimeoutError:
             raise Outage(f"scipy took more than {self._timeout_seconds:g} s") from None
+        except CrewaiMissing as error:
+            raise Outage(f"SciPy comes with CrewAI. {error}") from None
         except OSError as error:
-            raise Outage(
-                f"no interpreter for crews at {python} ({error.strerror}). {explain_missing_crewai(python)}"
-            ) from None
+            remedy = explain_missing_crewai(self._settings)
+            raise Outage(f"no interpreter for crews at {python} ({error.strerror}). {remedy}") from None
 
     async def close(self) -> None:
         self._closed = True
@@ -73,8 +79,8 @@ class SolverProcess:
             reason = await self._stop_process() or "it ended without an answer"
             advice = ""
             if "No module" in reason:
-                advice = f"; {await asyncio.to_thread(advise_installing_crewai, self._settings.python)}"
-            raise Outage(f"the solver failed in {self._settings.python}: {reason}{advice}") from None
+                advice = f"; {advise_installing_crewai(is_named=self._settings.python is not None)}"
+            raise Outage(f"the solver failed in {process.command[0]}: {reason}{advice}") from None
         except asyncio.CancelledError:
             await self._stop_process()
             raise

@@ -383,7 +383,7 @@ def test_match_by_a_model_is_labelled_as_such_and_the_models_text_is_not_shown()
 
 
 WHY = {
-    CrewFault.ABSENT: "CrewAI is not installed. `ecos doctor` names the command that adds it",
+    CrewFault.ABSENT: "CrewAI is not installed. `ecos crewai --install` adds it",
     CrewFault.LATE: "the agents took too long",
     CrewFault.BROKEN: "the agents stopped before they had finished",
     CrewFault.UNPAID: "the budget for models is used up",
