@@ -7,10 +7,13 @@ tell their own lazy imports from the others. Python 3.14 ignores ``__lazy_module
 
 import os
 import sys
-from collections.abc import Sequence
+import time
+from collections.abc import Mapping, Sequence
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from importlib.util import spec_from_file_location
 from types import ModuleType
+
+_STARTED_AT = time.monotonic()
 
 
 class _EveryModule:
@@ -19,11 +22,22 @@ class _EveryModule:
 
 
 class _LazyImportLoader(SourceFileLoader):
-    """Loads a module of ecos with lazy imports."""
+    """Loads a module of ecos with lazy imports, unless its file is newer than this process."""
 
     def exec_module(self, module: ModuleType) -> None:
         vars(module)["__lazy_modules__"] = _EveryModule()
         super().exec_module(module)
+
+    def path_stats(self, path: str) -> Mapping[str, float]:
+        stats = super().path_stats(path)
+        # After an upgrade or a `git pull`, a running bot would otherwise decide with the code of two versions.
+        # A negative age comes from the clock of another machine, and proves nothing.
+        age_seconds = time.time() - stats["mtime"]
+        if 0 <= age_seconds < time.monotonic() - _STARTED_AT:
+            print(f"ecos stops, since {path} has changed while it ran. Start it again.", file=sys.stderr, flush=True)  # noqa: T201
+            # The server would catch any exception, and go on refusing webhooks. ecos loses nothing by a sudden end.
+            os._exit(1)
+        return stats
 
 
 class _LazyImportFinder:

@@ -2,6 +2,7 @@
 
 import ast
 import re
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -37,6 +38,29 @@ print("colorsys" in sys.modules, "wave" in sys.modules)
 """
 
     assert run_python(program, tmp_path) == ["True", "False"]
+
+
+@pytest.mark.parametrize(("seconds_ahead", "is_loaded"), [(0, False), (3600, True)])
+def test_process_ends_instead_of_loading_a_module_that_changed_since_its_start(
+    tmp_path: Path, seconds_ahead: int, is_loaded: bool
+) -> None:
+    (tmp_path / "bot/system").mkdir(parents=True)
+    for name in ("bot/__init__.py", "bot/system/__init__.py", "bot/system/lazy_imports.py"):
+        shutil.copy2(ROOT / name, tmp_path / name)
+    program = f"""
+import bot, os, pathlib, time
+pathlib.Path("bot/upgraded.py").write_text("print('loaded')")
+os.utime("bot/upgraded.py", (time.time() + {seconds_ahead},) * 2)
+try:
+    import bot.upgraded
+except BaseException:
+    print("caught")
+"""
+
+    ended = subprocess.run([sys.executable, "-c", program], cwd=tmp_path, capture_output=True, text=True, check=False)
+
+    assert (ended.returncode, ended.stdout.split()) == ((0, ["loaded"]) if is_loaded else (1, []))
+    assert ("has changed while it ran. Start it again." in ended.stderr) is not is_loaded
 
 
 @pytest.mark.slow
