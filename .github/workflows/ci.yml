@@ -1,4 +1,4 @@
-# The quick and the slow tests of `.ci/run`, once for each Python that ecos promises to run on.
+# The quick and the slow tests of `.ci/run`.
 name: ci
 
 on:
@@ -17,20 +17,16 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        python: ["3.13", "3.14", "3.15"]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          # The last is the default. CrewAI and the earlier releases take the first.
+          # The last is the default. CrewAI takes the first.
           python-version: |
             3.13
-            ${{ matrix.python }}
+            3.15
       - run: make setup PYTHON=python
       - run: make conformance-data
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends redis-server etcd-server
@@ -56,10 +52,9 @@ jobs:
         with:
           python-version: "3.15"
       # The runners come with git, Node and npm. The lock has the version of uv.
-      - run: python -m pip install "$(grep -o '^uv==[0-9.]*' requirements/crew.txt)"
+      - run: python -m pip install "$(grep -o '^uv==[0-9.]*' requirements/base.txt)"
         shell: bash
       - run: python tests/systems/run.py
-      - run: python tests/systems/run.py --python 3.13 --package '.[crew]' -k crewai
 
   # Built and started as docs/reference/running.md#run-it-as-a-service says; GitHub is not there, and ecos serves all the same.
   container:
@@ -86,7 +81,8 @@ jobs:
           trap 'docker compose --profile "*" logs' EXIT
           docker compose up --detach
           curl --fail --silent --show-error --retry 30 --retry-delay 1 --retry-all-errors http://127.0.0.1:8000/livez
-          docker compose exec -T --env HOME=/tmp --env CREWAI_DISABLE_TELEMETRY=true --workdir /tmp ecos python -c 'import crewai'
+          docker compose exec -T --env HOME=/tmp --env CREWAI_DISABLE_TELEMETRY=true --workdir /tmp ecos \
+            /opt/ecos/share/ecos-crewai/bin/python -c 'import crewai'
           docker compose down
           docker compose --profile group up --detach
           timeout 180 sh -c 'until docker compose --profile group exec -T c ecos group status; do sleep 2; done'
