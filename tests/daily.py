@@ -6,7 +6,7 @@ from hashlib import sha256
 
 import pytest
 
-DAYS = 28
+DAYS = 35
 """Raise this when a day's tests take over ten minutes on two cores."""
 FIRST_DAY = date(2027, 1, 8)
 
