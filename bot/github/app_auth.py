@@ -6,19 +6,16 @@ https://docs.github.com/apps/creating-github-apps/authenticating-with-a-github-a
 """
 
 import asyncio
-import json
 import re
-from base64 import urlsafe_b64encode
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
 
+import jwt
 from cryptography.exceptions import UnsupportedAlgorithm
-from cryptography.hazmat.primitives.asymmetric.padding import PKCS1v15
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey
-from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 from bot.basics.errors import Misconfigured, Outage
@@ -94,18 +91,6 @@ def load_private_key(pem: str, variable: str = "ECOS_PRIVATE_KEY") -> RSAPrivate
     if not isinstance(key, RSAPrivateKey):
         raise Misconfigured(f"{variable} is no RSA key: give the .pem file that GitHub made")
     return key
-
-
-def _sign_jwt(claims: Mapping[str, object], key: RSAPrivateKey) -> str:
-    """Return a JWT that is signed with RS256. PyJWT would load all of X.509, which takes 2 MB in every bot."""
-
-    def encode(part: bytes) -> bytes:
-        return urlsafe_b64encode(part).rstrip(b"=")
-
-    header = {"alg": "RS256", "typ": "JWT"}
-    message = b".".join(encode(json.dumps(part, separators=(",", ":")).encode()) for part in (header, claims))
-    signature = key.sign(message, PKCS1v15(), SHA256())
-    return b".".join((message, encode(signature))).decode()
 
 
 ANONYMOUS = BearerToken("", Instant(0))
@@ -185,7 +170,8 @@ class AppAuth:
                 "exp": (github_now + JWT_LIFETIME) // 1000,
                 "iss": self._app_id,
             }
-            self._jwt = BearerToken(_sign_jwt(claims, self._key), Instant(now + JWT_REUSE_TIME))
+            signed = jwt.encode(claims, jwt.Key.load(self._key, "RS256"), algorithm="RS256")
+            self._jwt = BearerToken(signed, Instant(now + JWT_REUSE_TIME))
         return self._jwt
 
     async def get_installation_token(

@@ -22,7 +22,7 @@ NOT_FOR_READING = {
 NOT_FOR_SINGLE_BOT = (
     *("bot.cluster.etcd", "bot.cluster.mesh", "bot.cluster.pbft", "bot.cluster.raft", "bot.consensus.pbft"),
     *("bot.consensus.raft", "bot.crews.split.planner_task", "bot.features.agents.split.lookups", "bot.lab"),
-    *("bot.toolchains.table", "githubkit", "jwt", "pycrdt", "pygments", "redis", "rich.", "tomlkit", "websockets"),
+    *("bot.toolchains.table", "githubkit", "pycrdt", "pygments", "redis", "rich.", "tomlkit", "websockets"),
 )
 MAX_MODULES_FOR_READING = 1050
 """Each module takes about half a millisecond. ``python -X importtime -m bot status`` shows who imports one."""
