@@ -13,7 +13,7 @@ from importlib.machinery import ModuleSpec, SourceFileLoader
 from importlib.util import spec_from_file_location
 from types import ModuleType
 
-_STARTED_AT = time.monotonic()
+_STARTED_AT = time.time()
 
 
 class _EveryModule:
@@ -31,9 +31,8 @@ class _LazyImportLoader(SourceFileLoader):
     def path_stats(self, path: str) -> Mapping[str, float]:
         stats = super().path_stats(path)
         # After an upgrade or a `git pull`, a running bot would otherwise decide with the code of two versions.
-        # A negative age comes from the clock of another machine, and proves nothing.
-        age_seconds = time.time() - stats["mtime"]
-        if 0 <= age_seconds < time.monotonic() - _STARTED_AT:
+        # A time in the future comes from the clock of another machine, and proves nothing.
+        if _STARTED_AT < stats["mtime"] <= time.time():
             print(f"ecos stops, since {path} has changed while it ran. Start it again.", file=sys.stderr, flush=True)  # noqa: T201
             # The server would catch any exception, and go on refusing webhooks. ecos loses nothing by a sudden end.
             os._exit(1)
