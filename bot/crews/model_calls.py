@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import httpx2
+
 from bot.basics.errors import Misconfigured
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed
 from bot.crews.llm.providers import find_provider_library, resolve_model_route
@@ -13,12 +15,14 @@ from bot.system.network.libraries import check_library_settings, list_proxy_vari
 
 
 def build_call(model: ModelSettings, request: Request) -> messages.Call:
-    """Raises :class:`ModelCallFailed` if the settings of proxies or certificates are wrong."""
+    """Raises :class:`ModelCallFailed` if the model's address, a proxy or the certificates are set wrongly."""
     route = resolve_model_route(model)
     try:
         check_library_settings(route.address)
     except Misconfigured as mistake:
         raise ModelCallFailed(str(mistake)) from None
+    except httpx2.InvalidURL as error:  # such as http://192.168.1.300
+        raise ModelCallFailed(f"ECOS_LLM_BASE_URL is no address: {model.redact_secrets(str(error))}") from None
     uses_max_completion_tokens = request.strict_parameters and route.provider == "openai"
     options: dict[str, Any] = {
         "model": route.model,
@@ -45,10 +49,10 @@ def build_call(model: ModelSettings, request: Request) -> messages.Call:
 
 def convert_provider_error(model: ModelSettings, error: messages.Error) -> Exception:
     """Return the exception for a call that failed with ``error``."""
-    if error["exception"]["type"] != "MissingLibrary":
+    extra = find_provider_library(model.name)
+    if extra is None or error["exception"]["type"] != "MissingLibrary":
         return CrewAIError(error)
     prefix = model.name.partition("/")[0]
-    extra = find_provider_library(model.name) or prefix
     return ModelCallFailed(
         f"{prefix}/ needs crewai[{extra}] in the crews' interpreter. "
         "For an OpenAI-compatible server, set ECOS_LLM=openai/NAME and ECOS_LLM_BASE_URL"

@@ -18,7 +18,7 @@ from .streaming import StreamingClient
 
 
 class MissingLibrary(Exception):
-    """Raised if the library of the model's provider is not installed."""
+    """Raised if a library that the provider's client needs is not installed."""
 
 
 def preload_modules(provider: str | None) -> None:
@@ -82,7 +82,7 @@ def _build_llm(call: Call) -> Any:
     except ImportError as error:
         if not isinstance(error.__cause__, ImportError | None):
             raise  # CrewAI wraps every error of a provider's constructor in an ImportError.
-        raise MissingLibrary from None
+        raise MissingLibrary(str(error)) from None
 
 
 def _list_tool_calls(reply: list[Any], message_count: int) -> list[tuple[str, str, str]]:
