@@ -1,6 +1,6 @@
 """Installs the crews' environment with uv, from the locks that ship with ecos.
 
-``python -m bot.crews.installer FOLDER`` installs it in a folder of one's choice, as ``make setup`` does.
+``python -m bot.crews.installer FOLDER`` installs it in that folder, for ``make setup``.
 """
 
 import os
@@ -11,6 +11,8 @@ from collections.abc import Callable
 from contextlib import closing
 from dataclasses import dataclass
 from pathlib import Path
+
+from uv import find_uv_bin
 
 from bot.basics.errors import EcosError, Misconfigured, Outage
 from bot.crews.install_check import (
@@ -34,7 +36,6 @@ MEGABYTES_BY_LIBRARY = {"anthropic": 3, "bedrock": 40, "litellm": 200}
 """The disk space that each provider's library adds."""
 MAX_ERROR_LINES = 12
 
-_UV = (sys.executable, "-P", "-m", "uv")
 _LOCK_FILE_NAME = "ecos-install.lock"
 _INHERITED_VARIABLES = frozenset(
     (
@@ -120,6 +121,11 @@ class _Installer:
         """Replace all that the folder has. Until the last step, the receipt says that the install is unfinished."""
         folder = self.environment.folder
         receipt_file = self.environment.receipt_file
+        names = {entry.name for entry in folder.iterdir()} - {_LOCK_FILE_NAME, f"{receipt_file.name}.new"}
+        if names and names.isdisjoint((receipt_file.name, "pyvenv.cfg")):
+            raise Misconfigured(
+                f"CrewAI is not installed, since {folder} has other files. Move them away, and run `{INSTALL_COMMAND}`"
+            )
         _write_atomically(receipt_file, UNFINISHED_RECEIPT)
         for entry in list(folder.iterdir()):
             if entry.name not in (receipt_file.name, _LOCK_FILE_NAME):
@@ -162,7 +168,7 @@ class _Installer:
         """Run uv, and report its downloads. Raises Outage, with the end of its output, if it fails."""
         last_lines: deque[str] = deque(maxlen=MAX_ERROR_LINES)
         with subprocess.Popen(  # noqa: S603 ecos's own dependency
-            [*_UV, *arguments],
+            [find_uv_bin(), *arguments],
             cwd=self.environment.folder,
             env=_select_uv_variables(),
             stdin=subprocess.DEVNULL,

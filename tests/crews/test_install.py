@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 
+from bot.basics.errors import Misconfigured
 from bot.cli.main import main
 from bot.crews import install_check, installer
 from bot.crews.install_check import (
@@ -298,3 +299,12 @@ def test_second_install_waits_for_the_first_and_for_a_uv_that_has_outlived_it(mi
 
     assert ("is now installed" if is_first_killed else "is installed already") in output
     assert can_import(OPENAI, "crewai, scipy")
+
+
+def test_install_into_a_folder_with_other_files_is_refused_and_deletes_nothing(tmp_path):
+    (tmp_path / "notes.txt").write_text("mine")
+
+    with pytest.raises(Misconfigured, match="has other files"):
+        installer.install_crewai(install_check.CrewEnvironment(tmp_path), None, print)
+
+    assert (tmp_path / "notes.txt").read_text() == "mine"
