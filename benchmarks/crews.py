@@ -15,13 +15,13 @@ from benchmarks.harness import beside, machine
 from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from bot.basics.vocabulary import DraftId, Duration, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
-from bot.config.crews import find_crew_python
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.pipe import FORCED_ENVIRONMENT
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import DraftAuthorKind, DraftPurpose, ModelUsage
+from tests.crews.interpreter import find_crew_python
 from tests.crews.provider import Provider
 
 NAMES = (

@@ -11,13 +11,13 @@ from typing import Any
 from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import TINY, Size
 from bot.basics.vocabulary import AssignmentAlgorithm
-from bot.config.crews import find_crew_python
 from bot.crews.settings import CrewSettings
 from bot.features.agents.teams.fit import MAX_FIT, compute_fit_matrix
 from bot.features.agents.teams.formation import form_team
 from bot.features.agents.teams.model import AssignableTask, AssignableWorker, TeamCriteria
 from bot.features.agents.teams.planner import TeamPlanner
 from bot.features.agents.teams.solver_process import SolverProcess
+from tests.crews.interpreter import find_crew_python
 
 SKILLS = [f"skill-{n}" for n in range(12)]
 REPOSITORIES = [f"repo-{n}" for n in range(22)]

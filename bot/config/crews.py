@@ -13,7 +13,6 @@ from bot.basics.vocabulary import Duration
 from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
-from bot.crews.install_check import CrewaiMissing, find_crew_environment, get_neighbouring_environment
 from bot.crews.llm.providers import is_providers_own_address, resolve_model_route
 from bot.crews.settings import (
     DEFAULT_DAY_BUDGET,
@@ -115,14 +114,6 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         split_deadline=split_deadline,
         environment=tuple((name, environment[name]) for name in INHERITED_VARIABLES if name in environment),
     )
-
-
-def find_crew_python() -> Path:
-    """Return the interpreter that crews get without any setting, or else the path that ``make setup`` would give it."""
-    try:
-        return find_crew_environment().python
-    except CrewaiMissing:
-        return get_neighbouring_environment().python
 
 
 def parse_reads_code(text: str) -> bool:

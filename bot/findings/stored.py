@@ -179,7 +179,7 @@ def _read_comparison(pull: IssueId, head: str, state: State, get_text: TextLooku
     proof = read_test_proof(pull, test, state, get_text) if test else None
     if test is None or proof is None or test.outcome is not MergeTestOutcome.PASSED:
         return None
-    # An older runner sends no comparison, even if commands fail.
+    # The proofs of earlier releases have no comparison, even if commands fail.
     has_failures = test.unchecked_commands or test.needs_no_tests or test.has_old_failures
     return proof.comparison or (None if has_failures else BaseComparison())
 

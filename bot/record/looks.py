@@ -91,7 +91,7 @@ class Sighting:
     paths_given_lf: NamedPaths = NamedPaths()
     """The scripts in which ``change`` replaces CRLF with LF."""
     changes_only_documents: bool = False
-    """Whether ``change`` and ``removed`` have only documents, which need no test. An older runner does not say."""
+    """Whether ``change`` and ``removed`` have only documents, which need no test. Older entries lack it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ class RepositoryPattern:
     pattern: str
     has_tests: bool
     commands_digest: str = ""
-    """The digest of their set-up and test commands. An older runner sends none."""
+    """The digest of their set-up and test commands. Older entries lack it."""
 
 
 def find_pattern(patterns: Iterable[RepositoryPattern], repository: str) -> RepositoryPattern:

@@ -74,7 +74,7 @@ class EarlierTestsCheck:
     skips_earlier_tests: bool = False
     """Whether more of the earlier tests skip themselves on the new code."""
     changed_places: tuple[str, ...] = ()
-    """Where the commit changes ``changed_files``, each as ``PATH:LINE`` or ``PATH``. An older runner names none."""
+    """Where the commit changes ``changed_files``, each as ``PATH:LINE`` or ``PATH``. Older proofs lack it."""
     lost_tests: tuple[str, ...] = ()
     """The earlier tests that pass, and that the commit removes although no other test takes their place."""
     failure_count: int = 0
@@ -286,7 +286,7 @@ class CommitProof:
     files: FileCheck | None = None
     """Its faults include those that remain of the issue's earlier commits. ``None`` if an older runner pushed it."""
     parent: str = ""
-    """The branch's head before the push, if it had one. An older runner does not say."""
+    """The branch's head before the push, if it had one. Older proofs lack it."""
     new_failures: NewFailures | None = None
     """Only the test of a merge has any, since a runner pushes no commit with a new failure."""
     overwritten_paths: tuple[str, ...] | None = None

@@ -13,10 +13,10 @@ import pytest
 import uvloop
 
 from bot.basics.vocabulary import DAY, Duration
-from bot.config.crews import find_crew_python
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
+from tests.crews.interpreter import find_crew_python
 from tests.crews.provider import Provider, answer_with_word_model
 from tests.crews.roadmap import make_crew_job
 

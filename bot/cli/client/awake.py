@@ -71,7 +71,7 @@ async def stay_awake_for_work(
 ) -> AsyncIterator[None]:
     """During the block, keep the machine awake whenever the bot says that work can go on.
 
-    ``has_attempt`` says whether an agent works in this process. That counts also if the bot is too old to say so.
+    ``has_attempt`` says whether an agent works in this process. That counts also if the bot does not answer.
     ``has_message`` says whether the user is still to be told why the work has ended, which a sleep would prevent.
     """
     with closing(SleepGuard(environment)) as guard:

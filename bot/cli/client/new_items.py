@@ -16,7 +16,7 @@ def await_new_items(environment: Mapping[str, str], ledger: LedgerView, words: I
     """
     has_found = False
     for word in words:
-        with suppress(UserMistake, Outage, Misconfigured):  # The word names no item, or the bot is stopped or too old.
+        with suppress(UserMistake, Outage, Misconfigured):  # The word names no item, or the bot is stopped.
             item = ledger.resolve_item(word)
             if item not in ledger.state.items:
                 request = {"await_item": item.number, "repository_id": item.repo}

@@ -31,7 +31,7 @@ def ask_for_test(item: IssueId, state: State, environment: Mapping[str, str]) ->
     try:
         is_due = call_as_operator(environment, TEST_HEAD, AskForHeadTest(name))
     except Outage, Misconfigured, UserMistake:
-        return False  # The verdict says what to do. The bot may be stopped, or too old for this.
+        return False  # The verdict says what to do. The bot may be stopped.
     if is_due and is_read_by_person():
         print_safe_text(f"A runner tests {name}. Press Ctrl-C to see its review without that.", err=True)
         with suppress(KeyboardInterrupt):

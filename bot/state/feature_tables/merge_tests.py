@@ -108,13 +108,13 @@ class MergeTest:
     """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
     rehearsal: PinRehearsal | None = None
-    """The rehearsal of its pins, if the tests have passed with stand-ins. An older runner makes none."""
+    """The rehearsal of its pins, if the tests have passed with stand-ins. Older entries lack it."""
     tried_locks: TextId | None = None
     """The rehearsal's changes to lock files, from which the real move starts."""
     remote_agent: str = ""
     """The agent whose token has reported ``tried_locks``. It is empty for the operator's own runner."""
     proof: TextId | None = None
-    """The ``CommitProof`` of the pull request's changes as JSON. An older runner sends none."""
+    """The ``CommitProof`` of the pull request's changes as JSON. Older entries lack it."""
     judges_foreign_commits: bool = False
     """Whether ``proof`` has all that a verdict needs about the commits that no runner made."""
     doubts: tuple[str, ...] = ()

@@ -19,7 +19,7 @@ class PendingPush:
     token: Index
     """The token of the attempt."""
     delivery: Delivery | None = None
-    """What the runner has announced, with the issue in place of the pull request. Older runners announce nothing."""
+    """What the runner has announced, with the issue in place of the pull request. Older entries lack it."""
     member: JointRunMember | None = None
     """The issue's place in its joint run, which it loses when its attempt fails."""
     repaired_pull: IssueId | None = None

@@ -52,9 +52,9 @@ class CommitResult:
     """Whether a failure was excused, since the base had it too."""
     unchecked_commands: tuple[UncheckedCommand, ...] = ()
     commands_digest: str = ""
-    """The digest of the commands that ran. An older runner reports none."""
+    """The digest of the commands that ran. Older entries lack it."""
     has_wrapper: bool | None = None
-    """Whether they ran in a wrapper. An older runner does not say."""
+    """Whether they ran in a wrapper. Older entries lack it."""
     is_remote: bool = False
     """Whether the runner had only an agent's token."""
     kept_pins: tuple[KeptPin, ...] = ()

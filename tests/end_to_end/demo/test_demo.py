@@ -12,7 +12,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from bot.config.crews import find_crew_python
+from tests.crews.interpreter import find_crew_python
 from tests.crews.provider import Provider
 from tests.end_to_end.demo.demo_harness import (
     DRAFTS_STORY,

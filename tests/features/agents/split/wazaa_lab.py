@@ -5,13 +5,13 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 from bot.basics.vocabulary import DAY, RepoName
-from bot.config.crews import find_crew_python
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import USER, Lab, run_lab
 from bot.lab.runs.person import name_of
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.story import parse_story
+from tests.crews.interpreter import find_crew_python
 from tests.crews.provider import Provider
 
 FOLDER = Path(__file__).parent / "wazaa"
