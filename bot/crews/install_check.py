@@ -117,7 +117,7 @@ def find_crew_environment(library: str | None = None) -> CrewEnvironment:
     if states[neighbour] is InstallState.SELF_MADE:
         return neighbour
     if InstallState.UNFINISHED in states.values():
-        problem = "The install of CrewAI has not finished"
+        problem = "The last install of CrewAI did not complete"
     elif InstallState.COMPLETE in states.values():
         problem = f"CrewAI is installed without {library}, which this model needs"
     elif InstallState.OUTDATED in states.values():

@@ -137,7 +137,10 @@ class _Installer:
         self._run_uv(
             ("venv", "--quiet", "--no-project", "--allow-existing", "--python", _name_python(), folder),
             problem=f"CrewAI needs Python {CREW_PYTHON_VERSION}, which uv could neither find nor download",
-            remedy=f"Install it with your system's installer, or with `{_format_python_download()}`",
+            remedy=(
+                "Install it with your system's installer, and put it on the PATH. Or correct your connection or "
+                f"UV_PYTHON_INSTALL_MIRROR, and try `{_format_python_download()}`"
+            ),
         )
         self._install_lock("crewai")
         if not self._finds_crewai():

@@ -152,7 +152,7 @@ def test_package_with_another_hash_than_the_lock_is_refused(mirror, capsys):
 
     assert install() == 1
     assert "uv could not install the packages for crewai:" in capsys.readouterr().err
-    assert check_crewai(OPENAI) == f"The install of CrewAI has not finished{ADVICE}"
+    assert check_crewai(OPENAI) == f"The last install of CrewAI did not complete{ADVICE}"
 
 
 def test_failed_download_of_python_names_the_command_that_gets_it(mirror, monkeypatch, capsys):
@@ -277,7 +277,9 @@ def test_killed_install_is_not_used_and_the_next_one_completes_it(mirror, packag
     mirror.let_go.set()
 
     assert check_crewai(ANTHROPIC).endswith(ADVICE)
-    assert check_crewai(OPENAI) == (f"The install of CrewAI has not finished{ADVICE}" if package == "scipy" else None)
+    assert check_crewai(OPENAI) == (
+        f"The last install of CrewAI did not complete{ADVICE}" if package == "scipy" else None
+    )
     assert install(ECOS_LLM="anthropic/any") == 0
     assert can_import(ANTHROPIC, "crewai, scipy, anthropic")
 

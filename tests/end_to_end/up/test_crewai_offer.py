@@ -51,7 +51,7 @@ async def test_without_a_terminal_only_yes_installs_and_a_failure_does_not_stop_
     assert QUESTION not in await start_and_stop(laptop, until=MISSING)
     assert mirror.list_downloads() == []
 
-    failed = await start_and_stop(laptop, "--yes", UV_OFFLINE="1", until="has not finished")
+    failed = await start_and_stop(laptop, "--yes", UV_OFFLINE="1", until="did not complete")
     assert "Then run `ecos crewai --install`.\nUntil then, ecos works without the model." in failed
 
     installed = await start_and_stop(laptop, "--yes")

@@ -148,7 +148,7 @@ async def test_one_yes_leads_to_a_draft_by_real_crewai_and_a_killed_install_is_n
     with Provider() as provider:
         async with laptop.up("--model", f"{provider.url} fake") as up:
             draft = await make_draft(laptop, up)
-        assert "The install of CrewAI has not finished: run `ecos crewai --install`" in draft
+        assert "The last install of CrewAI did not complete: run `ecos crewai --install`" in draft
         assert provider.asked == []
 
         async with laptop.up(answers=["y"]) as up:
