@@ -393,7 +393,7 @@ def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_p
         assert commits_and_packages == (HEAD, NEW, [("uv", "lib")], "main")
         return set() if is_only_pins else None
 
-    monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.fetch_package_changes", read_diff)
+    monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.fetch_package_changes", read_diff)
     desk = CannedDesk(pin(**pinned), answers={PULL: show_pull(head=NEW)})
     if parent:
         desk.put(PULL_TESTS, LIB, PullTests((CommitResult(NEW, TIP, "kilo", moved_from=parent),)))

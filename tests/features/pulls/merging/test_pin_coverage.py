@@ -123,7 +123,7 @@ def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_m
     async def read_diff(*_):
         return {LIBRARY, UNITS}
 
-    monkeypatch.setattr("bot.features.pulls.merging.pins.pin_commit.fetch_package_changes", read_diff)
+    monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.fetch_package_changes", read_diff)
     assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_move
 
 
