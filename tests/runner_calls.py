@@ -11,7 +11,9 @@ from bot.runner_api.operations import REPORT_JOB, TAKE_JOB
 from bot.runner_api.pins import PinJob
 from bot.runner_api.verdicts import VerdictJob
 
-EVERYBODY = WorksFor(logins=("anna", "marie", "paul", "renobot", "rita", "stranger", "tom"), includes_writers=True)
+EVERYBODY = WorksFor(
+    logins=("anna", "helper[bot]", "marie", "paul", "renobot", "rita", "stranger", "tom"), includes_writers=True
+)
 """Names the usual people of the simulated GitHubs, for tests that are not about whom a runner works for."""
 _INPUT_TYPES = {"merge_test": MergeTestJob, "pin": PinJob, "revert": RevertJob, "verdicts": VerdictJob}
 

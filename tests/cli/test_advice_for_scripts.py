@@ -32,6 +32,6 @@ def test_reject_says_how_to_close_the_issue(ecos, monkeypatch):
 
 @pytest.mark.parametrize("option", [("--script", "fix"), ("--copy", "WAZAA:hook"), ("--no-plan",)])
 def test_refusal_of_one_word_names_the_option_that_was_typed(option, ecos, monkeypatch):
-    monkeypatch.setattr("bot.cli.plans.script_check.check_script", lambda *_: None)
+    monkeypatch.setattr("bot.cli.plans.split_command.check_script", lambda *_: None)
 
     assert f"{option[0]} needs one sentence of several words" in ecos("split", "fix", *option).err
