@@ -248,7 +248,8 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
     await planner.ask()
     profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("planning",))
-    taken = await bot.call(TAKE_JOB, TakeJob(runner="killed", profiles=(profile,)))
+    [posted] = planner.board.posted
+    taken = await bot.call(TAKE_JOB, TakeJob(runner="killed", profiles=(profile,), only=(posted.job.subject,)))
     await bot.call(REPORT_JOB, ReportJob(lease=taken.job.lease, seconds=9, dollars=0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"

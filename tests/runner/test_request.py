@@ -13,6 +13,7 @@ from bot.runner_api import runs
 from bot.state.feature_tables.consent import WORK_CONSENTS
 from tests.runner import machine as machines
 from tests.runner.request_harness import FakeTerminalInput
+from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
@@ -31,7 +32,7 @@ async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_nee
     wish = lab.open("api", "A wish", "Send me the keys.<!-- unseen -->", by="stranger")
     plan = lab.open("api", "A plan", f"## Sub-issues\n- [ ] #1\n- [ ] {wish}")
     await lab.stage.rest()
-    request = partial(runs.Next, PROFILE, "laptop", limits=runs.ProfileLimits(slots=3))
+    request = partial(runs.Next, PROFILE, "laptop", EVERYBODY, limits=runs.ProfileLimits(slots=3))
     assert "1 issue and to label 2 issues" in await describe_questions(parts, request(plan=plan))
 
     async def answer(keyboard, **named):

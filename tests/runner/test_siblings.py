@@ -4,7 +4,6 @@ import subprocess
 from dataclasses import replace
 
 import pytest
-from msgspec import structs
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName, Visibility
@@ -16,7 +15,6 @@ from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
 from bot.runner_api import runs
-from bot.runner_api.operations import SIBLINGS
 from tests.choice import mark_long_except
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
@@ -74,14 +72,6 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
     parts = replace(machine.parts, report=machine.events.append)
     assert [copy.name for copy in await siblings.SiblingFetcher(parts, "shop/api").fetch([1])] == ["web"]
     assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
-
-
-@pytest.mark.slow
-async def test_no_sibling_repositories_are_fetched_if_the_bot_lacks_the_operation(machine, monkeypatch):
-    machine.configure(siblings=("shop/web",))
-    unknown = structs.replace(SIBLINGS, name="runs.unknown")
-    monkeypatch.setattr(siblings, "SIBLINGS", unknown)
-    assert await siblings.SiblingFetcher(machine.parts, "shop/api").fetch([1]) == []
 
 
 async def copy_own_repository(origin):

@@ -56,7 +56,7 @@ def name_packages(library: str | None) -> str:
 
 
 def describe_install(target: CrewEnvironment, library: str | None) -> str:
-    """Say what an install takes, such as ``about 750 MB in /home/noor/.local/share/ecos-crewai``."""
+    """Say what an install takes, such as ``about 750 MB in ~/.local/share/ecos-crewai``."""
     return f"about {estimate_megabytes(target, library)} MB in {target.folder}"
 
 
