@@ -1,22 +1,17 @@
 """Registers the feature that suggests similar items and a likely master issue."""
 
-from bot.features.plans.suggestions.answers import (
-    DECISION_NEEDS,
-    FOLDS,
-    LOG_DESCRIPTIONS,
-    SUGGESTION_ANSWERS,
-    decide_suggestion_answer,
-)
+from bot.features.plans.suggestions import answers, facts
 from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
 from bot.orchestrator.feature import Feature
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 
 SUGGESTIONS = Feature(
     commands=(COMMAND_SPEC,),
     command_handlers=(COMMAND_HANDLER,),
     message_renderers=(MESSAGE_RENDERER,),
-    folds=FOLDS,
-    tables=(SUGGESTION_ANSWERS,),
-    log_descriptions=LOG_DESCRIPTIONS,
-    rules=(decide_suggestion_answer,),
-    decision_inputs=(DECISION_NEEDS,),
+    folds=(*answers.FOLDS, *facts.FOLDS),
+    tables=(answers.SUGGESTION_ANSWERS, PLAN_SUGGESTIONS),
+    log_descriptions=(*answers.LOG_DESCRIPTIONS, *facts.LOG_DESCRIPTIONS),
+    rules=(answers.decide_suggestion_answer, facts.record_suggestions),
+    decision_inputs=(answers.DECISION_NEEDS,),
 )

@@ -1,0 +1,54 @@
+"""The table of the items that may be a plan's work although nobody has linked them.
+
+They are no links, so no gate, merge, agent or copy to GitHub can see them. ``bot/work/suggestions.py`` reads the table.
+"""
+
+from enum import StrEnum
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import Instant, IssueId
+from bot.record.text import Span
+from bot.state.tables import FeatureTable, prefer_new_item_row
+
+
+class ModelVerdict(StrEnum):
+    """What a model has said about a suggestion, under ``--link-theory --auto-update``."""
+
+    CONFIRMED = "confirmed"
+    REJECTED = "rejected"
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestion:
+    """An item that may be work of a plan, with what it matches. Without ``passage`` and ``part``, that is the title."""
+
+    item: IssueId
+    listed_at: Instant
+    passage: Span | None = None
+    """The line or task of the plan's description that the item matches."""
+    part: IssueId | None = None
+    """The work of the plan that the item resembles."""
+    implements_part: bool = False
+    """Whether the item is a pull request that is suggested for the open issue ``part``, and not for the plan itself."""
+    verdict: ModelVerdict | None = None
+
+
+Suggestions = tuple[Suggestion, ...]
+
+
+def _update_after_transfer(suggestions: Suggestions, old: IssueId, new: IssueId) -> Suggestions:
+    moved = tuple(
+        replace(
+            suggestion,
+            item=new if suggestion.item == old else suggestion.item,
+            part=new if suggestion.part == old else suggestion.part,
+        )
+        for suggestion in suggestions
+    )
+    return suggestions if moved == suggestions else moved
+
+
+PLAN_SUGGESTIONS = FeatureTable(
+    "plan-suggestions", IssueId, Suggestions, moved=_update_after_transfer, carried=prefer_new_item_row
+)
+"""For each plan, its suggestions, the oldest first. Some may have been linked, rejected or hidden since."""

@@ -1,0 +1,52 @@
+"""Says which suggestions of a plan still stand. They are guesses, and a model's links are inferences."""
+
+from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
+from bot.state.feature_tables.unlinked_pairs import was_unlinked
+from bot.work.endings import is_dropped
+from bot.work.graph import find_reachable
+from bot.work.status import WorkModel
+
+
+def list_waiting_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
+    """List the suggestions that wait for a person, the oldest first. They count for nothing.
+
+    One that a model has rejected still waits, since only a person rejects for good.
+    """
+    return [row for row in list_suggestions(plan, work) if row.verdict is not ModelVerdict.CONFIRMED]
+
+
+def list_model_links(plan: IssueId, work: WorkModel) -> list[Suggestion]:
+    """List the suggestions that a model has confirmed, and no person yet."""
+    return [row for row in list_suggestions(plan, work) if row.verdict is ModelVerdict.CONFIRMED]
+
+
+def list_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
+    """List the suggestions of the open ``plan`` that its viewer sees, and that nobody has linked or rejected."""
+    stored = PLAN_SUGGESTIONS.of(work.state).get(plan, ())
+    if not stored or plan not in work.masters or not work.is_open(plan):
+        return []
+    return [suggestion for suggestion in stored if _is_standing(suggestion, plan, work)]
+
+
+def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool:
+    state = work.state
+    item = suggestion.item
+    named_items = (item, suggestion.part or item)
+    if not all(named in state.items and work.sees(named.repo) for named in named_items):
+        return False
+    if is_dropped(item, state) or was_unlinked(item, plan, state):
+        return False
+    if suggestion.part and suggestion.implements_part and was_unlinked(item, suggestion.part, state):
+        return False
+    return not is_work_of(item, plan, work)
+
+
+def is_work_of(item: IssueId, plan: IssueId, work: WorkModel) -> bool:
+    """Return whether ``item`` is work of ``plan`` at any depth, or a pull request for it or for some of its work."""
+
+    def list_wholes(part: IssueId) -> tuple[IssueId, ...]:
+        neighbours = work.get_neighbours(part)
+        return (*work.find_containing_items(part), *neighbours.closes, *neighbours.implements)
+
+    return plan in find_reachable(item, list_wholes)
