@@ -4,7 +4,8 @@ import pytest
 
 from bot.basics.vocabulary import HOUR, IssueRef, RepoName
 from bot.crews.prompt_data import render_data_block
-from bot.features.plans.drafts.writers import candidate_authors, theory_runner
+from bot.features.plans.drafts.writers import theory_runner
+from bot.features.plans.suggestions import candidate_authors
 from bot.lab.sandbox import acts
 from tests.features.plans.drafts.drafts_harness import DOCS, count_written_drafts, read_theory_section
 from tests.features.plans.drafts.sections import strip_markup

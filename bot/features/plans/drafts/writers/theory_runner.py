@@ -13,7 +13,6 @@ from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, Draft
 from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, read_passages_of_item
-from bot.features.plans.drafts.writers.candidate_authors import AuthorScreen
 from bot.features.plans.drafts.writers.comparison import (
     Comparison,
     add_what_is_new,
@@ -28,6 +27,7 @@ from bot.features.plans.drafts.writers.plan_comparison import (
     list_cited_items,
 )
 from bot.features.plans.drafts.writers.unlinked_work import MAX_CANDIDATES, UnlinkedWork, search_unlinked_work
+from bot.features.plans.suggestions.candidate_authors import AuthorScreen
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 from bot.record.observed import AppIdentitySeen

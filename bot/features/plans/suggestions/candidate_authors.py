@@ -1,6 +1,6 @@
-"""Keeps an outsider's item away from a crew that looks for a plan's work, unless it is merged or approved.
+"""Keeps an outsider's item out of a plan's suggestions and drafts, unless it is merged or approved.
 
-Anybody can open an item with the words of a public plan, and so write into a model's prompt.
+Anybody can open an item with the words of a public plan, and so write into its roll-up or a model's prompt.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
