@@ -55,6 +55,7 @@ from bot.state import keys
 from bot.state.model import State
 from bot.text.relations import build_grammar_settings
 from bot.text.section import SectionPlacementError
+from bot.work.linking import drop_plans_above, list_items_to_read
 
 
 def _list_people_to_check(inbound: Inbound, state: State) -> Iterator[Actor]:
@@ -264,8 +265,8 @@ async def _read_new_links(
     request = TextRequest(tuple(filter(None, (seen.text, *sources))), (), build_grammar_settings())
     contents = (await asking.read_texts(request)).contents
     shown_text = contents.get(seen.text, "")
-    listed_items = new_links.drop_plans_above(new_links.read_listed_items(shown_text, draft, state), plan.id, state)
-    asked.wanted.update(map(keys.make_item_key, new_links.list_items_to_read(listed_items, state)))
+    listed_items = drop_plans_above(new_links.read_listed_items(shown_text, draft, state), plan.id, state)
+    asked.wanted.update(map(keys.make_item_key, list_items_to_read(listed_items, state)))
     audience = Audience(state, contents.get, asked.pages, state.repositories[plan.id.repo].snapshot)
     trimmed_words = render_without_deleted_links(draft, shown_text, audience) if is_edited else None
     if trimmed_words is None:

@@ -4,9 +4,9 @@ The list in the approved text is the only record of what to link, so a line that
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
-from bot.basics.vocabulary import IssueId, ItemKind, Relation, RepoName
+from bot.basics.vocabulary import IssueId, RepoName
 from bot.features.plans.drafts.facts import DraftApproved
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS, Draft
 from bot.record.draft import DraftPurpose
@@ -14,8 +14,8 @@ from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.model import State
 from bot.state.visibility import may_link_items
-from bot.work.graph import find_reachable
-from bot.work.status import WorkModel, build_work_for_readers
+from bot.work.linking import choose_work_link
+from bot.work.status import build_work_for_readers
 
 NEW_LINK_MARK = "🔗"
 """The sign that begins each line of the list of new links."""
@@ -42,34 +42,6 @@ def strip_listed_items(text: str, heading: str) -> list[str]:
     """Return the lines of ``text`` that have words, except the list of new links and its ``heading``."""
     lines = (line.strip() for line in text.splitlines())
     return [line for line in lines if line not in ("", heading) and not _NEW_LINK_LINE.match(line)]
-
-
-def drop_plans_above(items: Iterable[IssueId], plan: IssueId, state: State) -> tuple[IssueId, ...]:
-    """Return ``items`` without those of which ``plan`` is work by now. A link to one would close a cycle."""
-    plans_above = set(find_reachable(plan, build_work_for_readers(state, plan.repo).find_containing_items))
-    return tuple(item for item in items if item not in plans_above)
-
-
-def list_items_to_read(listed_items: Iterable[IssueId], state: State) -> Iterator[IssueId]:
-    """Yield the items that :func:`choose_work_link` reads: ``listed_items``, and all that is linked with them."""
-    for item in listed_items:
-        yield item
-        yield from (end for link in state.links_of.get(item, ()) for end in (link.source, link.target))
-
-
-def choose_work_link(item: IssueId, plan: IssueId, work: WorkModel) -> Link:
-    """Return the link that makes ``item`` work of ``plan``: an issue that stands alone becomes a part.
-
-    Any other item implements the plan. As a part, it would get a second parent, or change what waits for what.
-    """
-    has_place = (
-        work.find_parents(item)
-        or work.find_parts(item)
-        or work.find_stated_dependencies(item)
-        or work.find_stated_dependents(item)
-    )
-    stands_alone = work.state.items[item].kind is ItemKind.ISSUE and not has_place
-    return Link(item, Relation.PART_OF if stands_alone else Relation.IMPLEMENTS, plan)
 
 
 def build_link_facts(approval: DraftApproved, items: Iterable[IssueId], state: State) -> tuple[LinkAddedByCommand, ...]:

@@ -10,7 +10,7 @@ from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
-from bot.features.plans.drafts.new_links import choose_work_link, read_listed_items, strip_listed_items
+from bot.features.plans.drafts.new_links import read_listed_items, strip_listed_items
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
@@ -24,6 +24,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_command
 from bot.record.draft import DraftAuthorKind
 from bot.text.section import find_section
+from bot.work.linking import choose_work_link
 
 RESERVED_BODY_CHARS = 2_000
 """The code points of a description that are kept free for a section's headings, footer and markers."""
