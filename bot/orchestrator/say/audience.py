@@ -103,6 +103,11 @@ class Audience:
             self._work.append(WorkModel(self.state, can_see, self.now, would_see))
         return self._work[0]
 
+    @property
+    def view(self) -> object:
+        """A value that two audiences of one state share only if they may name the same repositories."""
+        return _describe_view(self.state, self.where)
+
     def move_to_repo(self, repo: RepoId) -> Audience:
         """Return the readers of a thread in ``repo``.
 
@@ -110,8 +115,8 @@ class Audience:
         for each of its repositories.
         """
         moved = replace(self, where=self.state.repositories[repo].snapshot)
-        self._work_by_view.setdefault(_describe_view(self.state, self.where), self.work)
-        view = _describe_view(self.state, moved.where)
+        self._work_by_view.setdefault(self.view, self.work)
+        view = moved.view
         if view in self._work_by_view:
             moved._work.append(self._work_by_view[view])  # noqa: SLF001 of the same class
         self._work_by_view[view] = moved.work
