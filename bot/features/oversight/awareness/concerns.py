@@ -12,7 +12,6 @@ from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, Relatio
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
-from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_cycle_through_link, find_strongly_connected_components
@@ -32,9 +31,9 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
     list_repairable_failures,
 )
-from bot.state.imports import get_link_times_known_since
 from bot.work.count import count_plan
 from bot.work.endings import is_dropped
+from bot.work.period import find_join_time
 from bot.work.plan import can_be_closed
 from bot.work.ranking import is_in_backlog
 from bot.work.reasons import WorkStatus
@@ -310,31 +309,10 @@ def find_stale_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
     )
 
 
-def _find_join_times(master: IssueId, work: OpenWork) -> dict[IssueId, Instant]:
-    """Return when each item joined the plan in ``master``.
-
-    Where that is not known, the earliest possible time is used, so that an old item never counts as added.
-    """
-    state = work.state
-    link_times = defaultdict[IssueId, list[Instant]](list)
-    for link in state.links_of.get(master, ()):
-        if state.links[link].is_confirmed:
-            link_times[get_other_end(link, master)].append(state.links[link].began_at)
-    join_times = {}
-    for item in work.get_plan_items(master):
-        linked_at = min(link_times[item], default=Instant(0))
-        known_since = max(get_link_times_known_since(state, end.repo) for end in (master, item))
-        if linked_at > known_since:
-            join_times[item] = linked_at
-        else:
-            join_times[item] = max(state.items[end].created_at for end in (master, item))
-    return join_times
-
-
 def find_scope_growth_signal(master: IssueId, work: OpenWork) -> AwarenessSignal | None:
     """Return a signal if the plan in ``master`` has gained clearly more items than it closed in the last weeks."""
     window_start = work.now - SCOPE_WINDOW_DAYS * DAY
-    join_times = _find_join_times(master, work)
+    join_times = {item: find_join_time(item, master, work.state) for item in work.get_plan_items(master)}
     added = sorted((moment, item) for item, moment in join_times.items() if moment > window_start)
     earlier_count = len(join_times) - len(added)
     min_growth = max(MIN_SCOPE_GROWTH_ITEMS, earlier_count * MIN_SCOPE_GROWTH_SHARE)

@@ -74,3 +74,22 @@ def test_summary_lists_not_planned_work_and_changelog_omits_it(language: str, or
     say(harness, "/ecos docs --changelog")
     changelog = approve_and_read_section(harness, "changelog")
     assert [changelog.count(phrase) for phrase in ("A logo", f"“{ENTRY}”", "\n  - ")] == [0, 1, 2]
+
+
+@pytest.mark.parametrize("purpose", ["changelog", "summary"])
+def test_report_has_the_work_of_coordinated_plans_at_any_depth_and_each_item_once(purpose: str) -> None:
+    harness = start_with_linked_plans(propose_updates=False)
+    inner = harness.create_issue("anna", "WAZAA", "Invoices", f"Part of {THERE}")
+    say(harness, "/ecos track", inner)
+    say(harness, f"/ecos link {THERE} as coordinates")
+    close(harness, open_part_issue(harness, "Render an invoice", inner))
+    shared = open_part_issue(harness, "Store the cards", inner)
+    say(harness, f"Part of {THERE}", shared)
+    close(harness, shared)
+    drop(harness, open_part_issue(harness, "A logo", inner))
+
+    say(harness, f"/ecos docs --{purpose}")
+    section = approve_and_read_section(harness, purpose)
+
+    assert section.count("Render an invoice") == section.count("Store the cards") == 1
+    assert section.count("A logo") == section.count("“Invoices”") == (purpose == "summary")

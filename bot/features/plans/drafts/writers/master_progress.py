@@ -6,7 +6,7 @@ It uses only what the readers of that issue may know.
 from collections.abc import Iterable, Iterator
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.drafts.facts import MasterStatus, StatusMark
 from bot.features.plans.drafts.table import get_seen_marks
 from bot.orchestrator.inputs import adoption
@@ -16,7 +16,8 @@ from bot.state import repo_settings
 from bot.state.imports import find_repos_in_first_import
 from bot.work import plan
 from bot.work.count import PlanCount, count_plan
-from bot.work.endings import get_end_reason, is_done
+from bot.work.endings import get_end_reason
+from bot.work.period import list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
 
 
@@ -27,11 +28,6 @@ class MasterProgress:
     status: MasterStatus
     count: PlanCount
     blockers: tuple[IssueId, ...]
-    finished: tuple[IssueId, ...]
-    """The finished work, newest first, without unmerged pull requests."""
-    dropped: tuple[IssueId, ...]
-    """The work that was closed as not planned."""
-    reverted: tuple[IssueId, ...]
     left: tuple[IssueId, ...]
     """The work that is still open."""
     tasks: tuple[str, ...]
@@ -56,8 +52,8 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
         status = MasterStatus.BLOCKED
     else:
         status = MasterStatus.DONE if plan.can_be_closed(item, audience.work) else MasterStatus.OPEN
-    newest_first = sorted(work, key=lambda part: (-audience.get_state_change_time(part), part))
-    finished = tuple(part for part in newest_first if is_done(part, state))
+    newest_first = sort_by_last_change(work, state)
+    finished = list_finished_work(work, audience.work, Instant(0))
     dropped = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED)
     reverted = tuple(part for part in newest_first if get_end_reason(part, state) is ReasonKind.REVERTED)
     needed = (
@@ -72,9 +68,6 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
         status=status,
         count=count,
         blockers=blockers,
-        finished=finished,
-        dropped=dropped,
-        reverted=reverted,
         left=left,
         tasks=tasks,
         ended=ended,

@@ -27,6 +27,7 @@ from bot.text.escape import escape_for_github
 from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown
 from bot.work.endings import get_end_reason
+from bot.work.period import find_counted_work, list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
 from bot.work.texts import render_also_open
 
@@ -303,20 +304,25 @@ class UpdatesReport(WorkReport):
 
 
 class SummaryReport(WorkReport):
-    """The section that sums up the status of an issue on one screen."""
+    """The section that sums up the status of an issue, and of the plans in it, on one screen."""
 
     def __init__(self, draft: Draft, audience: Audience) -> None:
         super().__init__(draft, audience)
-        self._links = find_linked_masters(draft.item, audience)
+        work = audience.work
+        counted = find_counted_work(draft.item, work)
+        inner_plans = filter(work.masters.__contains__, counted)
+        self._masters = [*dict.fromkeys((*find_linked_masters(draft.item, audience), *inner_plans))]
+        items = sort_by_last_change(counted.keys() - work.masters, audience.state)
+        left = sorted(filter(audience.is_open, items))
         own = compute_progress(draft.item, audience)
         self._own_progress = own
         self._uncounted_pulls = sorted(own.count.uncounted_pulls, key=audience.get_state_change_time, reverse=True)
         self._items_by_status = {
-            "finished": [*own.finished],
-            "not-planned": [*own.dropped],
-            "reverted": [*own.reverted],
-            "blocked": [item for item in own.left if audience.work.is_blocked(item)],
-            "open": [item for item in own.left if not audience.work.is_blocked(item)],
+            "finished": list_finished_work(items, work, Instant(0)),
+            "not-planned": [item for item in items if get_end_reason(item, audience.state) is ReasonKind.NOT_PLANNED],
+            "reverted": [item for item in items if get_end_reason(item, audience.state) is ReasonKind.REVERTED],
+            "blocked": [item for item in left if work.is_blocked(item)],
+            "open": [item for item in left if not work.is_blocked(item)],
         }
 
     def list_subjects(self) -> Iterator[IssueId]:
@@ -325,11 +331,13 @@ class SummaryReport(WorkReport):
             yield from items[:MAX_SHORT_LIST_ROWS]
         for blocked_item in self._items_by_status["blocked"][:MAX_SHORT_LIST_ROWS]:
             yield from self._list_blockers(blocked_item)[:MAX_SHORT_LIST_ROWS]
-        yield from self._links
+        yield from self._masters
+        for master in self._masters:
+            yield from self._list_blockers(master)[:MAX_SHORT_LIST_ROWS]
 
     def _render_lines(self) -> Iterator[str]:
         own = self._own_progress
-        if not (own.count.total or self._uncounted_pulls or self._links):
+        if not (own.count.total or self._uncounted_pulls or self._masters):
             return
         yield f"## {self._say.summary_title()}"
         yield f"\n{self._say.own_status(status=self._render_status(self._draft.item, own))}"
@@ -342,8 +350,8 @@ class SummaryReport(WorkReport):
         )
         pulls = [*map(self._render_pull_row, self._keep_briefed_items(self._uncounted_pulls[:MAX_SHORT_LIST_ROWS]))]
         yield from self._render_titled_list("pulls", pulls, len(self._uncounted_pulls))
-        masters = [*map(self._render_master_row, self._keep_briefed_items(self._links))]
-        yield from self._render_titled_list("masters", masters, len(self._links))
+        masters = [*map(self._render_master_row, self._keep_briefed_items(self._masters))]
+        yield from self._render_titled_list("masters", masters, len(self._masters))
 
     def _render_pull_row(self, pull: IssueId) -> str:
         state = CORE[self._audience.language].state(value=self._audience.state.items[pull].state.value)
@@ -360,11 +368,11 @@ class SummaryReport(WorkReport):
 
 
 class ChangelogReport(WorkReport):
-    """The section that lists the finished work by day, the newest first."""
+    """The section that lists the finished work of an issue, and of the plans in it, by day, the newest first."""
 
     def list_subjects(self) -> list[IssueId]:
-        finished = compute_progress(self._draft.item, self._audience).finished
-        return [item for item in finished if self._audience.get_state_change_time(item) >= self._draft.since]
+        work = self._audience.work
+        return list_finished_work(find_counted_work(self._draft.item, work), work, self._draft.since)
 
     def _render_lines(self) -> Iterator[str]:
         finished = self.list_subjects()

@@ -1,0 +1,61 @@
+"""Says which work of a plan was finished in a period, and when each item joined the plan.
+
+Changelogs, summaries and ``ecos status --since`` all take their work from here.
+"""
+
+from collections.abc import Iterable
+
+from bot.basics.vocabulary import Instant, IssueId
+from bot.state.imports import get_link_times_known_since
+from bot.state.model import State
+from bot.work.count import count_plan
+from bot.work.plan import find_pulls_that_solve_issues, has_own_work_items, is_pull_request
+from bot.work.reasons import WorkStatus
+from bot.work.status import WorkModel
+
+
+def find_counted_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
+    """Return the items that count for ``plan`` or for its work, at any depth, each mapped to its nearest parent.
+
+    Parents come before their parts. An issue and the pull request that solves it are one, for which the issue stands.
+    """
+    parents: dict[IssueId, IssueId] = {}
+    queue = [plan]
+    for parent in queue:
+        for item in sorted(count_plan(parent, work).items):
+            if item != plan and item not in parents:
+                parents[item] = parent
+                if _may_have_pieces(item, work):
+                    queue.append(item)
+    pulls = {item for item in parents if is_pull_request(item, work)}
+    # The pull requests for a master issue are its pieces.
+    solving_pulls = find_pulls_that_solve_issues(pulls, parents.keys() - pulls - work.masters, work)
+    return {item: parent for item, parent in parents.items() if item not in solving_pulls}
+
+
+def _may_have_pieces(item: IssueId, work: WorkModel) -> bool:
+    is_kept_master = item in work.masters and work.get_final_status(item) is not WorkStatus.DROPPED
+    return is_kept_master or has_own_work_items(item, work)
+
+
+def list_finished_work(items: Iterable[IssueId], work: WorkModel, since: Instant) -> list[IssueId]:
+    """List those of ``items`` that were finished at ``since`` or later, and still are, the newest first."""
+    done = (item for item in items if work.get_final_status(item) is WorkStatus.DONE)
+    return sort_by_last_change((item for item in done if work.state.in_state_since.get(item, 0) >= since), work.state)
+
+
+def sort_by_last_change(items: Iterable[IssueId], state: State) -> list[IssueId]:
+    """Sort ``items`` by the time at which they were last opened, closed or merged, the newest first."""
+    return sorted(items, key=lambda item: (-state.in_state_since.get(item, 0), item))
+
+
+def find_join_time(item: IssueId, plan: IssueId, state: State) -> Instant:
+    """Return when ``item`` became work of ``plan``.
+
+    Where that is not known, this is the earliest possible time, so that an old item never counts as added.
+    """
+    links = (state.links[link] for link in state.links_of.get(item, ()) if plan in (link.source, link.target))
+    linked_at = min((record.began_at for record in links if record.is_confirmed), default=Instant(0))
+    if all(linked_at > get_link_times_known_since(state, end.repo) for end in (plan, item)):
+        return linked_at
+    return max(state.items[end].created_at for end in (plan, item))
