@@ -1,7 +1,7 @@
 """Counts how much of a plan is done. Every view takes its numbers from :func:`count_plan`.
 
-The count is only for showing. It may rest on the titles of pull requests, so whatever merges, closes or hands out
-work asks ``plan`` instead.
+The count is only for showing. It may rest on the titles of pull requests and on a model's links, so whatever merges,
+closes or hands out work asks ``plan`` instead.
 """
 
 from bot.basics.frozen import dataclass, replace
@@ -16,6 +16,7 @@ from bot.work.plan import (
 )
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
+from bot.work.suggestions import find_wholes, is_work_of, list_model_links
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,8 +63,9 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
     progress = compute_progress(plan, work)
     is_master = plan in work.masters
     named_pulls = list_pieces_named_after_plan(plan, work) if is_master and not progress.has_work else ()
-    count = PlanCount((*progress.pieces, *named_pulls))
-    count = replace(count, uncounted_pulls=_list_uncounted_pulls(plan, count.items, work))
+    model_pieces, model_pulls = _divide_model_links(plan, work)
+    count = PlanCount((*progress.pieces, *named_pulls, *model_pieces))
+    count = replace(count, uncounted_pulls=(*_list_uncounted_pulls(plan, count.items, work), *model_pulls))
     if not count.total:
         return count
     open_goals = len(work.get_plan_entry_listing(plan).goals)
@@ -74,7 +76,9 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
         if is_master:
             contained = find_contained_work(plan, work)
             open_pulls = tuple(pull for pull in list_open_solving_pulls(plan, work) if pull not in contained)
-        also_open += _count_open_items(plan, work) + len(open_pulls)
+        open_pulls += tuple(filter(work.is_open, model_pulls))
+        wholes = (plan, *(item for piece in model_pieces if piece.end is WorkStatus.DONE for item in piece.items))
+        also_open += sum(_count_open_items(whole, work) for whole in wholes) + len(open_pulls)
     return replace(count, also_open=also_open, open_goals=open_goals, open_pulls=open_pulls)
 
 
@@ -82,6 +86,25 @@ def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:
     """List a piece for each pull request that only its title or its branch ties to ``plan``."""
     pulls = work.get_neighbours(plan).implemented_by.keys() - work.find_child_work_items(plan).keys()
     return [Piece((pull,), work.get_final_status(pull)) for pull in sorted(pulls)]
+
+
+def _divide_model_links(plan: IssueId, work: WorkModel) -> tuple[list[Piece], list[IssueId]]:
+    """Return the pieces that a model has linked to ``plan``, and the pull requests that it has linked for other pieces.
+
+    None of them ends a task or an issue of the plan: only a statement does.
+    """
+    links = list_model_links(plan, work)
+    linked_items = {link.item for link in links}
+    pieces: list[Piece] = []
+    pulls: list[IssueId] = []
+    for link in links:
+        issue = link.part if link.implements_part else None
+        is_for_piece = issue is not None and (issue in linked_items or is_work_of(issue, plan, work))
+        if not is_for_piece and linked_items.isdisjoint(find_wholes(link.item, work)):
+            pieces.append(Piece((link.item,), work.get_final_status(link.item)))
+        elif is_pull_request(link.item, work):
+            pulls.append(link.item)
+    return pieces, pulls
 
 
 def _list_uncounted_pulls(plan: IssueId, counted_items: set[IssueId], work: WorkModel) -> tuple[IssueId, ...]:

@@ -12,6 +12,7 @@ from bot.work.graph import find_reachable
 from bot.work.landings import has_harmful_landing
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
+from bot.work.suggestions import list_model_links
 
 
 @dataclass(frozen=True, slots=True)
@@ -260,6 +261,7 @@ def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
         or work.find_open_child_work_items(plan)
         or find_remaining_items(plan, work)
         or list_open_solving_pulls(plan, work)
+        or any(work.is_open(link.item) for link in list_model_links(plan, work))
     ):
         return False
     return not work.has_open_work_in_unreachable_repos(plan)
@@ -276,12 +278,13 @@ def list_entries_keeping_plan_open(plan: IssueId, work: WorkModel) -> list[PlanE
 def can_be_closed(plan: IssueId, work: WorkModel) -> bool:
     """Return whether all work of the open ``plan`` is done, and no criterion, goal or unresolved entry is left.
 
-    A plan also stays open while a default branch is harmed by its merge.
+    A plan also stays open while a default branch is harmed by its merge, or a model's link is unconfirmed.
     """
     return (
         is_plan_open_with_all_work_done(plan, work)
         and not has_harmful_landing(plan, work)
         and not list_entries_keeping_plan_open(plan, work)
+        and not list_model_links(plan, work)
     )
 
 

@@ -1,5 +1,7 @@
 """Says which suggestions of a plan still stand. They are guesses, and a model's links are inferences."""
 
+from collections.abc import Iterator
+
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
@@ -44,9 +46,14 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
 
 def is_work_of(item: IssueId, plan: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` is work of ``plan`` at any depth, or a pull request for it or for some of its work."""
+    return plan in find_wholes(item, work)
+
+
+def find_wholes(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
+    """Yield the items that ``item`` is work of or a pull request for, at any depth."""
 
     def list_wholes(part: IssueId) -> tuple[IssueId, ...]:
         neighbours = work.get_neighbours(part)
         return (*work.find_containing_items(part), *neighbours.closes, *neighbours.implements)
 
-    return plan in find_reachable(item, list_wholes)
+    return find_reachable(item, list_wholes)

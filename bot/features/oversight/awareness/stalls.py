@@ -10,6 +10,7 @@ from bot.features.oversight.awareness.open_work import OpenWork
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.work.endings import is_done
+from bot.work.suggestions import list_model_links
 
 _CAUSES_WITH_OWN_ENTRY = frozenset(
     {
@@ -86,6 +87,8 @@ def _has_other_entry(turn: Turn, work: OpenWork, paused_profiles: Collection[str
         model = work.model
         if not any(is_done(part, work.state) for part in work.get_plan_items(item)):
             return False  # One whose work is all dropped gets no such reminder.
+        if list_model_links(item, model):
+            return False  # Nor does one that cannot be closed before a person has checked a model's links.
         return not (model.list_items_blocked_by(item) or model.list_open_containing_items(item))
     return turn.cause in _CAUSES_WITH_OWN_ENTRY
 

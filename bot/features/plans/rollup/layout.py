@@ -30,6 +30,7 @@ from bot.work.count import count_filled_cells, count_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import is_plan_open_with_all_work_done, list_entries_keeping_plan_open
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
+from bot.work.suggestions import list_model_links
 from bot.work.texts import render_also_open, render_reason, render_reasons, render_status, render_who_took_issue
 
 MAX_VISIBLE_ROWS = 10
@@ -176,7 +177,7 @@ def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacr
     if is_plan_open_with_all_work_done(item, work):
         entries = list_entries_keeping_plan_open(item, work)
         if not entries:
-            return texts.closable()
+            return "" if list_model_links(item, work) else texts.closable()
         rows = (
             texts.loose_end(
                 words=truncate_line(words, MAX_TITLE_LENGTH),

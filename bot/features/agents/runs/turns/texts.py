@@ -23,6 +23,7 @@ from bot.work.plan import compute_progress
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.repairs import has_revert_failed
 from bot.work.stops import find_stopped_plan
+from bot.work.suggestions import list_model_links
 from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
 
@@ -77,6 +78,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         job_wait=(turn.pull and explain_untaken_job(turn.pull, audience, language)) or "",
         is_at_pull=turn.item == turn.pull or is_persons_pull(turn.item, audience.state),
         is_all_dropped=turn.cause is TurnCause.NOT_CLOSED and _is_all_work_dropped(turn.item, audience),
+        has_model_links=bool(list_model_links(turn.item, work)),
         is_draft=turn.pull is not None
         and is_persons_pull(turn.pull, audience.state)
         and audience.state.items[turn.pull].draft,

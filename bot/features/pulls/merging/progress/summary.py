@@ -22,6 +22,7 @@ from bot.work.plan import (
     list_entries_keeping_plan_open,
     list_unticked_tasks_by_plan,
 )
+from bot.work.suggestions import list_model_links
 
 
 def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None = None) -> MergeSummary | None:
@@ -58,6 +59,7 @@ def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None 
         and not state.repositories[item.repo].snapshot.archived
         and not unmerged
         and not has_harmful_landing(item, work)
+        and not list_model_links(item, work)
         and not work.has_open_work_in_unreachable_repos(item),
     )
 
