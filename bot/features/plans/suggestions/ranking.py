@@ -1,0 +1,250 @@
+"""Finds the open plan to which an item likely belongs, by words and time. The answer may be "no plan".
+
+An item matches a plan in one of three ways:
+
+- It is a pull request with the words of an open issue of the plan.
+- Its title has the words of a task or sentence of the plan. Time does not matter then.
+- It resembles the plan and one of its parts. Little resemblance is enough if its author has just been filing the
+  plan's work, and much is needed otherwise.
+
+Each similarity is divided by the least that is enough, so a score of 1 or more is a match. Nothing that the audience
+may not see changes a score. The first ranking of a cache reads thousands of texts, so run it in a thread.
+"""
+
+import heapq
+from bisect import bisect_left, bisect_right
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from math import exp, fsum, hypot, log
+from operator import attrgetter
+
+from bot.basics.frozen import dataclass, replace
+from bot.basics.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, UserId
+from bot.features.plans.suggestions.answers import RefusedPairs
+from bot.features.plans.suggestions.term_cache import ItemTerms, PlanTerms, TermCache, Terms
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.item_terms import MAX_SEARCHED_ITEMS, get_creation_sort_key
+from bot.record.snapshots import ItemSnapshot
+from bot.record.text import Span
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.work.endings import is_dropped
+from bot.work.graph import find_reachable
+
+__all__ = ["PlanMatch", "PlanRanking", "TermCache"]
+
+MIN_SIMILARITY_TO_ISSUE = 0.45
+"""The least similarity at which a pull request is suggested for an open issue."""
+MIN_SIMILARITY_TO_PASSAGE = 0.6
+"""The least similarity of a title to a task or sentence that is a match by itself."""
+MIN_RESEMBLANCE = 0.09
+"""The least resemblance to a plan and its parts, for an item that directly follows its author's work on the plan."""
+WEIGHT_WITHOUT_MOMENTUM = 0.25
+"""How much resemblance counts if the author has filed nothing of the plan at about that time."""
+MOMENTUM_DAYS = 3
+"""The number of days in which an author's momentum falls to about a third."""
+MIN_SHARED_TERMS = 2
+"""One shared word, such as "release" or "fix", is chance."""
+ASSUMED_OTHER_ITEMS = 20
+"""What is added to the number of items. Otherwise any shared word would seem common in a tracker of three."""
+MAX_EXISTING_WORK = 10
+
+_Vector = Mapping[str, float]
+"""The TF-IDF weights of a text's terms, with a length of 1."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlanMatch:
+    """An item that is likely a plan's work, with what it matches. With neither passage nor part, that is the title."""
+
+    item: IssueId
+    plan: IssueId
+    score: float
+    """At least 1. The higher, the likelier."""
+    passage: Span | None = None
+    """The task or sentence of the plan's description that the item matches."""
+    part: IssueId | None = None
+    """The work of the plan that the item resembles."""
+    implements_part: bool = False
+    """Whether the item is a pull request that is suggested for the open issue ``part``, and not for the plan itself."""
+
+
+class PlanRanking:
+    """Compares items with the open plans that ``audience`` sees. With a ``cache``, only changed texts are read."""
+
+    def __init__(self, audience: Audience, cache: TermCache | None = None) -> None:
+        state = audience.state
+        self._audience = audience
+        self._work = audience.work
+        self._items = state.items
+        self._repos = frozenset(filter(self._work.sees, state.repositories))
+        self._served_repos = frozenset(
+            repo for repo in self._repos if state.repositories[repo].installation is not None
+        )
+        self._cache = cache or TermCache()
+        self._cache.update(state, self._repos, audience.words)
+        self._item_count = self._cache.count_items(self._repos) + ASSUMED_OTHER_ITEMS
+        self._open_plans = frozenset(filter(self._work.is_open, self._work.masters))
+        self._refused_pairs = RefusedPairs(state)
+        self._rarities: dict[str, float] = {}
+        self._vectors: dict[Terms, _Vector] = {}
+        self._parts: dict[IssueId, list[ItemSnapshot]] = {}
+        self._filing_times: dict[UserId, list[Instant]] = {}
+
+    def find_plan(self, item: IssueId) -> PlanMatch | None:
+        """Return the likeliest open plan of ``item``, or None if it has none, or is some plan's work already."""
+        if not self._is_free(item):
+            return None
+        matches = (self._match(self._items[item], plan) for plan in sorted(self._open_plans))
+        return max(filter(None, matches), key=attrgetter("score"), default=None)
+
+    def find_existing_work(self, plan: IssueId) -> list[PlanMatch]:
+        """Return the items that match the open ``plan`` and are no plan's work yet, the best first."""
+        if plan not in self._open_plans:
+            return []
+        snapshots = self._cache.list_snapshots(self._served_repos)
+        newest = heapq.nlargest(MAX_SEARCHED_ITEMS, snapshots, key=get_creation_sort_key)
+        matches = (self._match(item, plan) for item in newest if self._is_free(item.id))
+        return heapq.nlargest(MAX_EXISTING_WORK, filter(None, matches), key=attrgetter("score"))
+
+    def find_current_plan(self, item: IssueId) -> IssueId | None:
+        """Return the nearest open plan whose work ``item`` is, or for whose work it is a pull request."""
+        return next(filter(self._open_plans.__contains__, find_reachable(item, self._list_wholes)), None)
+
+    def _list_wholes(self, item: IssueId) -> list[IssueId]:
+        neighbours = self._work.get_neighbours(item)
+        return sorted({*self._work.find_containing_items(item), *neighbours.closes, *neighbours.implements})
+
+    def _is_free(self, item: IssueId) -> bool:
+        """Return whether ``item`` may be suggested for any plan."""
+        masters = self._work.masters
+        if item.repo not in self._served_repos or item not in self._items or item in masters:
+            return False
+        return not is_dropped(item, self._audience.state) and masters.isdisjoint(
+            find_reachable(item, self._list_wholes)
+        )
+
+    def _match(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
+        """Return how ``item`` matches ``plan``, or None if it does not, or may not be suggested for it."""
+        by_issue = self._match_open_issue(item, plan)
+        by_passage = self._match_passage(item, plan)
+        by_resemblance = self._match_resemblance(item, plan)
+        matches = [match for match in (by_issue, by_passage, by_resemblance) if match and match.score >= 1]
+        if not matches or self._refused_pairs.has_pair(item.id, plan):
+            return None
+        if item.id in find_reachable(plan, self._list_wholes):
+            return None  # The plan is part of the item.
+        if matches[0] is by_issue and by_issue.part and self._refused_pairs.has_pair(item.id, by_issue.part):
+            return None
+        # The most specific match says best what the item is for.
+        return replace(matches[0], score=max(match.score for match in matches))
+
+    def _match_open_issue(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
+        if item.kind is not ItemKind.PULL_REQUEST:
+            return None
+        terms = self._read_item(item)
+        matches = []
+        for part in self._list_parts(plan):
+            if part.kind is ItemKind.ISSUE and self._work.is_open(part.id):
+                part_terms = self._read_item(part)
+                similarity = max(
+                    self._compare(terms.title, part_terms.title), self._compare(terms.whole, part_terms.whole)
+                )
+                score = similarity / MIN_SIMILARITY_TO_ISSUE
+                matches.append(PlanMatch(item.id, plan, score, part=part.id, implements_part=True))
+        return max(matches, key=attrgetter("score"), default=None)
+
+    def _match_passage(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
+        title = self._read_item(item).title
+        similarity, passage = self._find_closest_passage(title, plan)
+        return PlanMatch(item.id, plan, similarity / MIN_SIMILARITY_TO_PASSAGE, passage) if passage else None
+
+    def _match_resemblance(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
+        terms = self._read_item(item).whole
+        parts = self._list_parts(plan)
+        to_plan = self._compare(terms, self._read_plan(plan).whole)
+        to_parts = ((self._compare(terms, self._read_item(part).whole), part.id) for part in parts)
+        to_part, part = max(to_parts, default=(to_plan, None))
+        momentum = self._compute_momentum(item, (self._items[plan], *parts))
+        weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum
+        score = (to_plan + to_part) / 2 * weight / MIN_RESEMBLANCE
+        if score < 1:
+            return None
+        to_passage, passage = self._find_closest_passage(terms, plan)
+        if part and to_part > to_passage:
+            return PlanMatch(item.id, plan, score, part=part)
+        return PlanMatch(item.id, plan, score, passage)
+
+    def _find_closest_passage(self, terms: Terms, plan: IssueId) -> tuple[float, Span | None]:
+        """Return the similarity and the place of the passage of ``plan`` that is closest to ``terms``."""
+        stored = PLAN_ENTRIES.of(self._audience.state).get(plan)
+        criteria = stored.criteria if stored else ()
+        best: tuple[float, Span | None] = 0.0, None
+        for passage in self._read_plan(plan).passages:
+            similarity = self._compare(terms, passage.terms)
+            # A criterion such as "The changelog is updated" fits the work of any plan.
+            if similarity > best[0] and not any(entry.start <= passage.span.start < entry.end for entry in criteria):
+                best = similarity, passage.span
+        return best
+
+    def _compute_momentum(self, item: ItemSnapshot, work: Iterable[ItemSnapshot]) -> float:
+        """Return 1 if the author of ``item`` filed some of ``work`` right beside it, and down to 0 otherwise.
+
+        It falls with the time between the two, and with each other issue that the author filed in that time.
+        """
+        own_times = [piece.created_at for piece in work if piece.author.id == item.author.id]
+        if not own_times:
+            return 0.0
+        moments = [item.created_at]
+        if item.state is ItemState.MERGED:
+            moments.append(self._audience.get_state_change_time(item.id))
+        spans = (sorted((moment, own_time)) for moment in moments for own_time in own_times)
+        start, end = min(spans, key=lambda span: span[1] - span[0])
+        filing_times = self._list_filing_times(item.author.id)
+        other_issues = max(0, bisect_left(filing_times, end) - bisect_right(filing_times, start))
+        return exp((start - end) / DAY / MOMENTUM_DAYS) / (1 + other_issues)
+
+    def _list_filing_times(self, author: UserId) -> Sequence[Instant]:
+        if author not in self._filing_times:
+            snapshots = self._cache.list_snapshots(self._repos)
+            issues = (item for item in snapshots if item.author.id == author and item.kind is ItemKind.ISSUE)
+            self._filing_times[author] = sorted(issue.created_at for issue in issues)
+        return self._filing_times[author]
+
+    def _list_parts(self, plan: IssueId) -> Sequence[ItemSnapshot]:
+        """List the work of ``plan`` at any depth. An open plan inside it keeps its own work."""
+
+        def list_children(item: IssueId) -> Iterable[IssueId]:
+            return self._work.find_child_work_items(item) if item == plan or item not in self._open_plans else ()
+
+        if plan not in self._parts:
+            parts = sorted(part for part in find_reachable(plan, list_children) if part not in self._open_plans)
+            self._parts[plan] = [*filter(None, map(self._items.get, parts))]
+        return self._parts[plan]
+
+    def _read_item(self, item: ItemSnapshot) -> ItemTerms:
+        return self._cache.read_item(item, self._audience.words)
+
+    def _read_plan(self, plan: IssueId) -> PlanTerms:
+        return self._cache.read_plan(self._items[plan], self._audience.words)
+
+    def _compare(self, terms: Terms, other_terms: Terms) -> float:
+        """Return the cosine of two texts, or 0 if they share too few terms."""
+        vector = self._weigh(terms)
+        shared = vector.keys() & other_terms
+        if len(shared) < MIN_SHARED_TERMS:
+            return 0.0
+        other_vector = self._weigh(other_terms)
+        return fsum(vector[term] * other_vector[term] for term in shared)
+
+    def _weigh(self, terms: Terms) -> _Vector:
+        if (vector := self._vectors.get(terms)) is None:
+            weights = {term: (1 + log(count)) * self._compute_rarity(term) for term, count in Counter(terms).items()}
+            length = hypot(*weights.values())
+            vector = self._vectors[terms] = {term: weight / length for term, weight in weights.items()}
+        return vector
+
+    def _compute_rarity(self, term: str) -> float:
+        if (rarity := self._rarities.get(term)) is None:
+            item_count = self._cache.count_items_with_term(term, self._repos)
+            rarity = self._rarities[term] = log(self._item_count / max(1, item_count))
+        return rarity

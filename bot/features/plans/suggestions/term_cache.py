@@ -1,0 +1,177 @@
+"""Keeps the search terms of items and plans between rankings, so that only changed texts are read again."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from itertools import islice
+
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import IssueId, RepoId, TextId
+from bot.orchestrator.say.item_terms import read_opening_words
+from bot.record.snapshots import ItemSnapshot
+from bot.record.text import Span, TextLookup
+from bot.state.model import State
+from bot.text.hidden_text import strip_hidden_text
+from bot.text.plain import to_plain_line
+from bot.text.section import strip_sections
+from bot.text.tfidf import MAX_BODY_CHARS
+from bot.text.words import extract_keywords
+
+MAX_COUNTED_ITEMS = 2_000
+"""How many of a repository's newest items decide how rare a word is."""
+MAX_PASSAGES = 300
+"""The most lines and sentences of a plan that are compared."""
+TITLE_WEIGHT = 3
+"""How often the words of a title count."""
+
+_LINE_MARKUP = re.compile(r"[\s>]*(?:#{1,6}\s+|(?:[-*+]|\d{1,9}[.)])\s+(?:\[[ xX]\]\s+)?)?")
+_SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÀ-Ý])")
+
+Terms = tuple[str, ...]
+"""The keywords of a text, with repeats."""
+
+
+@dataclass(frozen=True, slots=True)
+class ItemTerms:
+    """The terms of one version of an item."""
+
+    texts: tuple[TextId, TextId | None]
+    title: Terms
+    whole: Terms
+    """The terms of the title and of the start of the description."""
+
+
+@dataclass(frozen=True, slots=True)
+class Passage:
+    """A line or sentence of a plan's description."""
+
+    span: Span
+    terms: Terms
+
+
+@dataclass(frozen=True, slots=True)
+class PlanTerms:
+    """The terms of one version of a plan."""
+
+    texts: tuple[TextId, TextId | None]
+    passages: tuple[Passage, ...]
+    whole: Terms
+    """The terms of the title and of all passages."""
+    vocabulary: frozenset[str]
+
+
+class TermCache:
+    """The terms of items, and how many items of each repository have each term. Use it from one thread at a time.
+
+    It serves all audiences, so a repository's counts never depend on another repository. Texts are erased only
+    when their item is gone, and then their terms are dropped too.
+    """
+
+    def __init__(self) -> None:
+        self._known: dict[int, ItemSnapshot] = {}
+        """The snapshots of the last state, by their identity."""
+        self._snapshots = defaultdict[RepoId, dict[int, ItemSnapshot]](dict)
+        self._changed_repos: set[RepoId] = set()
+        self._items: dict[IssueId, ItemTerms] = {}
+        self._plans: dict[IssueId, PlanTerms] = {}
+        self._counted = defaultdict[RepoId, dict[int, Terms]](dict)
+        self._counts: dict[str, dict[RepoId, int]] = {}
+
+    def update(self, state: State, repos: frozenset[RepoId], words: TextLookup) -> None:
+        """Bring the counts of ``repos`` up to ``state``, and drop all that is gone from any repository."""
+        snapshots = state.items.values()
+        known = dict(zip(map(id, snapshots), snapshots, strict=True))
+        for key in self._known.keys() - known.keys():
+            self._forget(self._known[key], state)
+        for key in known.keys() - self._known.keys():
+            item = known[key].id
+            self._snapshots[item.repo][item.number] = known[key]
+            self._changed_repos.add(item.repo)
+        self._known = known
+        for repo in self._changed_repos & repos:
+            self._count_newest_items(repo, words)
+            self._changed_repos.remove(repo)
+
+    def count_items(self, repos: frozenset[RepoId]) -> int:
+        """Return how many items of ``repos`` are counted."""
+        return sum(len(self._counted[repo]) for repo in repos)
+
+    def count_items_with_term(self, term: str, repos: frozenset[RepoId]) -> int:
+        counts = self._counts.get(term, {})
+        return sum(map(counts.__getitem__, counts.keys() & repos))
+
+    def list_snapshots(self, repos: frozenset[RepoId]) -> Iterator[ItemSnapshot]:
+        for repo in repos:
+            yield from self._snapshots[repo].values()
+
+    def read_item(self, item: ItemSnapshot, words: TextLookup) -> ItemTerms:
+        """Return the terms of ``item``, and read its texts only if they have changed."""
+        texts = item.title, item.body
+        terms = self._items.get(item.id)
+        if terms is None or terms.texts != texts:
+            title = tuple(extract_keywords(to_plain_line(words(item.title) or "", MAX_BODY_CHARS)))
+            opening = extract_keywords(read_opening_words(_read_description(item, words)))
+            terms = self._items[item.id] = ItemTerms(texts, title, (*title * TITLE_WEIGHT, *opening))
+        return terms
+
+    def read_plan(self, plan: ItemSnapshot, words: TextLookup) -> PlanTerms:
+        """Return the terms of ``plan``, and read its texts only if they have changed."""
+        texts = plan.title, plan.body
+        terms = self._plans.get(plan.id)
+        if terms is None or terms.texts != texts:
+            passages = tuple(islice(_split_into_passages(plan, words), MAX_PASSAGES))
+            title = self.read_item(plan, words).title
+            whole = (*title * TITLE_WEIGHT, *(term for passage in passages for term in passage.terms))
+            terms = self._plans[plan.id] = PlanTerms(texts, passages, whole, frozenset(whole))
+        return terms
+
+    def _forget(self, snapshot: ItemSnapshot, state: State) -> None:
+        item = snapshot.id
+        del self._snapshots[item.repo][item.number]
+        self._changed_repos.add(item.repo)
+        if item.number in self._counted[item.repo]:
+            self._uncount(item.repo, item.number)
+        if item not in state.items:
+            self._items.pop(item, None)
+            self._plans.pop(item, None)
+
+    def _count_newest_items(self, repo: RepoId, words: TextLookup) -> None:
+        snapshots, counted = self._snapshots[repo], self._counted[repo]
+        newest = set(sorted(snapshots)[-MAX_COUNTED_ITEMS:])
+        for number in counted.keys() - newest:
+            self._uncount(repo, number)
+        for number in newest - counted.keys():
+            terms = self.read_item(snapshots[number], words).whole
+            counted[number] = terms
+            for term in set(terms):
+                counts = self._counts.setdefault(term, {})
+                counts[repo] = counts.get(repo, 0) + 1
+
+    def _uncount(self, repo: RepoId, number: int) -> None:
+        for term in set(self._counted[repo].pop(number)):
+            counts = self._counts[term]
+            counts[repo] -= 1
+            if not counts[repo]:
+                del counts[repo]
+            if not counts:
+                del self._counts[term]
+
+
+def _read_description(item: ItemSnapshot, words: TextLookup) -> str:
+    """Return what people wrote in the description of ``item``, without ecos's sections."""
+    return strip_sections(words(item.body) if item.body else None)
+
+
+def _split_into_passages(plan: ItemSnapshot, words: TextLookup) -> Iterator[Passage]:
+    """Yield each visible line of the description without its bullet or checkbox, and of a paragraph each sentence."""
+    source = words(plan.body) if plan.body else None
+    if plan.body is None or source is None:
+        return
+    position = 0
+    for line in strip_hidden_text(strip_sections(source)).splitlines():
+        for sentence in _SENTENCE_END.split(_LINE_MARKUP.sub("", line, count=1).rstrip()):
+            terms = tuple(extract_keywords(sentence))
+            # A sentence with a comment or an invisible character inside is not found, and cannot be quoted.
+            if terms and (start := source.find(sentence, position)) >= 0:
+                position = start + len(sentence)
+                yield Passage(Span(plan.body, start, position), terms)
