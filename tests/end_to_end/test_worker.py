@@ -100,8 +100,8 @@ async def test_queued_crew_job_reserves_no_budget_and_is_not_dispatched_after_er
             assert isinstance(leader, Leader)
             workers = leader._feature_workers
             first, *others = (worker for worker in workers if isinstance(worker, DraftRunner))
-            assert first._reserved_budgets == {}
-            assert all(other._reserved_budgets is first._reserved_budgets for other in others)
+            assert first._budgets.reserved == {}
+            assert all(other._budgets.reserved is first._budgets.reserved for other in others)
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
             assert await replica.bot.messaging.dispatchers["crews"].claim(WorkerInfo("w"), 0) is None
             await wait_until_bot_idle(life, replica)

@@ -25,7 +25,7 @@ from bot.features.plans.drafts.facts import (
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
 from bot.features.plans.drafts.log_descriptions import SECTION_OUTCOME_DESCRIPTIONS
 from bot.features.plans.drafts.log_descriptions import describe_draft_fact as spoken
-from bot.features.plans.drafts.writers.draft_runner import CostBooked
+from bot.features.plans.drafts.writers.crew_budgets import CostBooked
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import (
     HistoryTracer,

@@ -21,7 +21,7 @@ from bot.features.plans.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.plans.drafts.watchers.section_updater import SectionUpdater
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.plans.drafts.write import MAINTAINED_ASPECTS, WRITES
-from bot.features.plans.drafts.writers import draft_runner, earlier_answer, theory_runner
+from bot.features.plans.drafts.writers import crew_budgets, draft_runner, earlier_answer, theory_runner
 from bot.features.plans.drafts.writers.papers_writer import PapersWriter
 from bot.features.plans.drafts.writers.session_notes_writer import SessionNotesWriter
 from bot.orchestrator.feature import Extension, Feature
@@ -30,7 +30,7 @@ from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 DRAFTS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(*FOLDS, draft_runner.FOLD),
+    folds=(*FOLDS, crew_budgets.FOLD),
     tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, PLANNING_USAGE, *SECTION_TABLES.values()),
     message_renderers=(*MESSAGE_RENDERERS, SETTLED_RENDERER),
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
@@ -38,7 +38,7 @@ DRAFTS = Feature(
     maintained_aspects=MAINTAINED_ASPECTS,
     log_descriptions=(
         *LOG_DESCRIPTIONS,
-        *draft_runner.LOG_DESCRIPTIONS,
+        *crew_budgets.LOG_DESCRIPTIONS,
         *proposal_editing.LOG_DESCRIPTIONS,
         *proposal_notes.LOG_DESCRIPTIONS,
     ),
@@ -47,7 +47,7 @@ DRAFTS = Feature(
     history_tracers=(TRACE,),
     rules=(
         decide_draft_inbound,
-        draft_runner.decide_cost_booking,
+        crew_budgets.decide_cost_booking,
         proposal_editing.decide_submitted_edit,
         proposal_notes.decide_due_note,
     ),

@@ -10,6 +10,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.data_folders import require_outside_data
+from tests.features.plans.drafts.model_harness import ScriptedModel
 from tests.features.plans.drafts.updates_harness import (
     HERE,
     PLAN,
@@ -215,3 +216,14 @@ def test_update_that_a_crew_failed_to_write_says_why_and_claims_no_matching() ->
 
     assert "Drafted without a language model, because CrewAI is not installed" in proposal
     assert "matched" not in proposal
+
+
+def test_model_is_called_only_for_an_update_that_is_posted() -> None:
+    harness = start_with_linked_plans(course=SimulationSettings(crew=ScriptedModel(summary="It has ended.")))
+    open_part_issue(harness, "Still to do")
+
+    close(harness, open_part_issue(harness, "Gossip"))
+    assert (wait_for_proposals(harness), harness.jobs) == ([], [])
+
+    close(harness)
+    assert "It has ended." in wait_for_proposals(harness)[0]

@@ -7,86 +7,38 @@ replaces its bookings by the real cost; if the crew fails or dies, they stay.
 
 import dataclasses
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import ClassVar
 
-from bot.basics.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
+from bot.basics.vocabulary import CommentId, DraftId, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_withheld_work
+from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
-from bot.crews.settings import UNBOUNDED
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
-from bot.features.plans.drafts.spending import charge_draft
 from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import Draft, get_seen_marks
 from bot.features.plans.drafts.writers import master_progress
 from bot.features.plans.drafts.writers.briefing import build_brief
+from bot.features.plans.drafts.writers.crew_budgets import CrewBudgets
 from bot.features.plans.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.plans.drafts.writers.reports import REPORT_CLASSES
 from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
-from bot.record.fact import Fact
-from bot.record.inbound import FeatureInbound, Inbound
-from bot.record.kind import kind
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
 from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
-from bot.state.feature_tables.model_usage import get_model_usage_today
-from bot.state.fold.facts import FactFold
-from bot.state.model import State
+from bot.state.feature_tables.silence import get_silence_end
 
 FAULTS_OF_ABSENCE = (CrewFault.LATE, CrewFault.TIMEOUT, CrewFault.UNREACHABLE)
 """The faults that a sleep of the machine or a lost network can cause."""
-
-
-@kind("crew-booked")
-class CrewBooked(FeatureInbound):
-    """Reports an upper bound for the cost of a crew's model calls since its last step."""
-
-    draft: DraftId
-    item: IssueId
-    spent: ModelUsage
-    """The most that those calls cost."""
-    booked: ModelUsage
-    """What was booked for those calls before. ``spent`` replaces it."""
-
-
-@kind("cost-booked")
-class CostBooked(Fact):
-    """Records an upper bound for the cost of a crew's model calls. The fields mean the same as in ``CrewBooked``."""
-
-    draft: DraftId
-    spent: ModelUsage
-    booked: ModelUsage
-
-
-def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
-    """Book the cost that a crew reported. It counts against the day's budget even if the draft has ended meanwhile."""
-    if not isinstance(inbound, CrewBooked):
-        return EMPTY_DECISION
-    return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
-
-
-def _fold_cost_booking(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
-    charge_draft(branch, fact.draft, index, now, spent=fact.spent, booked=fact.booked)
-
-
-def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
-    cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
-    return f"draft {booking.draft}: {cost} are booked for its next step"
-
-
-FOLD = FactFold(CostBooked, _fold_cost_booking)
-LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescription(CostBooked, _describe_booking))
 
 
 class DraftRunner(DraftWriter):
@@ -102,10 +54,7 @@ class DraftRunner(DraftWriter):
 
     def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._reserved_budgets = context.reserved_model_budgets
-        """What each draft may use of the day's budget. All runners share this."""
-        self._bookings: dict[DraftId, tuple[int, ModelUsage]] = {}
-        """For each draft, the day and the amount that its current crew run has booked since the last step."""
+        self._budgets = CrewBudgets(context, around.salt)
 
     def _handles_purpose(self, purpose: DraftPurpose) -> bool:
         return purpose in (self.purpose, *self.further_purposes)
@@ -114,7 +63,7 @@ class DraftRunner(DraftWriter):
         try:
             await super()._write_or_end_draft(name)
         finally:
-            self._release_budget(name)
+            self._budgets.release(name)
 
     async def _write_draft(self, name: DraftId) -> None:
         """Brief a crew, make a text from its findings, and report it. Each step is logged before the next one
@@ -141,8 +90,20 @@ class DraftRunner(DraftWriter):
 
     async def _match_plan_with_work(self, name: DraftId) -> Finished:
         """Return the pairs and sentences that the draft shows."""
-        finished = await self._run_crew(name)
+        draft, crew_brief = self._require_draft_and_brief(name)
+        if draft.is_master_issue_update and not self._is_sure_to_be_posted(draft, crew_brief):
+            finished = Finished(match_by_similar_words(crew_brief), DraftAuthorKind.TEMPLATE)
+        else:
+            finished = await self._run_crew(name)
         return check_crew_result(finished, self._require_draft_and_brief(name)[1])
+
+    def _is_sure_to_be_posted(self, draft: Draft, crew_brief: Brief) -> bool:
+        """Return whether an update that nobody has asked for will be posted, whatever a model says."""
+        context = self._context
+        if get_silence_end(draft.item, context.state) > context.now:
+            return False
+        report = REPORT_CLASSES[draft.purpose](draft, self._build_audience(draft.item))
+        return report.render(crew_brief, Finished((), DraftAuthorKind.TEMPLATE), context.now) is not None
 
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
@@ -220,7 +181,7 @@ class DraftRunner(DraftWriter):
             finished = await self._run_remaining_steps(name, ask)
             if finished.fault not in FAULTS_OF_ABSENCE or context.freshness.since == awake_since:
                 return finished
-            self._release_budget(name)
+            self._budgets.release(name)
             # The network returns some time after the machine wakes, and polling shows when.
             while context.contact.is_polling_only and (
                 context.contact.is_offline or context.freshness.find_end_of_polling_wait()
@@ -238,19 +199,14 @@ class DraftRunner(DraftWriter):
         logged_steps = tuple(
             Step(step, words) for step, text in draft.steps[1:] if (words := self._context.words(text)) is not None
         )
-        allowance = self._compute_allowance(draft)
-        self._reserved_budgets[name] = allowance
+        allowance = self._budgets.reserve(name, self._compute_left_of_run(draft))
         step_tasks: list[Awaitable[None]] = []
 
         def on_step(step: Step) -> None:
-            logged = self._log_agent_step(name, step, self._replace_booking(name, ModelUsage()))
+            logged = self._log_agent_step(name, step, self._budgets.end_step(name))
             step_tasks.append(self._context.scheduler.start(logged, persistent=True))
 
-        def book_cost(spent: ModelUsage) -> Awaitable[None]:
-            booking = CrewBooked(name, draft.item, spent, self._replace_booking(name, spent))
-            return self._context.scheduler.start(self._log_booking(booking), persistent=True)
-
-        reservation = Reservation(lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name))
+        reservation = Reservation(lambda: self._budgets.reserved.pop(name, None), lambda: self._renew_budget(name))
         job = Job(
             draft=name,
             brief=drop_withheld_work(crew_brief),
@@ -258,45 +214,26 @@ class DraftRunner(DraftWriter):
             allowance=allowance,
             automatic=draft.anew or draft.unasked,
             reservation=reservation,
-            book=book_cost,
+            book=partial(self._budgets.book, name, draft.item),
         )
         job = dataclasses.replace(job, ask=ask) if ask else job
         finished = await self._context.crews.run(job, on_step)
         for step in step_tasks:
             await step
         if finished.trouble:
-            last_allowance = self._reserved_budgets.get(name, allowance)  # a job that waited has got a new one
+            last_allowance = self._budgets.reserved.get(name, allowance)  # a job that waited has got a new one
             trouble = add_budget_advice(finished.trouble, last_allowance, self._compute_left_of_run(draft))
             finished = dataclasses.replace(finished, trouble=trouble)
         # steps from before a restart may be another model's
         return dataclasses.replace(finished, model="") if logged_steps else finished
 
-    def _release_budget(self, name: DraftId) -> None:
-        """Give back what is reserved for the draft's crew run. Its bookings stay spent."""
-        self._reserved_budgets.pop(name, None)
-        self._bookings.pop(name, None)
-
     def _renew_budget(self, name: DraftId) -> ModelUsage | None:
         """Reserve a budget for a new crew run of the draft."""
         draft = self._get_unwritten_draft(name)
-        self._release_budget(name)
+        self._budgets.release(name)
         if draft is not None and self._load_brief(draft) is not None:
-            self._reserved_budgets[name] = self._compute_allowance(draft)
-        return self._reserved_budgets.get(name)
-
-    def _replace_booking(self, name: DraftId, spent: ModelUsage) -> ModelUsage:
-        """Store a draft's new cost booking, and return the one that it replaces. That of an earlier day is
-        not replaced.
-        """
-        today = self._context.now // DAY
-        day, previous_booking = self._bookings.get(name, (today, ModelUsage()))
-        self._bookings[name] = today, spent
-        return previous_booking if day == today else ModelUsage()
-
-    async def _log_booking(self, booking: CrewBooked) -> None:
-        cause = f"crew:{booking.draft}:cost-{self._gather_dependencies.salt().hex()}"
-        await self._context.propose(Received(booking), cause)
-        await self._context.wait_for_decision(cause)
+            self._budgets.reserve(name, self._compute_left_of_run(draft))
+        return self._budgets.reserved.get(name)
 
     async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
@@ -334,20 +271,6 @@ class DraftRunner(DraftWriter):
             for cited in draft.stands
         )
         return crew_brief if is_valid else None
-
-    def _compute_allowance(self, draft: Draft) -> ModelUsage:
-        """Return what ``draft`` may still spend: the smaller of what is left of its own budget and of the day's.
-
-        What is reserved for other drafts is subtracted from the day's budget.
-        """
-        limits = self._context.limits
-        used_today = get_model_usage_today(self._context.state, self._context.now)
-        for reserved in self._reserved_budgets.values():
-            used_today += reserved
-        left_today = limits.day.subtract(used_today)
-        if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
-            left_today = ModelUsage(left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED)
-        return self._compute_left_of_run(draft).cap_at(left_today)
 
     def _compute_left_of_run(self, draft: Draft) -> ModelUsage:
         """Return what is left of the budget that ``draft`` has of its own."""
