@@ -1,7 +1,18 @@
 """Defines the facts of the core: what a decision found out. ``bot/state`` folds them into the state."""
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import FOREVER, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
+from bot.basics.vocabulary import (
+    FOREVER,
+    DraftId,
+    Index,
+    InstallationId,
+    Instant,
+    IssueId,
+    RepoId,
+    RepoName,
+    TextId,
+    UserId,
+)
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import Fact as Fact  # noqa: PLC0414 modules import it from here
 from bot.record.kind import kind
@@ -201,6 +212,8 @@ class PlanEntry:
     """Whether the entry has no checkbox, but counts as if it had one while the plan has no issues of its own."""
     finished: bool = False
     """Whether the entry is a step with a mark such as ✅."""
+    gap_of: DraftId | None = None
+    """The approved draft that lists this passage as a gap. It is no entry by its form, but counts as a checkbox."""
 
     @property
     def is_inferred(self) -> bool:

@@ -49,10 +49,12 @@ class PlanPassage:
     """The passage's entry in the outline, or None for prose."""
     under: int | None = None
     """The index of the passage's task or heading."""
+    start: int = 0
+    """The offset in the text at which the passage's entry, or its first line, begins."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Block:
+class TextBlock:
     """A block of Markdown that has words, and no other block inside."""
 
     lines: range
@@ -64,7 +66,7 @@ class _Block:
 
 
 def list_entries_as_passages(entries: Sequence[OutlineEntry]) -> tuple[PlanPassage, ...]:
-    return tuple(PlanPassage(entry.words, entry=entry, under=entry.under) for entry in entries)
+    return tuple(PlanPassage(entry.words, entry=entry, under=entry.under, start=entry.start) for entry in entries)
 
 
 def read_passages(
@@ -77,16 +79,18 @@ def read_passages(
     """
     line_starts = [line_end.end() for line_end in LINE_END.finditer(document.source)]
     entry_lines = [bisect_right(line_starts, entry.start) for entry in entries]
-    entry_texts, prose_blocks = _sort_blocks(list(_iter_blocks(document)), entries, entry_lines)
+    entry_texts, prose_blocks = _sort_blocks(list(iter_blocks(document)), entries, entry_lines)
     headings = [index for index, entry in enumerate(entries) if entry.kind is OutlineEntryKind.HEADING]
     prose: list[tuple[int, PlanPassage]] = []
     for block in prose_blocks:
         headings_before = bisect_right(headings, block.lines.start, key=entry_lines.__getitem__)
         heading = headings[headings_before - 1] if headings_before else None
         heading_words = "" if heading is None else entries[heading].words
+        start = line_starts[block.lines.start - 1] if block.lines.start else 0
         for position, text in enumerate(wrap(block.text, MAX_PASSAGE_CHARS)):
             words = truncate_line(text if position else block.words or heading_words or text, max_words)
-            prose.append((block.lines.start, PlanPassage(words, "" if words == text else text, under=heading)))
+            passage = PlanPassage(words, "" if words == text else text, under=heading, start=start)
+            prose.append((block.lines.start, passage))
     outline = (
         (entry_lines[index], replace(passage, text=entry_texts.get(index, "")))
         for index, passage in enumerate(list_entries_as_passages(entries))
@@ -95,8 +99,8 @@ def read_passages(
 
 
 def _sort_blocks(
-    blocks: Sequence[_Block], entries: Sequence[OutlineEntry], entry_lines: Sequence[int]
-) -> tuple[dict[int, str], list[_Block]]:
+    blocks: Sequence[TextBlock], entries: Sequence[OutlineEntry], entry_lines: Sequence[int]
+) -> tuple[dict[int, str], list[TextBlock]]:
     """Return the texts of the entries that say more than their words, by index, and the blocks that are prose."""
     indexes = sorted(range(len(entries)), key=entry_lines.__getitem__)
     lines = sorted(entry_lines)
@@ -145,7 +149,7 @@ def _merge_by_line(
     return [replace(passages[index][1], under=new_index.get(passages[index][1].under)) for index in sequence]
 
 
-def _iter_blocks(document: MarkdownDocument) -> Iterator[_Block]:
+def iter_blocks(document: MarkdownDocument) -> Iterator[TextBlock]:
     """Yield the paragraphs, headings, rows of tables, and blocks of code or HTML that have any words."""
     visible = "\n".join(blank_hidden_text(normalize_newlines(document.source)).split("\n")[:MAX_PARSED_LINES])
     is_cut = document.read_to < len(document.source)
@@ -188,7 +192,7 @@ def _iter_blocks(document: MarkdownDocument) -> Iterator[_Block]:
         if room < 0:
             return
         if re.search(r"[^\W\d_]", text):
-            yield _Block(lines, " ".join(words.split()), " ".join(text.split()), tuple(list_item_lines))
+            yield TextBlock(lines, " ".join(words.split()), " ".join(text.split()), tuple(list_item_lines))
 
 
 def _read_visible_words(markdown: str) -> str:

@@ -8,8 +8,16 @@ from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.plans import FILED_LINES, MATCHED_PARTS, PLAN_ENTRIES, PlanEntries
+from bot.state.feature_tables.plans import (
+    FILED_LINES,
+    MATCHED_PARTS,
+    PASSAGE_WORK,
+    PLAN_ENTRIES,
+    PlanEntries,
+    find_entry_position,
+)
 from bot.state.model import State
+from bot.work.endings import is_dropped
 from bot.work.neighbours import Neighbours
 
 
@@ -30,7 +38,9 @@ class PlanEntryListing:
     stated: set[IssueId] = field(default_factory=set)
     """The items that an entry explicitly states to be parts. The other listed items are parts only by inference."""
     matched: set[IssueId] = field(default_factory=set)
-    """The parts that belong to their entry only because their title matches its words."""
+    """The work that belongs to its entry only because its title matches the words, or a draft has paired the two."""
+    placed: set[IssueId] = field(default_factory=set)
+    """The work that a person has linked for a certain passage, so that it cannot be another task in other words."""
     mentioned: set[IssueId] = field(default_factory=set)
     """The existing items that the description names, including those that are hidden or unconfirmed."""
     naming: dict[IssueId, list[PlanEntry]] = field(default_factory=dict)
@@ -83,8 +93,11 @@ class _PlanEntryListingBuilder:
 
     def build(self, *, as_master: bool) -> PlanEntryListing:
         unnamed_parts = self._find_parts_filed_for_or_matching_entries()
+        filed_parts = {item for items in unnamed_parts.values() for item in items} - self._listing.matched
+        self._add_work_of_passages(unnamed_parts)
+        # The issues that a split has filed are for the plan's lines, so those count beside any other work.
         has_steps = any(entry.step for entry in self._stored_entries.entries)
-        counts_steps = has_steps and not self._tracks_work_in_separate_issues(unnamed_parts)
+        counts_steps = has_steps and bool(filed_parts or not self._tracks_work_in_separate_issues(unnamed_parts))
         for position, entry in enumerate(self._stored_entries.entries):
             if not entry.loose or as_master or self._plan in self._graph.masters:
                 counted_entry = replace(entry, ticked=entry.finished) if entry.step and counts_steps else entry
@@ -98,8 +111,7 @@ class _PlanEntryListingBuilder:
         """
         state = self._graph.state
         paired_parts = {item for items in unnamed_parts.values() for item in items}
-        if paired_parts - self._listing.matched:  # A split has filed issues for the plan's lines.
-            return False
+        paired_parts |= self._listing.placed
         if {*self._neighbours.parts, *self._neighbours.served_by} - paired_parts:
             return True
         # A pull request that is only listed is often history.
@@ -144,7 +156,7 @@ class _PlanEntryListingBuilder:
         exists = item in self._listing.mentioned or item in self._graph.state.items
         return exists and self._graph.sees(item.repo)
 
-    def _find_parts_filed_for_or_matching_entries(self) -> Mapping[int, list[IssueId]]:
+    def _find_parts_filed_for_or_matching_entries(self) -> defaultdict[int, list[IssueId]]:
         """Return the parts that belong to an entry without being named in it, by the position of the entry.
 
         These are the parts that a split filed for the entry, or whose title matches the entry's words.
@@ -170,6 +182,29 @@ class _PlanEntryListingBuilder:
                 parts_by_position[position].append(part)
                 self._listing.matched.add(part)
         return parts_by_position
+
+    def _add_work_of_passages(self, parts_by_position: defaultdict[int, list[IssueId]]) -> None:
+        """Add to ``parts_by_position`` the work that people have linked for entries, as far as it still is work."""
+        state = self._graph.state
+        entries = self._stored_entries.entries
+        for row in PASSAGE_WORK.of(state).get(self._plan, ()):
+            is_linked = row.item in self._neighbours.parts or row.item in self._neighbours.served_by
+            if not is_linked or row.passage.text != self._stored_entries.text:
+                continue
+            self._listing.placed.add(row.item)
+            position = find_entry_position(entries, row.passage.start, row.passage.end)
+            if position is None or entries[position].items:
+                continue
+            parts = parts_by_position[position]
+            is_given_up = is_dropped(row.item, state) and not self._graph.get_neighbours(row.item).originals
+            if row.is_partial or is_given_up:
+                # A similar title must not settle what a person knows to be open.
+                if row.item in parts and row.item in self._listing.matched:
+                    parts.remove(row.item)
+            elif row.item not in parts:
+                parts.append(row.item)
+                if row.draft:
+                    self._listing.matched.add(row.item)
 
     def _is_listed_item_work_of_plan(self, item: IssueId, entry: PlanEntry) -> bool:
         """Return whether ``item``, which ``entry`` lists, is work of the plan. A list may also name the

@@ -40,7 +40,7 @@ class PlanProgress:
     criteria: tuple[PlanEntry, ...] = ()
     """The checkboxes that say when the work is finished. They do not count as pieces."""
     has_sub_issues: bool = False
-    """Whether an issue that is not dropped has a "part of" link to the plan."""
+    """Whether an issue that is not dropped has a "part of" link to the plan, and nobody has said for which passage."""
     uncounted_tasks: tuple[PlanEntry, ...] = ()
     """The checkboxes that match none of the plan's sub-issues.
 
@@ -145,8 +145,10 @@ def _build_pieces_of_entries(plan: IssueId, solving_pulls: set[IssueId], work: W
 
 
 def _has_sub_issues(plan: IssueId, work: WorkModel) -> bool:
+    placed_work = work.get_plan_entry_listing(plan).placed
     return any(
         part in work.state.items
+        and part not in placed_work
         and not is_pull_request(part, work)
         and work.get_final_status(part) is not WorkStatus.DROPPED
         for part in work.get_neighbours(plan).parts

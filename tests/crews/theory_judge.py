@@ -31,7 +31,7 @@ from bot.crews.strict_json import parse_brief
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.writers.comparison import load_comparison
 from bot.text.markdown.reader import parse_markdown
-from bot.text.passages import _iter_blocks
+from bot.text.passages import iter_blocks
 
 ECOS = str(Path(sys.executable).with_name("ecos"))
 COLUMNS = ("pairs", "precision", "sure alone", "sure pairs", "recall", "calls", "tokens")
@@ -78,7 +78,7 @@ def serve_story(story: Path) -> Iterator[dict[str, str]]:
 
 def locate_passages(brief: Brief, description: str) -> dict[str, set[int]]:
     """Return the lines of each passage of ``brief``, from 1."""
-    blocks = list(_iter_blocks(parse_markdown(description)))
+    blocks = list(iter_blocks(parse_markdown(description)))
     lines: dict[str, set[int]] = {}
     position = 0
     for fact in brief.theory:

@@ -9,7 +9,7 @@ from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.record.fact import Fact, PlanEntriesParsed, PlanEntry, PlanOrdering, PlanOrderingSide
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.state.feature_tables.agents import is_unregistered_bot
-from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
+from bot.state.feature_tables.plans import convert_to_plan_entries, get_parsed_entries
 from bot.state.model import State
 from bot.text.entries import OutlineEntry, PlanOutline, PrecedenceConstraint, SequenceNode, WhereCountsAsWork
 from bot.text.mentions import ItemMention
@@ -23,7 +23,7 @@ def record_plan_entries(update: TextUpdate, where: RepositorySnapshot, situation
         return
     outline = update.parsed.outline or PlanOutline()
     fact = resolve_outline(outline, replace(plan, body=update.incoming.text), where, state, situation.own_user)
-    if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(state).get(plan.id):
+    if convert_to_plan_entries(fact) != get_parsed_entries(plan.id, state):
         yield fact
 
 

@@ -24,7 +24,7 @@ from bot.record.link import Origin
 from bot.record.payload import Decided, Received, WebhookDeliveriesReconciled
 from bot.record.text import TextLookup
 from bot.state.events import get_item_state
-from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries, get_parsed_entries
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.text.entries import PlanOutline
@@ -106,7 +106,7 @@ def _reread_plan_entries(
         grammar = name_lookup.get_thread_grammar(state, state.app, where)
         outline = parse_content(text, grammar, plan=True).outline if may_list_work(text) else None
         fact = resolve_outline(outline or PlanOutline(), replace(item, body=body), where, state, state.app.user)
-        yield None if convert_to_plan_entries(fact) == PLAN_ENTRIES.of(state).get(item.id) else fact
+        yield None if convert_to_plan_entries(fact) == get_parsed_entries(item.id, state) else fact
 
 
 def _find_texts_with_dependencies(state: State) -> Iterator[Origin]:

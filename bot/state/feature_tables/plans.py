@@ -3,14 +3,16 @@
 Features register these tables.
 """
 
+from collections.abc import Iterable
 from functools import partial
 from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import Index, Instant, IssueId, TextId
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.record.fact import PlanEntriesParsed, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
+from bot.record.text import Span
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
@@ -24,6 +26,7 @@ class PlanEntries:
     text: TextId
     """The id of the description from which the entries were read."""
     entries: tuple[PlanEntry, ...]
+    """The entries that were read from the description, and then the gaps that people have approved."""
     criteria: tuple[PlanEntry, ...] = ()
     """The checkboxes that say when the work is finished."""
     sequence: tuple[PlanOrdering, ...] = ()
@@ -109,6 +112,29 @@ def _update_filed_lines_after_transfer(filed: FiledLines, item: IssueId, new_ite
 
 
 FILED_LINES = FeatureTable("served", IssueId, FiledLines, moved=_update_filed_lines_after_transfer)
+
+
+@dataclass(frozen=True, slots=True)
+class PassageWork:
+    """A person's statement that ``item`` is work for a passage of a plan. It holds while ``item`` is linked as work."""
+
+    passage: Span
+    item: IssueId
+    draft: DraftId | None = None
+    """The draft whose approval made the statement, or None if the person confirmed a suggestion."""
+    is_partial: bool = False
+    """Whether the passage asks for more, or for something else, so that it stays open."""
+
+
+def _update_passage_work_after_transfer(
+    rows: tuple[PassageWork, ...], old: IssueId, new: IssueId
+) -> tuple[PassageWork, ...]:
+    moved = tuple(replace(row, item=new) if row.item == old else row for row in rows)
+    return rows if moved == rows else moved
+
+
+PASSAGE_WORK = FeatureTable("passage-work", IssueId, tuple[PassageWork, ...], moved=_update_passage_work_after_transfer)
+"""For each plan, the work that people have linked for its tasks, goals, gaps and other passages."""
 TRACKED_MASTERS = FeatureTable("tracked", IssueId, bool, whole=True, carried=prefer_new_item_row)
 """The master issues that were made by ``/ecos track`` or by a split, rather than named in a configuration file."""
 TRACKING_TIMES = FeatureTable("tracked-at", IssueId, Instant, carried=prefer_new_item_row)
@@ -124,12 +150,89 @@ def convert_to_plan_entries(fact: PlanEntriesParsed) -> PlanEntries | None:
     return PlanEntries(fact.text, fact.entries, fact.criteria, fact.order, fact.by_bot)
 
 
+def get_parsed_entries(plan: IssueId, state: State) -> PlanEntries | None:
+    """Return what the description of ``plan`` lists by its form, which leaves out the approved gaps."""
+    stored = PLAN_ENTRIES.of(state).get(plan)
+    if stored is None or not list_gaps(plan, state):
+        return stored
+    entries = tuple(entry for entry in stored.entries if not entry.gap_of)
+    return replace(stored, entries=entries) if entries or stored.criteria or stored.sequence else None
+
+
+def list_gaps(plan: IssueId, state: State) -> tuple[PlanEntry, ...]:
+    """List the approved gaps of ``plan``, open or settled. A gap that is a task or a goal anyway is not among them."""
+    stored = PLAN_ENTRIES.of(state).get(plan)
+    return tuple(entry for entry in stored.entries if entry.gap_of) if stored else ()
+
+
 def store_plan_entries(branch: State, fact: PlanEntriesParsed, index: Index) -> None:
-    """Store the entries that were read from an item's description, or remove its row if it lists nothing."""
-    if (entries := convert_to_plan_entries(fact)) is not None:
+    """Store the entries that were read from an item's description, or remove its row if it lists nothing.
+
+    The gaps stay as they are, since a ``GapsChanged`` in the same decision says what an edit has made of them.
+    """
+    entries = convert_to_plan_entries(fact)
+    if fact.text and (gaps := list_gaps(fact.item, branch)):
+        parsed = entries or PlanEntries(fact.text, ())
+        entries = replace(parsed, entries=(*parsed.entries, *gaps))
+    if entries is not None:
         PLAN_ENTRIES.put(branch, fact.item, entries, index)
     else:
         PLAN_ENTRIES.drop(branch, fact.item, index)
+
+
+def store_gaps(branch: State, plan: IssueId, text: TextId | None, gaps: Iterable[PlanEntry], index: Index) -> None:
+    """Replace the gaps of ``plan`` with ``gaps``, which are passages of its description ``text``."""
+    parsed = get_parsed_entries(plan, branch)
+    entries = [*parsed.entries] if parsed else []
+    for gap in gaps:
+        if find_entry_position(entries, gap.start, gap.end) is None:
+            entries.append(gap)
+    if parsed:
+        PLAN_ENTRIES.put(branch, plan, replace(parsed, entries=tuple(entries)), index)
+    elif text and entries:
+        PLAN_ENTRIES.put(branch, plan, PlanEntries(text, tuple(entries)), index)
+    else:
+        PLAN_ENTRIES.drop(branch, plan, index)
+
+
+def find_entry_position(entries: Iterable[PlanEntry], start: int, end: int) -> int | None:
+    """Return the position of the first of ``entries`` that has any of the characters from ``start`` to ``end``."""
+    overlapping = (
+        position
+        for position, entry in enumerate(entries)
+        if entry.start < end and start <= max(entry.start, entry.end - 1)
+    )
+    return next(overlapping, None)
+
+
+def withdraw_passages_of_draft(branch: State, plan: IssueId, draft: DraftId, index: Index) -> None:
+    """Remove the gaps, and the work of passages, that the approval of ``draft`` has given ``plan``."""
+    gaps = list_gaps(plan, branch)
+    if any(gap.gap_of == draft for gap in gaps):
+        other_gaps = (gap for gap in gaps if gap.gap_of != draft)
+        store_gaps(branch, plan, PLAN_ENTRIES.of(branch)[plan].text, other_gaps, index)
+    rows = PASSAGE_WORK.of(branch).get(plan, ())
+    if other_rows := tuple(row for row in rows if row.draft != draft):
+        PASSAGE_WORK.put(branch, plan, other_rows, index)
+    elif rows:
+        PASSAGE_WORK.drop(branch, plan, index)
+
+
+@kind("gaps-changed")
+class GapsChanged(Fact):
+    """The fact that lists all gaps of the plan ``item`` in its description ``text``, after an approval or an edit."""
+
+    item: IssueId
+    text: TextId | None
+    gaps: tuple[PlanEntry, ...]
+
+
+@kind("passages-answered")
+class PassagesAnswered(Fact):
+    """The fact that a person has linked work to the plan ``item`` for certain passages of its description."""
+
+    item: IssueId
+    answers: tuple[PassageWork, ...]
 
 
 @kind("tracking-changed")

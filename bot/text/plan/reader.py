@@ -59,7 +59,7 @@ from bot.text.unknown_roles import find_roles_of_unresolved_references
 _STRIKETHROUGH_START = compile_lazily(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
 _ISSUE_FORM_CHECKBOX = compile_lazily(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
 """Matches the words of a checkbox in an issue form, such as "I have read the FAQ"."""
-_FINISHED_MARK = compile_lazily(
+FINISHED_MARK = compile_lazily(
     r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
     r"|(?:^|[(\[—–:-] ?)(?:done|completed?|fait|termin[ée]e?|none|n/a|aucune?)\W{0,3}$",
     re.IGNORECASE,
@@ -469,7 +469,7 @@ class OutlineReader:
 
     def _is_open_work_without_checkbox_or_item(self, lines: Sequence[VisibleLine]) -> bool:
         """Return whether a line or row that has neither a checkbox nor an item lists work that is still to do."""
-        if self.topics.current_topic not in _GOAL_TOPICS or any(_FINISHED_MARK.search(line.text) for line in lines):
+        if self.topics.current_topic not in _GOAL_TOPICS or any(FINISHED_MARK.search(line.text) for line in lines):
             return False
         parent = self.entries[self.open_entries[-1][1]] if self.open_entries else None
         is_detail = parent is not None and parent.is_work

@@ -1,19 +1,25 @@
 """Registers the feature that tracks plans and notifies people when their item is unblocked."""
 
-from bot.features.plans.tracking import matching, tracking, unblocked_notice
+from bot.features.plans.tracking import matching, passages, tracking, unblocked_notice
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
 from bot.orchestrator.sync.log_upgrade import EarlierEntries
-from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, TRACKED_MASTERS, TRACKING_TIMES
+from bot.state.feature_tables.plans import MATCHED_PARTS, PASSAGE_WORK, PLAN_ENTRIES, TRACKED_MASTERS, TRACKING_TIMES
 
 PLANS = Feature(
     commands=tracking.COMMAND_SPECS,
     command_handlers=tracking.COMMAND_HANDLERS,
-    folds=(tracking.FOLD, unblocked_notice.FOLD, matching.FOLD),
-    tables=(PLAN_ENTRIES, MATCHED_PARTS, TRACKED_MASTERS, TRACKING_TIMES, unblocked_notice.WAITING_ITEMS),
+    folds=(tracking.FOLD, unblocked_notice.FOLD, matching.FOLD, *passages.FOLDS),
+    tables=(PLAN_ENTRIES, MATCHED_PARTS, PASSAGE_WORK, TRACKED_MASTERS, TRACKING_TIMES, unblocked_notice.WAITING_ITEMS),
     message_renderers=(tracking.MESSAGE_RENDERER, unblocked_notice.MESSAGE_RENDERER),
-    log_descriptions=(tracking.LOG_DESCRIPTION, *unblocked_notice.LOG_DESCRIPTIONS, *matching.DESCRIPTIONS),
-    rules=(unblocked_notice.record_blocker_change, matching.record_part_matches),
+    log_descriptions=(
+        tracking.LOG_DESCRIPTION,
+        *unblocked_notice.LOG_DESCRIPTIONS,
+        *matching.DESCRIPTIONS,
+        *passages.LOG_DESCRIPTIONS,
+    ),
+    rules=(unblocked_notice.record_blocker_change, matching.record_part_matches, passages.record_moved_passages),
+    decision_inputs=(passages.NEEDS,),
     workers=(EarlierEntries, matching.PartMatcher, FollowUps),
     follow_ups=(FollowUp(unblocked_notice.detect_blocker_change),),
 )
