@@ -45,6 +45,7 @@ ALLOWED_READS: dict[str, set[str]] = {
         "USER_TESTS",
     },
     "plans": {
+        "APPROVALS",
         "AGENT_RUNS",
         "BATCH_ISSUES",
         "BRANCHES",

@@ -1,5 +1,5 @@
-"""Suggests where an issue belongs: its most similar items and its likely master issue.
+"""Suggests where an item belongs: its likely plan, and its most similar items.
 
-``/ecos related`` and the dashboard show the suggestions. In the dashboard a person can link or reject a pair,
-and only that answer is in the log. ``plan_search.py`` searches the other way, from a plan to its work, for drafts.
+``watcher.py`` holds each new item against the open plans, with ``ranking.py``, and the roll-ups show what it finds.
+``/ecos related`` and the dashboard ask for one item. ``plan_search.py`` searches from a plan to its work, for drafts.
 """

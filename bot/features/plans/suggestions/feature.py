@@ -2,6 +2,7 @@
 
 from bot.features.plans.suggestions import answers, facts
 from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
+from bot.features.plans.suggestions.watcher import WorkWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 
@@ -13,5 +14,6 @@ SUGGESTIONS = Feature(
     tables=(answers.SUGGESTION_ANSWERS, PLAN_SUGGESTIONS),
     log_descriptions=(*answers.LOG_DESCRIPTIONS, *facts.LOG_DESCRIPTIONS),
     rules=(answers.decide_suggestion_answer, facts.record_suggestions),
+    workers=(WorkWatcher,),
     decision_inputs=(answers.DECISION_NEEDS,),
 )

@@ -1,0 +1,123 @@
+"""Holds each new or changed item against the open plans, and logs the suggestions that follow."""
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from itertools import count
+from operator import attrgetter
+
+from bot.basics.errors import Outage
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId
+from bot.features.plans.suggestions.candidate_authors import AuthorScreen
+from bot.features.plans.suggestions.comparison import (
+    Changes,
+    build_comparison,
+    find_changes,
+    find_matches,
+    find_watched_plans,
+)
+from bot.features.plans.suggestions.ranking import PlanMatch, TermCache
+from bot.orchestrator.decide.gather import GatherDependencies
+from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.sync.feature_worker import FeatureWorker
+from bot.record.payload import Received
+from bot.record.text import TextLookup
+from bot.state.feature_tables.approvals import APPROVALS
+from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
+from bot.state.model import State
+
+CAUSE_PREFIX = "suggest:"
+COMPARISONS_PER_EDIT = 10
+"""How often items are compared at most in the time between two edits of a roll-up."""
+RECHECKED_PERIOD = Duration(HOUR)
+"""A new leader compares the items of the last hour of activity again, since the old one may not have got to them."""
+
+
+class WorkWatcher(FeatureWorker):
+    """The worker that keeps ``PLAN_SUGGESTIONS`` current. It only looks at changes, so an upgrade suggests nothing."""
+
+    def __init__(self, context: WorkerContext, gather_dependencies: GatherDependencies) -> None:
+        super().__init__(context, gather_dependencies)
+        self._compared_state = context.state
+        self._recent_items = frozenset[IssueId]()
+        self._cache = TermCache()
+
+    @property
+    def busy(self) -> bool:
+        state = self._context.state
+        return bool(find_watched_plans(state) and (self._recent_items or find_changes(self._compared_state, state)))
+
+    async def run(self) -> None:
+        context = self._context
+        wake = context.watch_state(lambda state: state.items)
+        for select in (*map(attrgetter, ("links", "policy", "config_files")), TRACKED_MASTERS.of, APPROVALS.of):
+            context.watch_state(select, wake)
+        self._recent_items = _find_recent_items(self._compared_state)
+        while True:
+            if find_watched_plans(context.state):
+                await self._wait_for_related_events()
+            state = context.state
+            if find_watched_plans(state):
+                await self._compare_changes(state)
+            self._compared_state = state
+            self._recent_items = frozenset()
+            await wake.wait()
+
+    async def _wait_for_related_events(self) -> None:
+        """Pause, since a new sub-issue gets its parent a moment later, and an import brings links after items."""
+        context = self._context
+        while True:
+            items = context.state.items
+            await context.scheduler.sleep_until(
+                Instant(context.now + context.limits.roll_up_gap // COMPARISONS_PER_EDIT)
+            )
+            is_importing = bool(context.state.imports) and context.state.items is not items
+            if not (is_importing or context.is_upgrading):
+                return
+
+    async def _compare_changes(self, state: State) -> None:
+        changes = find_changes(self._compared_state, state)
+        if to_rank := replace(changes, items=changes.items | self._recent_items):
+            matches = await self._context.render_in_thread(partial(self._find_matches, to_rank, state))
+            await self._log_changes(await self._keep_trusted(matches), changes)
+
+    def _find_matches(self, changes: Changes, state: State, words: TextLookup) -> Mapping[IssueId, Sequence[PlanMatch]]:
+        return find_matches(changes, Audience(state, words, self._context.pages, now=self._context.now), self._cache)
+
+    async def _keep_trusted(self, matches: Mapping[IssueId, Sequence[PlanMatch]]) -> dict[IssueId, list[PlanMatch]]:
+        context = self._context
+        failures = count()
+        while True:
+            state = context.state
+            items = {match.item for found in matches.values() for match in found}
+            served_items = sorted(
+                item for item in items if item in state.items and state.repositories[item.repo].installation
+            )
+            try:
+                trusted = await AuthorScreen(state, partial(context.send, background=True)).keep_trusted(
+                    served_items, len(served_items)
+                )
+            except Outage as outage:
+                await context.wait_for_retry(context.postpone_work("suggestions", str(outage), next(failures)))
+            else:
+                return {plan: [match for match in found if match.item in trusted] for plan, found in matches.items()}
+
+    async def _log_changes(self, matches: Mapping[IssueId, Sequence[PlanMatch]], changes: Changes) -> None:
+        context = self._context
+        state = context.state
+        audience = Audience(state, context.words, context.pages, now=context.now)
+        causes = []
+        for plan in sorted(find_watched_plans(state) & {*matches, *PLAN_SUGGESTIONS.of(state)}):
+            work = audience.move_to_repo(plan.repo).work
+            if compared := build_comparison(plan, matches.get(plan, ()), changes.items, work, context.now):
+                causes.append(f"{CAUSE_PREFIX}{plan.repo}/{plan.number}@{state.applied_index}")
+                await context.propose(Received(compared), causes[-1])
+        for cause in causes:
+            await context.wait_for_decision(cause)
+
+
+def _find_recent_items(state: State) -> frozenset[IssueId]:
+    last_update = max((item.updated_at for item in state.items.values()), default=0)
+    return frozenset(item.id for item in state.items.values() if item.updated_at > last_update - RECHECKED_PERIOD)

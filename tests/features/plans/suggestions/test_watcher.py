@@ -1,0 +1,191 @@
+"""When an item is held against the open plans, and what that writes."""
+
+import pytest
+
+from bot.basics.vocabulary import DAY, HOUR
+from bot.features.plans.suggestions import comparison
+from bot.features.plans.suggestions.facts import WorkCompared
+from bot.lab.sandbox import acts
+from bot.record.payload import Received
+from bot.record.text import read_span
+from tests.features.plans.drafts.sections import strip_markup
+from tests.features.plans.drafts.unlinked_work_harness import PLAN, TASKS, open_pull, say
+from tests.features.plans.suggestions.watching_harness import PAUSE, read_suggestions
+from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
+
+pytestmark = pytest.mark.slow
+
+INVOICES = "Send invoices by mail as PDF"
+
+
+def start_plan(**options):
+    harness = ReplicaHarness(**options)
+    harness.edit_body("anna", PLAN, TASKS)
+    return harness.run_until_idle().wait(PAUSE)
+
+
+def act_on(harness, act, item, *arguments, **fields):
+    name = parse_issue_name(item)
+    harness.act(act("anna", name.repo, name.number, *arguments, **fields))
+
+
+def read_roll_up(harness):
+    return strip_markup("".join(harness.list_roll_up_texts(PLAN)))
+
+
+def count_comparisons(harness):
+    received = (payload for payload in harness.list_payloads() if isinstance(payload, Received))
+    return sum(isinstance(payload.inbound, WorkCompared) for payload in received)
+
+
+def test_new_item_in_another_repository_is_suggested_within_a_minute_and_gets_no_write():
+    harness = start_plan()
+
+    pull = open_pull(harness, "anna", "FLUENCE", INVOICES, merged=True)
+
+    (suggestion,) = read_suggestions(harness, PLAN).values()
+    assert "Send invoices by mail" in read_span(suggestion.passage, harness.history.get_text)
+    assert harness.list_own_comments(pull) == []
+    assert harness.list_links(confirmed=False) == set()
+
+
+def test_item_is_compared_again_when_it_is_edited():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "FLUENCE", "Tidy the attic")
+    assert read_suggestions(harness, PLAN) == {}
+
+    act_on(harness, acts.EditIssue, issue, title=INVOICES)
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+
+    act_on(harness, acts.EditIssue, issue, title="Tidy the cellar")
+    assert read_suggestions(harness, PLAN) == {}
+    assert issue not in read_roll_up(harness)
+
+
+def test_pull_request_that_is_closed_unmerged_leaves_the_roll_up():
+    harness = start_plan()
+    pull = open_pull(harness, "anna", "FLUENCE", INVOICES)
+    assert list(read_suggestions(harness, PLAN)) == [pull]
+
+    act_on(harness, acts.CloseIssue, pull)
+
+    assert read_suggestions(harness, PLAN) == {}
+    assert pull not in read_roll_up(harness)
+
+
+def test_item_that_somebody_links_to_another_plan_leaves_the_roll_up():
+    harness = start_plan()
+    other_plan = harness.create_issue("anna", "FLUENCE", "Spring cleaning")
+    say(harness, "/ecos track", other_plan)
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+
+    say(harness, f"/ecos part of {other_plan}", issue)
+
+    assert read_suggestions(harness, PLAN) == {}
+    assert issue not in read_roll_up(harness)
+
+
+@pytest.mark.guard
+def test_outsiders_item_is_suggested_only_once_it_is_merged_or_approved():
+    harness = start_plan()
+    issue = harness.create_issue("stranger", "WAZAA", "Store gift cards")
+    pull = open_pull(harness, "stranger", "WAZAA", INVOICES)
+    assert read_suggestions(harness, PLAN) == {}
+
+    act_on(harness, acts.MergePull, pull)
+    assert list(read_suggestions(harness, PLAN)) == [pull]
+
+    say(harness, "/ecos approve-text", issue)
+    assert list(read_suggestions(harness, PLAN)) == [pull, issue]
+
+    harness.edit_body("stranger", issue, "Store gift cards, and visit my shop.")
+    assert list(read_suggestions(harness, PLAN)) == [pull]
+
+
+def test_issue_that_becomes_a_plan_gets_suggestions_among_the_existing_items():
+    harness = ReplicaHarness()
+    pull = open_pull(harness, "anna", "FLUENCE", INVOICES, merged=True)
+    harness.wait(2 * DAY)
+    plan = harness.create_issue("anna", "WAZAA", "Winter release", TASKS)
+    harness.run_until_idle().wait(PAUSE)
+
+    say(harness, "/ecos track", plan)
+
+    assert list(read_suggestions(harness, plan)) == [pull]
+
+
+def test_item_that_arrived_just_before_a_crash_is_suggested_after_it():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+    while not any(harness.format_issue_name(item) == issue for item in harness.state.items):
+        harness.step()
+    assert count_comparisons(harness) == 0
+
+    harness.crash_and_restart()
+
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+
+
+def test_restart_suggests_nothing_for_items_that_an_earlier_version_has_seen(monkeypatch):
+    with monkeypatch.context() as earlier_version:
+        earlier_version.setattr("bot.features.plans.suggestions.watcher.find_matches", lambda *_: {})
+        harness = start_plan()
+        harness.create_issue("anna", "FLUENCE", INVOICES)
+        harness.run_until_idle().wait(2 * HOUR)
+        harness.create_issue("anna", "FLUENCE", "Tidy the attic")
+        harness.run_until_idle().wait(PAUSE)
+    writes = list(harness.iter_app_writes())
+
+    harness.crash_and_restart()
+
+    assert read_suggestions(harness, PLAN) == {}
+    assert list(harness.iter_app_writes()) == writes
+
+
+def test_restart_logs_nothing_for_a_suggestion_that_stands():
+    harness = start_plan()
+    harness.create_issue("anna", "FLUENCE", INVOICES)
+    suggestions = read_suggestions(harness, PLAN)
+
+    harness.crash_and_restart()
+
+    assert read_suggestions(harness, PLAN) == suggestions != {}
+    assert count_comparisons(harness) == 1
+
+
+def test_oldest_suggestions_make_room_for_new_ones(monkeypatch):
+    monkeypatch.setattr(comparison, "MAX_WAITING_SUGGESTIONS", 2)
+    harness = start_plan()
+    issues = []
+    for title in (INVOICES, "Store gift cards", "Print a logo"):
+        issues.append(harness.create_issue("anna", "FLUENCE", title))
+        read_suggestions(harness, PLAN)
+
+    assert list(read_suggestions(harness, PLAN)) == issues[1:]
+
+
+def test_burst_of_500_items_edits_the_roll_up_only_a_few_times():
+    harness = start_plan()
+    writes_before = len(list(harness.iter_app_writes()))
+
+    for number in range(500):
+        harness.create_issue(
+            "anna", "FLUENCE", f"{INVOICES} {number}" if number % 25 == 0 else f"Chore{number} of {number}"
+        )
+        harness.wait(100)
+
+    assert len(read_suggestions(harness, PLAN)) == 20
+    assert len(list(harness.iter_app_writes())) - writes_before <= 4
+
+
+@pytest.mark.guard
+def test_suggestions_are_written_nowhere_before_ecos_is_adopted():
+    harness = start_plan(policy=build_test_policy(adopted=[]))
+    writes = list(harness.iter_app_writes())
+
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+    assert issue not in read_roll_up(harness)
+    assert list(harness.iter_app_writes()) == writes
