@@ -130,7 +130,8 @@ DESCRIPTIONS = {
         List the rules whose reminders `ecos silence` has hidden, and for which items.
     """,
     "digest": """
-        Post a comment in the issue ITEM each week, which lists what needs a person. --stop ends these comments.
+        Post a comment in the issue ITEM each week, with the status of the plans and what needs a person.
+        --stop ends these comments.
     """,
     "docs": """
         Propose a section for the description of the issue ITEM. Nothing changes there until you run `ecos

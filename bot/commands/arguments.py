@@ -13,8 +13,9 @@ from difflib import get_close_matches
 from enum import Enum
 
 from bot.basics.frozen import dataclass, field
-from bot.basics.vocabulary import DAY, HOUR, DraftId, Duration
+from bot.basics.vocabulary import DraftId, Duration
 from bot.commands.command import CommandMistake, CommandText
+from bot.commands.times import parse_duration
 from bot.commands.words import CommandWord
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
@@ -77,10 +78,6 @@ _LEADING_IS_PATTERN = compile_lazily(r"^(?:is|est) ")
 
 _MAX_LENGTH_FOR_SUGGESTION = 40
 """The length, in code points, of the longest word for which a similar one is suggested."""
-DURATION_PATTERN = compile_lazily(
-    r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
-    re.ASCII | re.IGNORECASE,
-)
 _WHAT_SLOT_PATTERN = compile_lazily(r"[^\W\d_][\w-]{0,39}")
 _DRAFT_ID_PATTERN = compile_lazily(r"[0-9a-f]{8}", re.ASCII)
 _TRACE_ID_PATTERN = compile_lazily(r"[\w.:-]{1,100}", re.ASCII)
@@ -336,15 +333,9 @@ class ArgumentParser:
         """Consume a duration such as ``2d`` or ``2 days`` and return it, or return None if none comes next."""
         for count in (2, 1):
             words = self.words[self.at : self.at + count]
-            match = DURATION_PATTERN.fullmatch(" ".join(word.text for word in words))
-            if match is not None:
+            if duration := parse_duration(" ".join(word.text for word in words)):
                 self.at += count
-                amount = int(match["count"])
-                if match["hours"]:
-                    return Duration(amount * HOUR)
-                if match["days"]:
-                    return Duration(amount * DAY)
-                return Duration(amount * 7 * DAY)
+                return duration
         return None
 
     def _parse_since_value(self, keyword: CommandWord, word: CommandWord) -> date | Duration:

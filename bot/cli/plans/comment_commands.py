@@ -32,11 +32,12 @@ from bot.cli.plans.proposal_summary import read_open_proposals
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.terminal import json_option, pass_environment
-from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
+from bot.commands.arguments import SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import CommandMistake
 from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
+from bot.commands.times import parse_duration
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
@@ -156,7 +157,7 @@ def _complete_items(environment: Mapping[str, str], words: Sequence[str], max_it
     for index, word in enumerate(words):
         previous_word = words[index - 1].lstrip("-").casefold() if index else ""
         is_value = previous_word in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[previous_word] not in _ITEM_SLOTS
-        is_duration = DURATION_PATTERN.fullmatch(" ".join(words[index : index + 2]))
+        is_duration = parse_duration(" ".join(words[index : index + 2]))
         is_named_later = max_items == 1 and "--issue" in words[index:]
         if item_count == max_items or is_value or is_duration or is_named_later:
             continue

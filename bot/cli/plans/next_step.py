@@ -35,7 +35,7 @@ def describe_step_of(
     if report is None or item not in ledger.state.items:
         return None
     finder = build_step_finder(ledger, report)
-    return describe_step(finder.find_step(item, prediction), finder.audience, finder.audience.language, _format_command)
+    return describe_step(finder.find_step(item, prediction), finder.audience, finder.audience.language, format_command)
 
 
 def read_next_step(environment: Mapping[str, str], name: str) -> StepDescription | None:
@@ -52,7 +52,7 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
     language = audience.language
     texts = (
         render_step_reason(step, audience, language) if with_reason or step.is_elsewhere else "",
-        render_step(step, audience, language, _format_command),
+        render_step(step, audience, language, format_command),
         *(
             render_alike_turns(turns, audience, language)
             for turns in group_equal(step.other_turns, lambda turn: turn.cause)
@@ -61,5 +61,5 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
     yield from (collapse_whitespace(strip_github_markup(text)) for text in texts if text)
 
 
-def _format_command(words: Sequence[str]) -> str:
+def format_command(words: Sequence[str]) -> str:
     return shell_join((get_program_name(), *words))

@@ -35,6 +35,7 @@ from bot.cli.output.times import localize_times
 from bot.cli.plans.next_step import build_step_finder, describe_next_step, describe_step_of
 from bot.cli.plans.running_programs import print_running_programs
 from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
+from bot.cli.plans.status_since import show_status_since
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
@@ -75,6 +76,12 @@ OverviewLine = tuple[str, bool]
 
 @click.command("status")
 @click.argument("item", required=False)
+@click.option(
+    "--since",
+    metavar="TIME",
+    help="Say for each plan what was finished or added since TIME, such as 7d or 2026-11-05, what is blocked, and "
+    "what comes next. With ITEM, say it for that plan and the plans in it.",
+)
 @click.option("--at", metavar="TIME", help="Show what ecos knew at this time, such as 2026-11-05T20:00:00Z.")
 @click.option(
     "--all",
@@ -88,7 +95,13 @@ OverviewLine = tuple[str, bool]
 @json_option()
 @pass_environment
 def status_command(
-    environment: Mapping[str, str], item: str | None, at: str | None, everything: bool, dashboard: bool
+    environment: Mapping[str, str],
+    *,
+    item: str | None,
+    since: str | None,
+    at: str | None,
+    everything: bool,
+    dashboard: bool,
 ) -> None:
     """Show all plans, those with recent progress first. With ITEM, show that plan, issue or pull request.
 
@@ -101,13 +114,17 @@ def status_command(
     and "term" rises when the bot starts or a group changes its leader.
     """
     if dashboard:
-        if item or at or everything:
-            raise click.UsageError("--dashboard only prints an address: leave out ITEM, --at and --all.")
+        if item or since or at or everything:
+            raise click.UsageError("--dashboard only prints an address: leave out ITEM, --since, --at and --all.")
         answer = send_operator_request(environment, {"dashboard": True})
         show_result(answer, [answer["address"]])
         return
-    with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
+    past_time = parse_time_option(at) if at else None
+    with open_ledger_view_for(environment, item, past_time) as ledger:
         report = None if at else fetch_bot_report(environment)
+        if since is not None:
+            show_status_since(ledger, report, since, item, at=past_time, everything=everything)
+            return
         if item is not None:
             _report_item(ledger, report, ledger.resolve_item(item), everything)
             return

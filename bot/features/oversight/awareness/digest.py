@@ -1,4 +1,4 @@
-"""Writes the weekly digest of signals.
+"""Writes the weekly digest, which has the status of the plans and the signals.
 
 One decision both writes a digest and plans the next, so each digest is written once, whichever replica leads.
 """
@@ -9,6 +9,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 from bot.features.oversight.awareness.concerns import WEEK
 from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned
+from bot.features.oversight.awareness.period.status import build_period_status
 from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS, list_signals, select_brief_lines
 from bot.features.oversight.awareness.signal import BriefLine
 from bot.features.oversight.awareness.texts import DigestShown
@@ -38,7 +39,7 @@ def compute_next_digest_time(after: int) -> Instant:
 
 
 def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
-    """Decide to post a digest that is due, if it has lines and ecos may write there, and plan the next one."""
+    """Decide to post a digest that is due, if it has news and ecos may write there, and plan the next one."""
     if not isinstance(inbound, DigestDue):
         return EMPTY_DECISION
     item = inbound.item
@@ -56,17 +57,20 @@ def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
             for named_item in (line.signal.item, *line.signal.evidence)
         )
     )
-    if lines and may_write and get_item_state(state, item) is ItemState.OPEN:
-        return Decision((next_planned,), (Reply(item, (DigestShown(lines),)),))
+    if (lines or inbound.has_changed_plans) and may_write and get_item_state(state, item) is ItemState.OPEN:
+        digest = DigestShown(lines, since=Instant(inbound.due - WEEK))
+        return Decision((next_planned,), (Reply(item, (digest,)),))
     return Decision((next_planned,))
 
 
-def _build_digest_lines(audience: Audience) -> tuple[BriefLine, ...]:
-    """Build the lines of the digest, with only as much evidence as their sentences name."""
-    return tuple(
+def _build_digest(item: IssueId, due: Instant, audience: Audience) -> DigestDue:
+    """Build the lines of the digest, with only as much evidence as their sentences name, and see if plans changed."""
+    lines = tuple(
         BriefLine(replace(line.signal, evidence=line.signal.evidence[: MAX_NAMED_ITEMS + 1]), line.more)
         for line in select_brief_lines(list_signals(audience))
     )
+    period = build_period_status(Instant(due - WEEK), audience, find_step=lambda _: None)
+    return DigestDue(item, due, lines, has_changed_plans=period.has_changes)
 
 
 class DigestWriter(FeatureWorker):
@@ -99,9 +103,9 @@ class DigestWriter(FeatureWorker):
         repository = state.repositories[item.repo].snapshot
         audience = Audience(state, lambda _: None, context.pages, repository, context.now)
         try:
-            lines = await context.run_in_thread(partial(_build_digest_lines, audience))
+            digest = await context.run_in_thread(partial(_build_digest, item, due, audience))
         except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on
             park_failed_work(context, error, "making a digest", item)
-            lines = ()
+            digest = DigestDue(item, due, lines=())
         cause = f"digest:{item.repo}/{item.number}@{state.applied_index}"
-        await context.propose(Received(DigestDue(item, due, lines)), cause)
+        await context.propose(Received(digest), cause)

@@ -40,6 +40,8 @@ class DigestDue(FeatureInbound):
     due: Instant
     lines: tuple[BriefLine, ...]
     """The lines that the leading replica has computed for the readers of ``item``."""
+    has_changed_plans: bool = False
+    """Whether a plan that these readers see has changed in the week."""
 
 
 def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:

@@ -2,6 +2,7 @@
 
 from bot.basics.vocabulary import FOREVER, Instant, IssueId
 from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
+from bot.features.oversight.awareness.period.thread import render_status_in_thread
 from bot.features.oversight.awareness.ranking import format_silence_command, list_silences, render_signal
 from bot.features.oversight.awareness.signal import AwarenessRuleId, BriefLine
 from bot.orchestrator.inputs.adoption import is_adopted
@@ -48,6 +49,8 @@ class DigestShown(Message):
     """The comment that contains the weekly digest."""
 
     lines: tuple[BriefLine, ...]
+    since: Instant | None = None
+    """The start of the period for the status of the plans, which is read from the state when the digest is written."""
 
 
 def _render_silence_confirmation(message: SilenceConfirmed, audience: Audience) -> str:
@@ -90,6 +93,7 @@ def _render_digest_confirmation(message: DigestConfirmed, audience: Audience) ->
 
 def _render_digest(message: DigestShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
+    status = "" if message.since is None else render_status_in_thread(message.since, audience)
     rows = [
         say.digest_row(
             text=Markdown(render_signal(line.signal, audience, line.more)),
@@ -98,7 +102,8 @@ def _render_digest(message: DigestShown, audience: Audience) -> str:
         )
         for line in message.lines
     ]
-    return say.digest(rows=rows, example=format_silence_command(message.lines[0].signal, audience))
+    example = format_silence_command(message.lines[0].signal, audience) if message.lines else ""
+    return say.digest(status=Markdown(status), rows=rows, example=example)
 
 
 MESSAGE_RENDERERS = (

@@ -132,3 +132,29 @@ def test_digest_drops_lines_about_items_that_became_private_before_posting(other
     team.propose(Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest")
     team.run_until_idle()
     assert [comment.count("has not moved") for comment in team.list_reply_texts(THREAD)[1:]] == [1] * others
+
+
+@pytest.mark.parametrize(
+    ("language", "beginning", "finished"), [("en", "**Plans since", "Finished"), ("fr", "**Plans depuis", "Terminé")]
+)
+def test_digest_begins_with_the_visible_plans_even_if_nothing_needs_a_person(
+    language: str, beginning: str, finished: str
+) -> None:
+    team = Team(policy=build_test_policy(language=language))
+    team.ask("digest")
+    team.skip(6)
+    part = team.add(HOSTILE)
+    team.do("close", part)
+    team.do("close", PLAN)
+    team.do("close", team.add("Secret", f"Part of gerivdb/{PLAN}", "Vault"))
+    links, linked_items = team.list_links(confirmed=False), list[object]()
+
+    team.skip(1)
+
+    (digest,) = list_digests(team)
+    page = str(render(digest, lambda *named: linked_items.append(named)))
+    assert digest.startswith(beginning)
+    assert re.search(f"{finished} ?: .*{part}", page)
+    assert not re.search("Secret|Vault|silence", digest)
+    assert not re.search("@|evil|<b>", re.sub("<code>.*?</code>", "", page))
+    assert (linked_items, team.list_links(confirmed=False)) == ([], links)

@@ -1,0 +1,115 @@
+"""What the status over a period says about each plan, and which plans it has."""
+
+import pytest
+
+from bot.features.plans.suggestions.facts import WorkCompared
+from bot.lab.sandbox import acts
+from bot.record.payload import Received
+from bot.state.feature_tables.suggestions import Suggestion
+from tests.features.oversight.awareness.period.harness import (
+    BOARD,
+    CARDS,
+    INVOICES,
+    MANUAL,
+    REDEEM,
+    SELL,
+    SEND,
+    STORE,
+    Week,
+)
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def week():
+    return Week()
+
+
+def test_work_is_listed_under_its_nearest_plan_at_any_depth(week):
+    nested = week.add("Print a receipt", f"Part of {SELL}")
+    week.close(nested)
+
+    board, cards = week.build_status(BOARD).plans
+
+    assert (board.finished, week.name(board.inner_plans)) == ((), [CARDS, INVOICES])
+    assert week.name(cards.finished) == [nested, STORE]
+
+
+@pytest.mark.parametrize("relation", ["Closes", "Implements"])
+def test_issue_and_its_pull_request_are_one_piece(week, relation):
+    week.merge(week.pull(f"{relation} {SELL}"))
+    week.close(SELL)
+
+    assert week.name(week.get_plan_status(CARDS).finished) == [SELL, STORE]
+
+
+def test_dropped_and_reopened_work_is_not_finished(week):
+    week.close(SELL, completed=False)
+    week.act_and_settle(acts.ReopenIssue, "anna", STORE)
+
+    cards = week.get_plan_status(CARDS)
+
+    assert (cards.finished, cards.new) == ((), ())
+
+
+def test_old_issue_is_new_when_it_is_linked_but_not_when_the_plan_is_edited(week):
+    week.edit_body("anna", MANUAL, "- [ ] Write it\n- [ ] WAZAA#31")
+    assert week.name(week.get_plan_status(MANUAL).new) == ["WAZAA#31"]
+
+    week.skip(10)
+    week.edit_body("anna", MANUAL, "For all.\n\n- [x] Write it\n- [ ] WAZAA#31")
+
+    assert week.get_plan_status(MANUAL).new == ()
+
+
+def test_closed_plan_appears_only_while_the_period_has_its_end_or_that_of_its_work(week):
+    week.close(INVOICES)
+    assert INVOICES in week.name_plans(week.build_status().plans)
+
+    week.skip(10)
+    period = week.build_status()
+    assert INVOICES not in week.name_plans((*period.plans, *period.quiet))
+
+    week.close(SEND)
+    assert INVOICES in week.name_plans(week.build_status().plans)
+
+
+def test_blocked_plan_is_never_quiet_and_stands_for_the_parts_that_wait_with_it(week):
+    week.edit_body("anna", CARDS, "Depends on WAZAA#31")
+    week.skip(10)
+
+    (cards,) = week.build_status().plans
+
+    assert week.name(cards.blocked) == [CARDS, REDEEM]
+    assert not cards.has_changed
+
+
+def test_plans_that_coordinate_each_other_are_listed_once(week):
+    week.edit_body("anna", CARDS, f"Coordinates: {BOARD}")
+
+    period = week.build_status(BOARD)
+
+    assert sorted(week.name_plans((*period.plans, *period.quiet))) == [INVOICES, BOARD, CARDS]
+
+
+def test_suggestion_is_counted_and_is_no_work(week):
+    before = week.get_plan_status(INVOICES)
+    suggestion = Suggestion(week.get_item_id("WAZAA#31"), week.now)
+    week.propose(Received(WorkCompared(week.get_item_id(INVOICES), (suggestion,))), "suggestion")
+
+    after = week.get_plan_status(INVOICES)
+
+    assert after.suggestion_count == before.suggestion_count + 1
+    assert (after.new, after.count, after.is_quiet) == ((), before.count, True)
+
+
+def test_hidden_work_changes_nothing_for_the_readers_of_a_public_thread(week):
+    before = week.build_status(thread=BOARD)
+    week.add_plan("Vault", "Keys", f"Part of gerivdb/{BOARD}")
+    secret = week.add("Rotate the keys", f"Part of gerivdb/{INVOICES}", "Vault")
+    week.close(secret)
+
+    after = week.build_status(thread=BOARD)
+    assert (after.plans, after.quiet) == (before.plans, before.quiet)
+    assert week.name(week.get_plan_status(INVOICES).finished) == [secret]
