@@ -23,6 +23,11 @@ def list_model_links(plan: IssueId, work: WorkModel) -> list[Suggestion]:
     return [row for row in list_suggestions(plan, work) if row.verdict is ModelVerdict.CONFIRMED]
 
 
+def list_newest_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
+    """List the suggestions and the model's links as views show them, the newest first."""
+    return sorted(list_suggestions(plan, work), key=lambda row: row.listed_at, reverse=True)
+
+
 def list_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
     """List the suggestions of the open ``plan`` that its viewer sees, and that nobody has linked or rejected."""
     stored = PLAN_SUGGESTIONS.of(work.state).get(plan, ())
@@ -39,7 +44,8 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
         return False
     if is_dropped(item, state) or was_unlinked(item, plan, state):
         return False
-    if suggestion.part and suggestion.implements_part and was_unlinked(item, suggestion.part, state):
+    issue = suggestion.solved_issue
+    if issue and (was_unlinked(item, issue, state) or not is_work_of(issue, plan, work)):
         return False
     return not is_work_of(item, plan, work)
 

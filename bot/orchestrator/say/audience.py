@@ -224,6 +224,12 @@ class Audience:
         name = self.state.repositories[item.repo].snapshot.name
         return Markdown(f"[{escape_markdown(short_name)}]({pages}/{name}/issues/{item.number}{anchor})")
 
+    def render_item_without_backlink(self, item: IssueId) -> Markdown:
+        """Render ``item`` so that its own thread never shows this: as code, where GitHub has no host for such links."""
+        if self.where is None or self.pages in _REDIRECT_HOSTS:
+            return self.render_item_link(item)
+        return Markdown(quote_as_code(self.render_short_name(item)))
+
     def render_short_name(self, item: IssueId) -> Markdown:
         """Render the name of ``item`` as people in the thread would type it, such as ``REPO#12``.
 

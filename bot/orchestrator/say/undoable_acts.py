@@ -45,6 +45,8 @@ class UndoHandler:
     """Undoes one act and the others that its command did. It is used if ``/ecos undo`` names no other item."""
     further_links: Callable[[IssueId, State], Iterable[Link]] = lambda *_: ()
     """Returns the links that undoing an act at an item removes, besides the act's own link."""
+    reads: Callable[[IssueId, State], Iterable[IssueId]] = lambda *_: ()
+    """Returns the other items that listing or undoing the acts at an item reads."""
 
 
 UNDO_HANDLERS = Registry[UndoHandler]()

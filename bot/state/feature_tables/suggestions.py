@@ -32,6 +32,11 @@ class Suggestion:
     """Whether the item is a pull request that is suggested for the open issue ``part``, and not for the plan itself."""
     verdict: ModelVerdict | None = None
 
+    @property
+    def solved_issue(self) -> IssueId | None:
+        """The issue that the item seems to implement, or None if it is suggested for the plan itself."""
+        return self.part if self.implements_part else None
+
 
 Suggestions = tuple[Suggestion, ...]
 

@@ -12,7 +12,7 @@ UNLINKED_PAIRS = FeatureTable(
 """For each item, the targets of its links that a command has removed. The record of such a link may be gone."""
 
 
-def record_unlinking(branch: State, link: Link, index: Index) -> None:
+def record_unlinking(branch: State, link: Link, index: Index | None) -> None:
     """Record that a command has removed ``link``, unless it is a dependency: a former blocker may still be work."""
     targets = UNLINKED_PAIRS.of(branch).get(link.source, ())
     if link.relation is not Relation.DEPENDS_ON and link.target not in targets:

@@ -3,7 +3,12 @@
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission, Relation
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
-from bot.commands.canonical import CanonicalWords, format_reference, format_relation_argument, format_source_argument
+from bot.commands.canonical import (
+    CanonicalWords,
+    format_item_argument,
+    format_relation_argument,
+    format_source_argument,
+)
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.text.mentions import ItemMention
@@ -34,9 +39,10 @@ class Unlink(Command):
 
 @dataclass(frozen=True, slots=True)
 class Confirm(Command):
-    """The command ``/ecos confirm``, which turns somebody else's mention into a confirmed link."""
+    """The command ``/ecos confirm``, which turns a suggestion or somebody else's mention into a confirmed link."""
 
-    target: ItemMention
+    target: ItemMention | None = None
+    """``None`` means all suggestions that were listed for the plan ``source``."""
     relation: Relation | None = None
     """``None`` means all relations, and then ``inverse`` is ignored."""
     inverse: bool = False
@@ -53,12 +59,9 @@ def _build_link_command(arguments: ParsedArguments) -> Link:
     )
 
 
-def _build_existing_link_command[Among: (Unlink, Confirm)](
-    command_class: type[Among], arguments: ParsedArguments
-) -> Among:
-    """Build an ``Unlink`` or ``Confirm`` command. It applies to all relations, unless one is named."""
+def _build_unlink_command(arguments: ParsedArguments) -> Unlink:
     relation = arguments.relation
-    return command_class(
+    return Unlink(
         _require_target(arguments),
         relation.relation if relation else None,
         bool(relation and relation.inverse),
@@ -66,9 +69,16 @@ def _build_existing_link_command[Among: (Unlink, Confirm)](
     )
 
 
+def _build_confirm_command(arguments: ParsedArguments) -> Confirm:
+    relation = arguments.relation
+    return Confirm(
+        arguments.target, relation.relation if relation else None, bool(relation and relation.inverse), arguments.source
+    )
+
+
 def _format_arguments(command: Link | Unlink | Confirm) -> CanonicalWords:
     relation = format_relation_argument(command.relation, command.inverse)
-    return (format_reference(command.target), *relation, *format_source_argument(command.source))
+    return (*format_item_argument(command.target), *relation, *format_source_argument(command.source))
 
 
 def _require_target(arguments: ParsedArguments) -> ItemMention:
@@ -112,7 +122,7 @@ COMMAND_SPECS = (
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
         needs=(ArgumentSlot.TARGET,),
         takes_lists=True,
-        build=lambda arguments: _build_existing_link_command(Unlink, arguments),
+        build=_build_unlink_command,
         words=_format_arguments,
         usage="/ecos unlink <item> [as <relation>] [from <item>]",
         has_more=True,
@@ -129,11 +139,12 @@ COMMAND_SPECS = (
         permission=Permission.TRIAGE,
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
-        needs=(ArgumentSlot.TARGET,),
         takes_lists=True,
-        build=lambda arguments: _build_existing_link_command(Confirm, arguments),
+        build=_build_confirm_command,
         words=_format_arguments,
-        usage="/ecos confirm <item> [as <relation>] [from <item>]",
+        usage="/ecos confirm [<item>] [as <relation>] [from <item>]",
         examples=("/ecos confirm #31", "/ecos confirm acme/web#20 as depends-on from acme/api#29"),
+        aliases=("confirm all",),
+        natural=("/ecos confirm all", "/ecos confirm #31, #32 and acme/web#20"),
     ),
 )

@@ -1,6 +1,6 @@
 """Declares the feature that links items by command."""
 
-from bot.features.plans.links import plan_sequence
+from bot.features.plans.links import confirmations, plan_sequence
 from bot.features.plans.links.commands import COMMAND_SPECS
 from bot.features.plans.links.events import EVENTS
 from bot.features.plans.links.handlers import COMMAND_HANDLERS, LINK_CALL_DESCRIPTION, NEEDS, decide_link_call
@@ -15,10 +15,10 @@ from bot.state.feature_tables.unlinked_pairs import UNLINKED_PAIRS
 LINKS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(*FOLDS, plan_sequence.FOLD),
-    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS, UNLINKED_PAIRS),
+    folds=(*FOLDS, plan_sequence.FOLD, confirmations.FOLD),
+    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS, UNLINKED_PAIRS, confirmations.LAST_CONFIRMATIONS),
     message_renderers=(*MESSAGE_RENDERERS, plan_sequence.RENDERER),
-    log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, plan_sequence.DESCRIPTION),
+    log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, plan_sequence.DESCRIPTION, confirmations.DESCRIPTION),
     undo_handlers=REVERSALS,
     rules=(decide_link_call,),
     decision_inputs=(NEEDS,),

@@ -6,13 +6,20 @@ from bot.basics.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.features.plans.links import commands as syntax
+from bot.features.plans.links import suggested
 from bot.features.plans.links.plan_sequence import (
     OverrulingConfirmed,
     SequenceOverruled,
     is_implied_only_by_sequence,
     list_sequence_keys,
 )
-from bot.features.plans.links.texts import LinkConfirmed, MentionsConfirmed, ParentRefused, UnlinkConfirmed
+from bot.features.plans.links.texts import (
+    LinkConfirmed,
+    MentionsConfirmed,
+    ParentRefused,
+    SuggestionsRejected,
+    UnlinkConfirmed,
+)
 from bot.features.plans.links.undo import LinksRemoved, build_decline_facts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -126,6 +133,26 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
     ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
+    answer = _remove_links_between(ends, command, speaker, situation)
+    rejected = suggested.find_named_suggestions(command, ends, speaker, situation.known)
+    if not rejected or isinstance(answer.message, LateCommandSkipped | OverrulingConfirmed):
+        return answer
+    # The item may also mention the plan. Its link then goes together with the suggestion.
+    removed = answer.message.links if isinstance(answer.message, UnlinkConfirmed) else ()
+    links = tuple(row.link for row in rejected)
+    declined = build_decline_facts(tuple(link for row in rejected for link in row.list_links_to_reject()), speaker)
+    recorded = LinksRemoved(_get_thread(ends[0], speaker), links, speaker.provenance, speaker.at)
+    return CommandAnswer(SuggestionsRejected(links, removed), (*answer.facts, *declined, recorded))
+
+
+def _get_thread(named_item: IssueId, speaker: Speaker) -> IssueId:
+    """Return the item at which ``/ecos undo`` finds a command. On the terminal, that is the item after ``from``."""
+    return speaker.origin.item if speaker.origin else named_item
+
+
+def _remove_links_between(
+    ends: tuple[IssueId, IssueId], command: syntax.Unlink, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     records = situation.known.links
     existing_links = _list_links_between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
@@ -156,8 +183,7 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
     confirmed = UnlinkConfirmed(removed_links, foreign_native_links, () if matching_links else existing_links)
     if not removed_links:
         return CommandAnswer(confirmed, failed=True, is_for_other_ledgers=True)
-    thread = speaker.origin.item if speaker.origin else ends[0]
-    removed = LinksRemoved(thread, removed_links, speaker.provenance, speaker.at)
+    removed = LinksRemoved(_get_thread(ends[0], speaker), removed_links, speaker.provenance, speaker.at)
     facts: tuple[Fact, ...] = (*build_decline_facts(removed_links, speaker), removed)
     if sequence_link in removed_links and is_implied_only_by_sequence(
         sequence_link, speaker, situation.with_facts_applied(facts).known
@@ -168,9 +194,30 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
 
 
 def _handle_confirm_command(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    if command.target is None:
+        return _confirm_all(command, speaker, situation)
     ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
+    if named := suggested.find_named_suggestions(command, ends, speaker, situation.known):
+        return suggested.confirm_suggestions(named, _get_thread(ends[0], speaker), speaker, situation)
+    return _confirm_mentions(ends, command, speaker, situation)
+
+
+def _confirm_all(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    if command.relation is not None:
+        return CommandAnswer(MistakeNoted(MistakeKind.MISSING_ARGUMENT, None, "confirm", ArgumentSlot.TARGET.value))
+    plan = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
+    if isinstance(plan, MistakeNoted):
+        return CommandAnswer(plan)
+    if speaker.repository and speaker.repository.id != plan.repo:
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="confirm"))
+    return suggested.confirm_listed_suggestions(plan, speaker, situation)
+
+
+def _confirm_mentions(
+    ends: tuple[IssueId, IssueId], command: syntax.Confirm, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     records = situation.known.links
     existing_links = _list_links_between(ends, situation)
     unconfirmed = (link for link in existing_links if not records[link].is_confirmed)
@@ -214,6 +261,8 @@ def _is_stated_by_newer_text(links: tuple[Link, ...], speaker: Speaker, state: S
 
 def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> CommandSubject:
     """Return what a link command is about, which ecos needs to decide whether a late command still applies."""
+    if command.target is None:
+        return CommandSubject((command.source,), (LateCommandSkipReason.CLOSED,), is_lasting=True)
     ends = command.source, command.target
     edits = () if isinstance(command, syntax.Link) else (LateCommandSkipReason.EDITED,)
     if isinstance(command, syntax.Unlink):
@@ -280,7 +329,7 @@ def _note_mistake(
     mistake: MistakeKind, command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker
 ) -> MistakeNoted:
     """Return the message for a ``mistake`` about the two ends of a link, with the words that name its target."""
-    words = Span(speaker.text, command.target.start, command.target.end)
+    words = Span(speaker.text, command.target.start, command.target.end) if command.target else None
     return MistakeNoted(mistake, words, get_command_spec(command).name)
 
 
@@ -301,11 +350,16 @@ COMMAND_HANDLERS = (
     CommandHandler(
         syntax.Unlink,
         _handle_unlink_command,
-        reads=list_sequence_keys,
+        reads=lambda *arguments: (*list_sequence_keys(*arguments), *suggested.list_suggestion_keys(*arguments)),
         removes=_list_removable_links,
         subject=_describe_subject,
     ),
     CommandHandler(
-        syntax.Confirm, _handle_confirm_command, regroups=_list_ends_that_may_lose_blockers, subject=_describe_subject
+        syntax.Confirm,
+        _handle_confirm_command,
+        reads=suggested.list_suggestion_keys,
+        elsewhere=suggested.list_repos_of_suggested_pulls,
+        regroups=_list_ends_that_may_lose_blockers,
+        subject=_describe_subject,
     ),
 )

@@ -81,6 +81,66 @@ class MentionsConfirmed(Message):
     links: tuple[Link, ...]
 
 
+@kind("suggestions-linked")
+class SuggestionsLinked(Message):
+    """The reply to ``/ecos confirm``, which lists the links that were made from suggestions."""
+
+    links: tuple[Link, ...]
+    refused: tuple[Link, ...] = ()
+    """The links at neither end of which the writer may link."""
+    waiting: int = 0
+    """The number of suggestions that were not listed when the command was written."""
+
+
+@kind("suggestions-rejected")
+class SuggestionsRejected(Message):
+    """The reply to ``/ecos unlink``, which says that ``links`` will not be suggested again."""
+
+    links: tuple[Link, ...]
+    removed: tuple[Link, ...] = ()
+    """The links between the same items that the command has removed too."""
+
+
+@kind("no-suggestion-listed")
+class NoSuggestionListed(Message):
+    """The reply to ``/ecos confirm`` without an item, if the roll-up of ``item`` listed nothing to confirm."""
+
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+    waiting: int = 0
+    """The number of suggestions that were not listed when the command was written."""
+
+
+def _render_suggestions_linked(message: SuggestionsLinked, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    sentences = [render_link_sentence(link, audience) for link in message.links]
+    parts = [say.suggestions_linked(rows=sentences)] if sentences else []
+    parts += (say.suggestion_refused(ends=_render_suggested_link(link, audience)) for link in message.refused)
+    parts.append(say.still_waiting(count=message.waiting))
+    return "\n\n".join(filter(None, parts))
+
+
+def _render_suggestions_rejected(message: SuggestionsRejected, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    lines: list[str] = [say.suggestion_rejected(ends=_render_suggested_link(link, audience)) for link in message.links]
+    if message.removed:
+        lines.append(_render_unlink_confirmed(UnlinkConfirmed(message.removed), audience))
+    return "\n".join(lines)
+
+
+def _render_no_suggestion_listed(message: NoSuggestionListed, audience: Audience) -> str:
+    say = TEXTS[audience.language]
+    return say.no_suggestion(name=audience.render_item_link(message.item), waiting=message.waiting)
+
+
+def _render_suggested_link(link: Link, audience: Audience) -> Markdown:
+    """Render a link that was not made. Its source gets no backlink."""
+    return TEXTS[audience.language].suggested_link(
+        item=audience.render_item_without_backlink(link.source), whole=audience.render_item_link(link.target)
+    )
+
+
 def _render_link_confirmed(message: LinkConfirmed, audience: Audience) -> str:
     link = message.link
     say = TEXTS[audience.language]
@@ -171,6 +231,9 @@ def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
 
 
 MESSAGE_RENDERERS = (
+    MessageRenderer(SuggestionsLinked, _render_suggestions_linked),
+    MessageRenderer(SuggestionsRejected, _render_suggestions_rejected),
+    MessageRenderer(NoSuggestionListed, _render_no_suggestion_listed),
     MessageRenderer(ParentRefused, _render_refused_parent),
     MessageRenderer(LinkConfirmed, _render_link_confirmed),
     MessageRenderer(UnlinkConfirmed, _render_unlink_confirmed),

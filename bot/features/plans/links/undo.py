@@ -1,9 +1,15 @@
 """Undoes a link that was stated in a thread, and shows how to link again after ``/ecos unlink``."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.plans.links.confirmations import (
+    LAST_CONFIRMATIONS,
+    Confirmation,
+    build_withdrawal_facts,
+    list_last_confirmations,
+)
 from bot.features.plans.links.texts import LinkAgain, LinkStatedElsewhere, UnlinkConfirmed
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
@@ -16,6 +22,7 @@ from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.state.visibility import may_readers_know
+from bot.work.status import build_work_for_readers
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,17 +58,39 @@ def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
         since = find_link_stated_time(item, link, state)
         if record.is_confirmed and since is not None:
             yield UndoableAct(item, "link", since, link)
+    # In a plan's thread, a pull request is confirmed for one of the plan's issues.
+    for confirmation in list_last_confirmations(item, state):
+        if item not in (confirmation.link.source, confirmation.link.target):
+            yield UndoableAct(item, "link", LAST_CONFIRMATIONS.of(state)[item].at, confirmation.link)
+
+
+def _list_items_of_last_confirmations(item: IssueId, state: State) -> Iterator[IssueId]:
+    for confirmation in list_last_confirmations(item, state):
+        yield from (confirmation.plan, confirmation.link.source, confirmation.link.target)
+
+
+def _take_back_confirmations(confirmations: Sequence[Confirmation], speaker: Speaker, state: State) -> CommandAnswer:
+    sees = build_work_for_readers(state, speaker.repository.id if speaker.repository else None).sees
+    visible = [row for row in confirmations if sees(row.link.source.repo) and sees(row.link.target.repo)]
+    links = tuple(dict.fromkeys(row.link for row in visible))
+    return CommandAnswer(UnlinkConfirmed(links), tuple(build_withdrawal_facts(visible, speaker.provenance)))
 
 
 def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     assert act.link is not None, "each of these acts is a link"
-    return _remove_links((act.link,), act.item, speaker, situation.known)
+    state = situation.known
+    if confirmations := [row for row in list_last_confirmations(act.item, state) if row.link == act.link]:
+        return _take_back_confirmations(confirmations, speaker, state)
+    return _remove_links((act.link,), act.item, speaker, state)
 
 
 def _undo_links_of_command(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Remove the link of ``act``, and the other links of its item that the same comment or terminal line made."""
     assert act.link is not None, "each of these acts is a link"
     state = situation.known
+    confirmations = list(list_last_confirmations(act.item, state))
+    if any(row.link == act.link for row in confirmations):
+        return _take_back_confirmations(confirmations, speaker, state)
     declaration = state.links[act.link].declaration
     if declaration is None or declaration.at != act.at:
         return _undo_link(act, speaker, situation)
@@ -121,7 +150,12 @@ def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Ins
 
 
 REVERSALS = (
-    UndoHandler(_list_undoable_links, _undo_link, take_back_command=_undo_links_of_command),
+    UndoHandler(
+        _list_undoable_links,
+        _undo_link,
+        take_back_command=_undo_links_of_command,
+        reads=_list_items_of_last_confirmations,
+    ),
     UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
 )
 FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)

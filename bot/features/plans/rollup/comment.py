@@ -2,7 +2,10 @@
 
 from dataclasses import replace
 
-from bot.features.plans.rollup.pin import PinEnded, PinOutcome, pin_comment_if_needed
+from bot.basics.frozen import dataclass
+from bot.basics.vocabulary import Instant
+from bot.features.plans.rollup.pin import PinEnded, PinOutcome, PinPlan, pin_comment_if_needed
+from bot.features.plans.rollup.suggestions import SuggestionsShown
 from bot.github.writes.classify import RetryLater
 from bot.github.writes.maintained_comment import update_maintained_comment
 from bot.github.writes.own_comments import Found
@@ -10,8 +13,17 @@ from bot.github.writes.retry_timing import classify_failure_with_quiet_period
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.record.action import Aspect
 from bot.record.detail import Details
+from bot.state.feature_tables.suggestions import Suggestions
 
 ROLL_UP_ASPECT = Aspect("links")
+
+
+@dataclass(frozen=True, slots=True)
+class RollUpWriteInput(PinPlan):
+    """What a write of the roll-up needs to know in order to pin it, and to record which suggestions it shows."""
+
+    listed: Suggestions = ()
+    shown_before: SuggestionsShown = SuggestionsShown()
 
 
 async def write_roll_up(task: WriteTask) -> WriteResult:
@@ -33,4 +45,11 @@ async def _pin_after_write(task: WriteTask, result: WriteResult, own_comments: F
             return classify_failure_with_quiet_period(task, postponement)
         case PinOutcome(end, refusal):
             details = Details() if end is None else Details(PinEnded(end))
-            return replace(result, details=details, refusal=refusal)
+            return replace(result, details=details | _record_suggestions(task, own_comments.at), refusal=refusal)
+
+
+def _record_suggestions(task: WriteTask, now: Instant) -> Details:
+    write = task.plan
+    if isinstance(write, RollUpWriteInput) and (write.listed or write.shown_before.rows):
+        return Details(write.shown_before.advance(write.listed, now))
+    return Details()

@@ -20,6 +20,7 @@ from bot.work.plan import compute_progress, find_remaining_items, list_unticked_
 from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.references import get_text_edit_time
+from bot.work.suggestions import list_suggestions, list_waiting_suggestions
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""
@@ -82,6 +83,7 @@ class PlanSummary:
         direct_dependents = Counter(blocker for blocked_item in blocked for blocker in blocked_item.blockers)
         self.awaited = direct_dependents | Counter({rank.item: rank.frees for rank in by_status.ready})
         """For each item, how many items wait for it."""
+        self.waiting_suggestions = len(list_waiting_suggestions(item, work))
 
     @property
     def open(self) -> tuple[IssueId, ...]:
@@ -149,6 +151,7 @@ class RollupData(PlanSummary):
             linked_item: link for linked_item, link in links_by_item.items() if linked_item not in listed_items
         }
         """The linked items that are not shown as the plan's work, each with its link."""
+        self.has_suggestions = bool(list_suggestions(item, audience.work))
         self.mentions = tuple(sorted(mentions - links_by_item.keys()))
         """The items that only unconfirmed links join to the plan."""
         self.failing = _find_failed_runs(counted_items & links_by_item.keys(), links_by_item, audience)
@@ -163,7 +166,7 @@ class RollupData(PlanSummary):
     @property
     def is_empty(self) -> bool:
         has_entries = self.count.pieces or self.count.uncounted_pulls or self.progress.criteria
-        return not (has_entries or self.open or self.related or self.mentions)
+        return not (has_entries or self.open or self.related or self.mentions or self.has_suggestions)
 
 
 def _count_mirrorable_links(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:

@@ -1,6 +1,6 @@
 """Registers the feature that keeps a roll-up comment on each master issue."""
 
-from bot.features.plans.rollup import layout
+from bot.features.plans.rollup import layout, suggestions
 from bot.features.plans.rollup.branch_ci import NEEDS
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT, write_roll_up
 from bot.features.plans.rollup.events import EVENTS
@@ -40,6 +40,6 @@ ROLLUP = Feature(
     final_rules=(list_roll_up_refreshes,),
     follow_ups=(FollowUp(detect_outdated_roll_up, ROLL_UP_ASPECT),),
     adoption_previews=(render_roll_up_preview,),
-    log_descriptions=LOG_DESCRIPTIONS,
+    log_descriptions=(*LOG_DESCRIPTIONS, suggestions.DESCRIPTION),
     event_sources=EVENTS,
 )

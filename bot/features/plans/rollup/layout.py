@@ -12,6 +12,7 @@ from itertools import chain, islice
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.features.plans.rollup.data import BlockedItem, RollupData
+from bot.features.plans.rollup.suggestions import render_suggestions
 from bot.features.plans.rollup.texts import TEXTS
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.say import mermaid
@@ -80,6 +81,7 @@ def render_roll_up(
     parts = (
         heading,
         _render_master_status(item, audience, texts),
+        _render_suggestions_reminder(data, audience, texts),
         _render_items_with_remarks(texts.in_progress(), data.in_progress, audience, texts),
         _render_blocked_table(data, audience, texts),
         _render_items_with_remarks(texts.on_hold(), data.on_hold, audience, texts),
@@ -89,6 +91,7 @@ def render_roll_up(
         _render_titled_list(
             texts.tasks(), _render_open_task_rows(data, audience, texts), data.count_by_status()["tasks"], texts
         ),
+        render_suggestions(item, audience),
         _render_collapsed_section(
             texts.done(count=done),
             chain(_render_done_rows(data, audience, texts), _render_task_rows(ticked, texts)),
@@ -167,6 +170,7 @@ def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *
         done=count.done,
         total=count.total,
         remainder=remainder,
+        suggestions=data.waiting_suggestions,
         changed=format_day(changed_at).replace("-", "\u2011"),  # no line breaks there
     )
 
@@ -192,6 +196,13 @@ def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacr
     ]
     if reasons:
         return texts.blocked(reasons=render_reasons(reasons, audience.render_item_link, audience.language))
+    return ""
+
+
+def _render_suggestions_reminder(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
+    """Render what stands beside the news that all work is done, while suggestions wait."""
+    if data.waiting_suggestions and is_plan_open_with_all_work_done(data.item, audience.work):
+        return texts.check_suggestions(count=data.waiting_suggestions)
     return ""
 
 

@@ -21,7 +21,9 @@ from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.taken import find_taken_reason
+from bot.state.feature_tables.unlinked_pairs import UNLINKED_PAIRS
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.work.stops import has_own_stop
@@ -65,8 +67,18 @@ def _find_affected_masters(inbound: Inbound, before: Situation, changes: Decisio
                 linked_masters |= {*_find_linked_masters(changes, link.source, masters)}
         yield from (master for master in linked_masters if changes.is_visible_at(moved, master))
     yield from _find_masters_with_changed_ci(changes, masters)
+    yield from _find_masters_with_changed_suggestions(changes, masters)
     for item in (*_find_items_with_changed_holder(changes), *_find_stopped_or_resumed_items(changes)):
         yield from _find_linked_masters(changes, item, masters)
+
+
+def _find_masters_with_changed_suggestions(changes: DecisionChanges, masters: frozenset[IssueId]) -> Iterator[IssueId]:
+    """Yield the master issues for which a suggestion was rejected, or waits again."""
+    suggestions = PLAN_SUGGESTIONS.of(changes.after)
+    yield from masters.intersection(PLAN_SUGGESTIONS.find_changed_keys(changes.before, changes.after))
+    for item in UNLINKED_PAIRS.find_changed_keys(changes.before, changes.after):
+        others = UNLINKED_PAIRS.of(changes.after).get(item, ())
+        yield from (end for end in (item, *others) if end in masters and end in suggestions)
 
 
 def _find_items_with_changed_holder(changes: DecisionChanges) -> Iterator[IssueId]:

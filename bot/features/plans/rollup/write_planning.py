@@ -5,9 +5,10 @@ from dataclasses import replace
 from functools import partial
 
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind, RepoId, Visibility
-from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
+from bot.features.plans.rollup.comment import ROLL_UP_ASPECT, RollUpWriteInput
 from bot.features.plans.rollup.layout import render_roll_up
-from bot.features.plans.rollup.pin import PinEnded, PinPlan
+from bot.features.plans.rollup.pin import PinEnded
+from bot.features.plans.rollup.suggestions import SuggestionsShown, list_suggestions_in_text
 from bot.features.plans.rollup.texts import TEXTS
 from bot.github.writes.marker import hash_text
 from bot.github.writes.task import WriteTask
@@ -53,12 +54,19 @@ def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: A
     text = (_render_if_unchanged(action.item, audience.state, render) or render(None)) if render else None
     named_repos = {*task.names, *(own_comment.names if own_comment else ())}
     last_pin = own_comment.details.get(PinEnded) if own_comment else None
+    shown_before = own_comment.details.get(SuggestionsShown) if own_comment else None
+    write_input = RollUpWriteInput(
+        wanted=_should_pin(action.item, audience.state),
+        known=last_pin.end if last_pin else None,
+        listed=tuple(list_suggestions_in_text(text, action.item, audience)) if text else (),
+        shown_before=shown_before or SuggestionsShown(),
+    )
     return replace(
         task,
         text=text,
         comment=own_comment.comment if own_comment else None,
         anew=not all(_may_stay_in_edit_history(repo, action.item, audience) for repo in named_repos),
-        plan=PinPlan(_should_pin(action.item, audience.state), last_pin.end if last_pin else None),
+        plan=write_input,
     )
 
 

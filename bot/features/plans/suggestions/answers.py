@@ -13,7 +13,7 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.feature_tables.unlinked_pairs import was_unlinked
+from bot.state.feature_tables.unlinked_pairs import record_unlinking, was_unlinked
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -109,6 +109,8 @@ def _list_item_keys(link: Link) -> list[str]:
 def _store_answer(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
     answer = SuggestionAnswer(fact.link.source, fact.link.target, fact.accepted, now)
     SUGGESTION_ANSWERS.put(branch, " ".join(_list_item_keys(fact.link)), answer, index)
+    if not fact.accepted:
+        record_unlinking(branch, fact.link, None)  # Older decisions have not read this row.
 
 
 def _describe_answer(answer: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:

@@ -11,6 +11,7 @@ from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.canonical import format_item_argument, format_source_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -26,6 +27,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message, MistakeKind, MistakeNoted
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.mentions import ItemMention
@@ -225,4 +227,15 @@ def _list_undoable_links(
         yield from reversal.further_links(item, state)
 
 
-COMMAND_HANDLERS = (CommandHandler(Undo, _handle_undo, removes=_list_undoable_links),)
+def _list_read_keys(command: Undo, thread_item: IssueId | None, state: State) -> Iterator[str]:
+    item = thread_item
+    if command.source:
+        repository = state.repositories.get(thread_item.repo) if thread_item else None
+        resolved = name_lookup.look_up_mention(command.source, repository.snapshot if repository else None, state)
+        item = resolved[1] if resolved else None
+    if item is not None:
+        for reversal in UNDO_HANDLERS.rows:
+            yield from map(make_item_key, reversal.reads(item, state))
+
+
+COMMAND_HANDLERS = (CommandHandler(Undo, _handle_undo, reads=_list_read_keys, removes=_list_undoable_links),)

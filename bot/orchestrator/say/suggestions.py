@@ -1,0 +1,37 @@
+"""Says what a suggested item matches, in the same words for every view. Pure."""
+
+from bot.basics.vocabulary import IssueId
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import TEXTS
+from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
+from bot.text.lazy_pattern import compile_lazily
+from bot.text.plain import truncate_line
+from bot.text.templates import Markdown
+
+MAX_PASSAGE_LENGTH = 80
+_LINE_MARKER = compile_lazily(r"^\s*(?:#+ |(?:[-*+]|[0-9]+[.)]) +)?(?:\[[ xX]\] )?")
+"""Matches the signs that make a line a heading, an entry of a list, or a task."""
+
+
+def read_matched_passage(suggestion: Suggestion, plan: IssueId, audience: Audience) -> str | None:
+    """Return the words of ``plan`` that ``suggestion`` matches, or None if they are erased or edited away."""
+    span = suggestion.passage
+    body = audience.state.items[plan].body
+    if span is None or body is None:
+        return None
+    words = _LINE_MARKER.sub("", (audience.words(span.text) or "")[span.start : span.end]).strip()
+    if not words or words not in (audience.words(body) or ""):
+        return None
+    return truncate_line(" ".join(words.split()), MAX_PASSAGE_LENGTH)
+
+
+def render_suggestion_match(suggestion: Suggestion, plan: IssueId, audience: Audience) -> Markdown:
+    """Render what the suggested item matches, and what a model has said about it."""
+    return TEXTS[audience.language].suggestion_match(
+        part=audience.render_item_link(suggestion.part) if suggestion.part else "",
+        implements=suggestion.implements_part,
+        passage=read_matched_passage(suggestion, plan, audience) or "",
+        has_passage=suggestion.passage is not None,
+        is_linked=suggestion.verdict is ModelVerdict.CONFIRMED,
+        is_doubted=suggestion.verdict is ModelVerdict.REJECTED,
+    )
