@@ -27,6 +27,7 @@ from bot.state.fold.evolve import fold_entries_up_to
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.work.changes import WORK_MODEL_TABLES
+from bot.work.status_inputs import find_items_tied_by_reverts
 
 _LARGEST_TABLES = ("items", "in_state_since", "versions", "state_changed_at")
 
@@ -53,6 +54,7 @@ def _restrict_state_to_plan(master: IssueId, state: State) -> State:
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
     consulted = {master, *audience.work.items_read_so_far}
+    consulted |= {tied for item in consulted for tied in find_items_tied_by_reverts(item, state)}
     return restrict_to_items(
         state,
         consulted.union(get_other_end(link, item) for item in consulted for link in state.list_links_in_effect(item)),

@@ -20,6 +20,7 @@ from bot.record.import_pages import RelationSummary
 from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, ReviewStance
 from bot.text.pull_names import find_issue_number_in_branch
+from bot.text.reverts import find_reverted_number_in_branch
 from bot.text.section import strip_sections
 from bot.text.skills import build_assignee_and_label_marks
 
@@ -311,6 +312,7 @@ class Pull(GitHubItem):
             to_instant(self.merged_at) if self.merged_at else Instant(0),
             find_issue_number_in_branch(head.ref or ""),
             is_in_stack=self.stack is not None,
+            reverted_number=find_reverted_number_in_branch(head.ref or ""),
         )
 
 

@@ -106,6 +106,8 @@ class Marks:
 class Branches:
     """The branches of a pull request, as digests of their names, and where its change went after the merge."""
 
+    OMITS_DEFAULTS = True  # few branches are those of a revert
+
     base: str
     """The digest of the base branch; empty for the default branch."""
     head: str
@@ -118,6 +120,8 @@ class Branches:
     """The number in the name of the head branch that may be that of an issue, or 0."""
     is_in_stack: bool = False
     """Whether the pull request is in one of GitHub's own stacks."""
+    reverted_number: int = 0
+    """The number of the pull request that the name of the head branch says it reverts, or 0."""
 
     @property
     def reached_side_branches(self) -> dict[str, Instant]:
@@ -138,10 +142,24 @@ class Branches:
 
     @classmethod
     def from_names(
-        cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0, *, is_in_stack: bool = False
+        cls,
+        base: str | None,
+        head: str | None,
+        merged_at: Instant,
+        number: int = 0,
+        *,
+        is_in_stack: bool = False,
+        reverted_number: int = 0,
     ) -> Branches:
         """Create the record from the plain names of the base and head branches."""
-        return cls(hash_branch_name(base), hash_branch_name(head), merged_at, number=number, is_in_stack=is_in_stack)
+        return cls(
+            hash_branch_name(base),
+            hash_branch_name(head),
+            merged_at,
+            number=number,
+            is_in_stack=is_in_stack,
+            reverted_number=reverted_number,
+        )
 
 
 def hash_branch_name(branch: str | None) -> str:

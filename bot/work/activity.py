@@ -17,6 +17,7 @@ from bot.state.imports import get_link_times_known_since
 from bot.work.count import count_plan
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.reasons import WorkStatus
+from bot.work.reverts import is_revert
 from bot.work.status import WorkModel
 
 DORMANT_AFTER_WEEKS = 8
@@ -133,8 +134,10 @@ def _find_planning_times(plan: ItemSnapshot, items: Iterable[ItemSnapshot], work
 def _find_progress_times(item: ItemSnapshot, work: WorkModel) -> Iterator[Instant]:
     """Yield the time at which ``item`` was finished or started, if it was.
 
-    A comment, a label or dropping the item does not count as progress.
+    A comment, a label, a revert or dropping the item does not count as progress.
     """
+    if is_revert(item.id, work.state):
+        return
     if work.get_final_status(item.id) is WorkStatus.DONE:
         yield work.state.in_state_since.get(item.id, item.updated_at)
     elif item.is_open_pull:

@@ -30,12 +30,15 @@ from bot.state.feature_tables.plans import (
     TRACKED_MASTERS,
 )
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_items_that_pull_solves_or_mentions
+from bot.work.reverts import is_merged_revert, list_reverts_in_effect
 from bot.work.status import WorkModel
+from bot.work.status_inputs import find_items_tied_by_reverts
 from bot.work.status_reasons import OUTSIDER_PULL_IDLE_DAYS
 from bot.work.stops import find_stopped_plan, has_own_stop
 
@@ -53,6 +56,7 @@ _TABLES_AFFECTING_OTHER_ITEMS = (
     BRANCHES,
     JOINT_RUN_MEMBERS,
     REMOVED_WORK,
+    STATED_REVERTS,
 )
 """The tables in which a change to one item's row can affect other items."""
 _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
@@ -95,7 +99,8 @@ def find_changed_items(items: Iterable[IssueId], before: State, after: State) ->
         if before.get_version(key) == after.get_version(key):
             continue
         if _collect_inputs_affecting_others(item, before) != _collect_inputs_affecting_others(item, after):
-            changed_items[item] = True
+            # An edit may have taken away the words that tied a revert to these.
+            changed_items |= dict.fromkeys((item, *list_revert_targets(item, before)), True)
         elif any(table.of(before).get(item) != table.of(after).get(item) for table in _TABLES_AFFECTING_ONLY_OWN_ITEM):
             changed_items.setdefault(item, False)
         if not have_links_changed:
@@ -164,6 +169,7 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
         (PLAN_ENTRIES.of(state).get(item), work.list_plan_work_entries(item), BRANCHES.of(state).get(item)),
         (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
         (has_own_stop(item, state), find_stopped_plan(item, work)),
+        (is_merged_revert(item, state), list_reverts_in_effect(item, state)),
         (work.find_hold_for_parts(item) if work.find_child_work_items(item) else None, work.find_plan_hold(item)),
     )
 
@@ -196,6 +202,7 @@ def find_affected_items(
     """
     affected_items: dict[IssueId, bool] = {}
     to_visit = [item for item, affects_others in changed_items.items() if affects_others]
+    to_visit += [tied for item in to_visit for tied in find_items_tied_by_reverts(item, work.state)]
     while to_visit:
         if (item := to_visit.pop()) not in affected_items and work.sees(item.repo):
             affected_items[item] = get_old_fingerprint(item) != compute_graph_fingerprint(item, work)

@@ -15,6 +15,7 @@ from bot.work.plan import (
     list_open_solving_pulls,
 )
 from bot.work.reasons import WorkStatus
+from bot.work.reverts import is_merged_revert
 from bot.work.status import WorkModel
 from bot.work.suggestions import find_wholes, is_work_of, list_model_links
 
@@ -76,7 +77,7 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
         if is_master:
             contained = find_contained_work(plan, work)
             open_pulls = tuple(pull for pull in list_open_solving_pulls(plan, work) if pull not in contained)
-        open_pulls += tuple(filter(work.is_open, model_pulls))
+        open_pulls += tuple(filter(work.counts_as_open, model_pulls))
         wholes = (plan, *(item for piece in model_pieces if piece.end is WorkStatus.DONE for item in piece.items))
         also_open += sum(_count_open_items(whole, work) for whole in wholes) + len(open_pulls)
     return replace(count, also_open=also_open, open_goals=open_goals, open_pulls=open_pulls)
@@ -85,7 +86,9 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
 def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:
     """List a piece for each pull request that only its title or its branch ties to ``plan``."""
     pulls = work.get_neighbours(plan).implemented_by.keys() - work.find_child_work_items(plan).keys()
-    return [Piece((pull,), work.get_final_status(pull)) for pull in sorted(pulls)]
+    return [
+        Piece((pull,), work.get_final_status(pull)) for pull in sorted(pulls) if not is_merged_revert(pull, work.state)
+    ]
 
 
 def _divide_model_links(plan: IssueId, work: WorkModel) -> tuple[list[Piece], list[IssueId]]:
@@ -116,7 +119,7 @@ def _list_uncounted_pulls(plan: IssueId, counted_items: set[IssueId], work: Work
 
 def _count_open_items(plan: IssueId, work: WorkModel) -> int:
     """Count the open items in ``plan`` at any depth. An issue and the pull request that solves it are one."""
-    items = set(filter(work.is_open, find_contained_work(plan, work)))
+    items = set(filter(work.counts_as_open, find_contained_work(plan, work)))
     pulls = {item for item in items if is_pull_request(item, work)}
     return len(items - find_pulls_that_solve_issues(pulls, items - pulls, work))
 

@@ -11,7 +11,7 @@ from bot.state.feature_tables.drops import list_dropped_bases
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
-from bot.work.endings import get_end_reason, is_done, is_dropped, is_open
+from bot.work.endings import counts_as_open, get_end_reason, is_done, is_dropped, is_open, is_open_by_revert
 from bot.work.graph import Graph, find_reachable, list_proofs_written_in_source_item
 from bot.work.reasons import STATUS_BY_REASON, WorkStatus
 from bot.work.references import (
@@ -74,6 +74,9 @@ class DependencyGraph(Graph):
 
     def is_open(self, item: IssueId) -> bool:
         return is_open(item, self.state)
+
+    def counts_as_open(self, item: IssueId) -> bool:
+        return counts_as_open(item, self.state)
 
     def resolve_duplicate(self, item: IssueId) -> IssueId:
         """Return the original of ``item`` if it was closed as a duplicate, and otherwise ``item`` itself."""
@@ -353,7 +356,8 @@ class DependencyGraph(Graph):
     def find_open_child_work_items(self, item: IssueId) -> tuple[IssueId, ...]:
         """Return the open items in the direct work of ``item``, except those that wait for it and are not its parts.
 
-        Master issues that only coordinate each other do not count as each other's work.
+        Master issues that only coordinate each other do not count as each other's work. Reverted work is open,
+        except for a pull request that implements ``item``: the issue itself then says what is left to do.
         """
         if not (work_items := self.find_child_work_items(item)):
             return ()
@@ -365,7 +369,12 @@ class DependencyGraph(Graph):
             for work_item in work_items
             if work_item in parts or not (work_item in dependents or work_item in peers)
         )
-        return tuple(sorted(filter(self.is_open, {*map(self.resolve_duplicate, own_work)} - {item})))
+        solutions = self.get_neighbours(item).implemented_by
+        return tuple(
+            work_item
+            for work_item in sorted({*map(self.resolve_duplicate, own_work)} - {item})
+            if self.is_open(work_item) or (work_item not in solutions and is_open_by_revert(work_item, self.state))
+        )
 
     def list_open_containing_items(self, item: IssueId) -> list[IssueId]:
         """List the open items whose open work includes the open ``item``. This is the inverse of

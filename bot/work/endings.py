@@ -6,12 +6,14 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.drops import DROPS, is_reverted
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
+from bot.work.reverts import is_revert_settled, list_reverted_solutions, list_reverts_in_effect
 
 
 def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
-    """Return how ``item`` ended, or None while it is open, unknown, or merged only into a side branch."""
+    """Return how ``item`` ended, or None while it counts as open, is unknown, or is merged only into a side branch."""
     snapshot = state.items.get(item)
     if snapshot is None:
         return None
@@ -22,16 +24,31 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
     if snapshot.kind is ItemKind.PULL_REQUEST:
         if is_on_side_branch(item, state):
             return None
+        if list_reverts_in_effect(item, state):
+            return ReasonKind.REVERTED if is_revert_settled(item, state) else None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
     if get_stored_marks(item, state).marks.not_planned:
         return ReasonKind.NOT_PLANNED
-    return ReasonKind.COMPLETED
+    return None if list_reverted_solutions(item, state) else ReasonKind.COMPLETED
 
 
 def is_open(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is open on GitHub, and is neither left out of its batch nor dropped with its plan."""
     snapshot = state.items.get(item)
     return snapshot is not None and snapshot.state is ItemState.OPEN and _find_early_end(item, state) is None
+
+
+def is_open_by_revert(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is closed or merged on GitHub, but counts as open, since a person has reverted it."""
+    snapshot = state.items.get(item)
+    if snapshot is None or snapshot.state is ItemState.OPEN or not STATED_REVERTS.of(state):
+        return False
+    return get_end_reason(item, state) is None and not is_on_side_branch(item, state)
+
+
+def counts_as_open(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is open or reverted work. Only what :func:`is_open` can be started, merged or closed."""
+    return is_open(item, state) or is_open_by_revert(item, state)
 
 
 def is_left_out(item: IssueId, state: State) -> bool:

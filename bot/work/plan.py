@@ -8,9 +8,11 @@ from bot.basics.vocabulary import IssueId, ItemKind, Relation
 from bot.record.fact import PlanEntry
 from bot.record.link import Origin
 from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.work.endings import is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.landings import has_harmful_landing
 from bot.work.reasons import WorkStatus
+from bot.work.reverts import is_merged_revert
 from bot.work.status import WorkModel
 from bot.work.suggestions import list_model_links
 
@@ -102,13 +104,14 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     pulls = {item for item in originals if is_pull_request(item, work)}
     issues = {*originals, *originals.values()} - pulls
     solving_pulls = find_pulls_that_solve_issues(pulls, issues, work)
-    pieces = _build_pieces_of_entries(plan, solving_pulls, work)
+    reverts = {pull for pull in pulls if is_merged_revert(pull, work.state)}
+    pieces = _build_pieces_of_entries(plan, solving_pulls | reverts, work)
     counted_items = {plan}.union(*(piece.items for piece in pieces))
     solving_pulls |= pulls.intersection(item for entry in entries for item in entry.cites)
     # A pull request that names several of the issues delivers them, although it may not close them.
     solving_pulls.update(pull for pull in pulls if len(issues & _find_mentioned_items(pull, work)) > 1)
     for item, original in originals.items():
-        if original not in counted_items and item not in solving_pulls:
+        if original not in counted_items and item not in solving_pulls and item not in reverts:
             pieces.append(Piece((original,), work.get_final_status(original)))
             counted_items.add(original)
     original_counts = Counter(originals.values())
@@ -127,7 +130,7 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
     )
 
 
-def _build_pieces_of_entries(plan: IssueId, solving_pulls: set[IssueId], work: WorkModel) -> list[Piece]:
+def _build_pieces_of_entries(plan: IssueId, uncounted_pulls: set[IssueId], work: WorkModel) -> list[Piece]:
     """Build the pieces that the entries of ``plan`` stand for, in their order. No item is in two of them."""
     entries = work.list_plan_work_entries(plan)
     pieces: dict[int, Piece] = {}
@@ -135,7 +138,7 @@ def _build_pieces_of_entries(plan: IssueId, solving_pulls: set[IssueId], work: W
     # An item belongs to its own entry rather than to one that names several, whichever of them comes first.
     for position, entry in sorted(enumerate(entries), key=lambda numbered: len(numbered[1].items)):
         named_items = [item for item in entry.items if item in work.state.items]
-        originals = dict.fromkeys(work.resolve_duplicate(item) for item in named_items if item not in solving_pulls)
+        originals = dict.fromkeys(work.resolve_duplicate(item) for item in named_items if item not in uncounted_pulls)
         if items := tuple(item for item in originals if item not in counted_items):
             pieces[position] = Piece(items, combine_final_statuses(items, work), entry)
             counted_items.update(items)
@@ -198,7 +201,7 @@ def find_contained_work(plan: IssueId, work: WorkModel) -> Mapping[IssueId, Issu
     queue = [plan]
     for parent in queue:
         piece_items = (piece_item for piece in compute_progress(parent, work).pieces for piece_item in piece.items)
-        for item in (*piece_items, *filter(work.is_open, work.find_child_work_items(parent))):
+        for item in (*piece_items, *filter(work.counts_as_open, work.find_child_work_items(parent))):
             if item != plan and item not in parents:
                 parents[item] = parent
                 if has_own_work_items(item, work):
@@ -214,7 +217,7 @@ def has_own_work_items(item: IssueId, work: WorkModel) -> bool:
 
 def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
     """Return the open items in the work of ``plan``, at any depth, and all open items that they or the plan
-    wait for.
+    wait for. Reverted work counts as open.
     """
 
     def find_required_items(item: IssueId) -> Iterator[IssueId]:
@@ -222,14 +225,24 @@ def find_remaining_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
             return
         if work.find_child_work_items(item):
             yield from compute_progress(item, work).items
-        yield from (blocker.item for blocker in work.find_blockers(item) if work.is_open(blocker.item))
+            yield from _find_reverted_pulls_beside_pieces(item, work)
+        yield from (blocker.item for blocker in work.find_blockers(item) if work.counts_as_open(blocker.item))
         if item != plan and not work.is_open(item):
             return
         for entry in work.list_plan_work_entries(item):
             if not entry.items and not entry.ticked:
-                yield from filter(work.is_open, map(work.resolve_duplicate, entry.requires))
+                yield from filter(work.counts_as_open, map(work.resolve_duplicate, entry.requires))
 
-    return {*filter(work.is_open, find_reachable(plan, find_required_items))}
+    return {*filter(work.counts_as_open, find_reachable(plan, find_required_items))}
+
+
+def _find_reverted_pulls_beside_pieces(plan: IssueId, work: WorkModel) -> set[IssueId]:
+    """Find the reverted pull requests in ``plan`` for which no open issue stands, such as one of two for an issue."""
+    reverted = {item for item in work.find_child_work_items(plan) if is_open_by_revert(item, work.state)}
+    if not reverted:
+        return reverted
+    open_items = {*filter(work.counts_as_open, (plan, *compute_progress(plan, work).items))}
+    return reverted - find_pulls_that_solve_issues(reverted, open_items, work)
 
 
 def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:
@@ -248,9 +261,9 @@ def list_unticked_tasks_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId,
 
 
 def list_open_solving_pulls(plan: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the open pull requests that close ``plan``, or name it in their title or branch. They keep it in review."""
+    """List the open or reverted pull requests that close ``plan``, or name it in their title or branch."""
     items = work.get_neighbours(plan).closing_or_implementing_items
-    return sorted(item for item in items if work.is_open(item) and is_pull_request(item, work))
+    return sorted(item for item in items if work.counts_as_open(item) and is_pull_request(item, work))
 
 
 def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
@@ -263,7 +276,7 @@ def is_plan_open_with_all_work_done(plan: IssueId, work: WorkModel) -> bool:
         or work.find_open_child_work_items(plan)
         or find_remaining_items(plan, work)
         or list_open_solving_pulls(plan, work)
-        or any(work.is_open(link.item) for link in list_model_links(plan, work))
+        or any(work.counts_as_open(link.item) for link in list_model_links(plan, work))
     ):
         return False
     return not work.has_open_work_in_unreachable_repos(plan)

@@ -12,6 +12,7 @@ from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
 from bot.work.changes import WORK_MODEL_TABLES
+from bot.work.endings import is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.plan import find_remaining_items
 from bot.work.reasons import TAKEN_STATUSES, WorkStatus
@@ -204,7 +205,12 @@ def prefilter_by_status(status: WorkStatus, items: Iterable[ItemSnapshot], work:
         WorkStatus.DROPPED: (ItemState.CLOSED, ItemState.MERGED),
         WorkStatus.IN_REVIEW: (ItemState.OPEN, ItemState.MERGED),
     }.get(status, (ItemState.OPEN,))
-    items = (item for item in items if item.state in possible_states)
+    may_be_reverted = status is WorkStatus.ON_HOLD
+    items = (
+        item
+        for item in items
+        if item.state in possible_states or (may_be_reverted and is_open_by_revert(item.id, state))
+    )
     if status in (WorkStatus.DONE, WorkStatus.READY):
         return items
     if status is WorkStatus.BLOCKED:

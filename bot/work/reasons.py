@@ -42,6 +42,12 @@ class ReasonKind(StrEnum):
     """The item is open on GitHub, but its batch goes on without it, since its repository is archived."""
     LEFT_OUT_NO_PULLS = "left-out-no-pulls"
     """The same, since its repository has pull requests turned off."""
+    PULL_REVERTED = "pull-reverted"
+    """A person has reverted the pull request on GitHub, so it counts as open."""
+    SOLUTION_REVERTED = "solution-reverted"
+    """The same for all that had solved the issue. It is still closed on GitHub."""
+    IMPLEMENTATION_REVERTED = "implementation-reverted"
+    """The same for an issue that was never closed."""
     QUESTION = "question"
     DROP_PROPOSED = "drop-proposed"
     GIVEN_BACK = "given-back"
@@ -96,6 +102,9 @@ STATUS_BY_REASON = {
     ReasonKind.REPLACED: WorkStatus.DROPPED,
     ReasonKind.LEFT_OUT_ARCHIVED: WorkStatus.DROPPED,
     ReasonKind.LEFT_OUT_NO_PULLS: WorkStatus.DROPPED,
+    ReasonKind.PULL_REVERTED: WorkStatus.ON_HOLD,
+    ReasonKind.SOLUTION_REVERTED: WorkStatus.ON_HOLD,
+    ReasonKind.IMPLEMENTATION_REVERTED: WorkStatus.ON_HOLD,
     ReasonKind.QUESTION: WorkStatus.ON_HOLD,
     ReasonKind.DROP_PROPOSED: WorkStatus.ON_HOLD,
     ReasonKind.GIVEN_BACK: WorkStatus.ON_HOLD,

@@ -22,13 +22,13 @@ from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.skills import hash_label_as_skill
 from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
-from bot.work.endings import get_end_reason, is_open
+from bot.work.endings import get_end_reason, is_open, is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.hold_reasons import find_hold_for_parts, find_hold_reasons
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, ReasonKind, StatusReason, WorkStatus
 from bot.work.references import BlockerReference, build_reasons_for_unresolved_references
-from bot.work.status_reasons import find_blocked_reasons, find_in_progress_reasons
+from bot.work.status_reasons import explain_revert, find_blocked_reasons, find_in_progress_reasons
 
 _READY = ExplainedStatus(WorkStatus.READY)
 _REASON_PRECEDENCE = {reason_kind: position for position, reason_kind in enumerate(STATUS_BY_REASON)}
@@ -284,6 +284,8 @@ class WorkModel(DependencyGraph):
             yield (StatusReason(end_reason) if original == item else StatusReason(ReasonKind.REPLACED, (original,)))
         elif item not in self.state.items:
             yield StatusReason(ReasonKind.UPSTREAM)
+        elif is_open_by_revert(item, self.state):
+            yield explain_revert(item, self)
         elif not self.is_open(item):
             yield StatusReason(ReasonKind.SIDE_BRANCH)
         else:

@@ -4,10 +4,12 @@ from collections.abc import Iterable, Iterator
 from itertools import chain, islice
 
 from bot.basics.vocabulary import IssueId, Relation
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
 from bot.state.model import State
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent
+from bot.work.reverts import list_solving_links
 from bot.work.status import WorkModel, build_work_for_readers
 from bot.work.stops import find_stopped_plan
 
@@ -20,6 +22,13 @@ def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[Issue
 
     If the item has very many open parts, only the first ones are included.
     """
+    for related in _find_related_items(item, state):
+        yield related
+        yield from islice(find_items_tied_by_reverts(related, state), MAX_DEPENDENCIES_READ)
+
+
+def _find_related_items(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield ``item``, its plans, its pull requests, its parts, and what it and its plans depend on."""
     work = build_work_for_readers(state, None)
     for related in (item, *work.find_ancestors(item)):
         yield related
@@ -47,6 +56,24 @@ def find_items_to_read_for_status(item: IssueId, state: State) -> Iterator[Issue
     )
     for related in islice(deciding_parts, MAX_DEPENDENCIES_READ):
         yield from (related, *find_reachable(related, lambda duplicate: work.get_neighbours(duplicate).originals))
+
+
+def find_items_tied_by_reverts(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the other items that decide whether ``item`` is reverted work, or for which ``item`` decides that."""
+
+    def list_pulls_if_one_is_reverted(issue: IssueId) -> list[IssueId]:
+        pulls = [link.source for link in list_solving_links(issue, state) if link.target == issue]
+        return pulls if any(list_stated_reverts(pull, state) for pull in pulls) else []
+
+    def list_next_items(current: IssueId) -> Iterator[IssueId]:
+        yield from list_stated_reverts(current, state)
+        yield from list_revert_targets(current, state)
+        yield from list_pulls_if_one_is_reverted(current)
+        issues = (link.target for link in list_solving_links(current, state) if link.source == current)
+        yield from filter(list_pulls_if_one_is_reverted, issues)
+
+    if STATED_REVERTS.of(state):
+        yield from find_reachable(item, list_next_items)
 
 
 def _find_predecessors_past_dropped(item: IssueId, work: WorkModel) -> Iterator[IssueId]:

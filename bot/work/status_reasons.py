@@ -1,4 +1,4 @@
-"""Finds the reasons why an open item is blocked, in progress or in review."""
+"""Finds the reasons why an open item is blocked, in progress or in review, and why reverted work is open."""
 
 from collections.abc import Callable, Iterator
 
@@ -12,6 +12,7 @@ from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import is_dropped
 from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import ReasonKind, StatusReason
+from bot.work.reverts import list_reverted_solutions, list_reverts_in_effect
 
 OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
@@ -34,15 +35,42 @@ def find_blocked_reasons(item: IssueId, work: DependencyGraph) -> Iterator[Statu
         )
 
 
+def explain_revert(item: IssueId, work: DependencyGraph) -> StatusReason:
+    """Return the reason for ``item``, which is a reverted pull request, or an issue that only such ones had solved."""
+    state = work.state
+    snapshot = state.items[item]
+    if snapshot.kind is ItemKind.PULL_REQUEST:
+        reverts = tuple(list_reverts_in_effect(item, state))
+        return StatusReason(ReasonKind.PULL_REVERTED, reverts)
+    pulls = tuple(pull for pull in list_reverted_solutions(item, state) if work.sees(pull.repo))
+    if snapshot.state is ItemState.OPEN:
+        return StatusReason(ReasonKind.IMPLEMENTATION_REVERTED, pulls, reference=_name_issue_at(pulls, item, work))
+    return StatusReason(ReasonKind.SOLUTION_REVERTED, pulls)
+
+
+def _name_issue_at(pulls: tuple[IssueId, ...], issue: IssueId, work: DependencyGraph) -> str:
+    """Return ``issue`` as a command in the threads of ``pulls`` names it."""
+    is_in_same_repo = all(pull.repo == issue.repo for pull in pulls)
+    repository = "" if is_in_same_repo else work.state.repositories[issue.repo].snapshot.name
+    return f"{repository}#{issue.number}"
+
+
 def find_in_progress_reasons(
     item: IssueId, work: DependencyGraph, count_idle_days: Callable[[IssueId], int]
 ) -> Iterator[StatusReason]:
-    """Yield the reasons why the open ``item`` is in progress or in review."""
+    """Yield the reasons why the open ``item`` is in progress or in review, or on hold since its work is reverted."""
     state = work.state
     is_linked = work.is_linked(item)
     if state.items[item].kind is ItemKind.PULL_REQUEST:
         yield StatusReason(ReasonKind.OPEN_PULL)
-    if (taken_by := find_taken_reason(item, state)) is not None:
+    taken_by = find_taken_reason(item, state)
+    is_work_reverted = is_linked and item not in work.masters and bool(list_reverted_solutions(item, state))
+    if is_work_reverted and taken_by and taken_by.stage is ClaimStage.MERGED:
+        taken_by = None
+    is_under_way = taken_by or any(map(work.is_open, work.get_neighbours(item).implemented_by))
+    if is_work_reverted and not is_under_way:
+        yield explain_revert(item, work)
+    if taken_by is not None:
         is_in_review = taken_by.stage in (ClaimStage.IN_REVIEW, ClaimStage.MERGED)
         pull = (taken_by.pull,) if taken_by.pull and work.sees(taken_by.pull.repo) else ()
         yield StatusReason(ReasonKind.HAS_PULL if is_in_review else ReasonKind.TAKEN, pull, taken=taken_by)
@@ -80,9 +108,7 @@ def _find_reason_issue_is_not_work(issue: IssueId, work: DependencyGraph) -> Ite
     elif work.is_linked(issue) and no_work.is_finished_epic(issue, work, work.is_item_or_its_original_done):
         yield StatusReason(ReasonKind.PARTS_DONE)
     elif pulls := _find_merged_implementations(issue, work):
-        is_in_same_repo = all(pull.repo == issue.repo for pull in pulls)
-        repository = "" if is_in_same_repo else work.state.repositories[issue.repo].snapshot.name
-        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls, reference=f"{repository}#{issue.number}")
+        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls, reference=_name_issue_at(pulls, issue, work))
 
 
 def _find_unclaimed_closing_pulls(
@@ -115,11 +141,16 @@ def _find_implementing_pulls(item: IssueId, claimed_pull: IssueId | None, work: 
 def _find_merged_implementations(issue: IssueId, work: DependencyGraph) -> tuple[IssueId, ...]:
     """Find the pull requests that implement ``issue`` and were merged since it was last opened.
 
-    They do not count while somebody has taken the issue, or another pull request is open for it.
+    They do not count while somebody has taken the issue, another pull request is open for it, or all are reverted.
     """
     state = work.state
     pulls = work.get_neighbours(issue).implemented_by if work.is_linked(issue) else NO_LINKED_ITEMS
-    if not pulls or find_taken_reason(issue, state) or any(map(work.is_open, pulls)):
+    if (
+        not pulls
+        or find_taken_reason(issue, state)
+        or any(map(work.is_open, pulls))
+        or list_reverted_solutions(issue, state)
+    ):
         return ()
     opened_at = state.in_state_since.get(issue, 0)
     snapshots = filter(None, map(state.items.get, pulls))

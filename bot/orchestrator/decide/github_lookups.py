@@ -173,6 +173,8 @@ class GitHubLookups:
         newly_named = any(ref.number == clues.branch_number for ref in self._refs)
         if (mentions or issues or newly_named) and pull.author.login:
             self._actors[pull.author] = None
+        if clues.revert:
+            self._actors |= dict.fromkeys(clues.revert.possible_editors)
 
     def may_need_calls(self) -> bool:
         """Return whether there may be anything to ask GitHub. Most texts name no item and contain no command."""

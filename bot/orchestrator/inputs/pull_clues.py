@@ -1,4 +1,4 @@
-"""Finds the pull requests of an inbound whose issues must be inferred again, and parses their titles.
+"""Finds the pull requests of an inbound whose issues and reverts must be read again, and parses their texts.
 
 All functions are pure.
 """
@@ -6,25 +6,38 @@ All functions are pure.
 from collections.abc import Iterator, Mapping
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import ItemKind, TextId
+from bot.basics.vocabulary import ItemKind, ItemState, TextId
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.import_pages import PageListed
 from bot.record.inbound import Inbound, ItemChange, ItemPollDue, ItemSnapshot, ItemWritten, TextRereadDue
 from bot.record.link import InferredLinkClue
-from bot.record.snapshots import Branches
+from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branches import BRANCHES
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS, StatedRevert
 from bot.state.graph import find_inferred_proofs
 from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.text.pull_names import find_issues_in_title
 from bot.text.relations import GrammarSettings
+from bot.text.reverts import find_reverted_pulls
+
+
+@dataclass(frozen=True, slots=True)
+class RevertClue:
+    """What a pull request says that it reverts, and who may have written that."""
+
+    stated: StatedRevert
+    is_edited_after_merge: bool
+    possible_editors: tuple[Actor, ...]
+    """Those whose triage rights make an edit count: the author, and the editor if GitHub names one."""
 
 
 @dataclass(frozen=True, slots=True)
 class PullClues:
-    """The issues that the title and the branch name of a pull request point to."""
+    """The issues that the title and the branch name of a pull request point to, and what it reverts."""
 
     pull: ItemSnapshot
     titles: Mapping[TextId, tuple[ItemMention, ...]]
@@ -34,12 +47,15 @@ class PullClues:
     """
     branch_number: int
     """The issue number in the name of the pull request's branch, or 0."""
+    revert: RevertClue | None = None
+    """What it says that it reverts, or None if the state has just that."""
 
 
-def list_pull_titles(inbound: Inbound, state: State) -> Iterator[TextId]:
-    """Yield the ids of the pull request titles that :func:`read_pull_clues` needs."""
+def list_pull_texts(inbound: Inbound, state: State) -> Iterator[TextId | None]:
+    """Yield the ids of the titles and descriptions of pull requests that :func:`read_pull_clues` needs."""
     for pull, _ in _list_pulls(inbound, state):
         yield from _get_new_and_known_title(pull, state)
+        yield from (pull.body, state.items.get(pull.id, pull).body)
 
 
 def read_pull_clues(
@@ -53,7 +69,47 @@ def read_pull_clues(
         if _may_change_clues(inbound, state, contents):
             titles = (title for title in _get_new_and_known_title(pull, state) if title in contents)
             claims = {title: find_issues_in_title(contents[title], grammar) for title in titles}
-            yield PullClues(pull, claims, _find_branch_number(pull, branches, state))
+            stated = _read_stated_revert(pull, branches, state, contents, grammar)
+            revert = _build_revert_clue(stated, pull, inbound, state, contents) if stated else None
+            yield PullClues(pull, claims, _find_branch_number(pull, branches, state), revert)
+
+
+def _read_stated_revert(
+    pull: ItemSnapshot,
+    branches: Branches | None,
+    state: State,
+    contents: Mapping[TextId, str],
+    grammar: GrammarSettings,
+) -> StatedRevert | None:
+    """Return what ``pull`` says that it reverts, or None if that is stored already, or its texts are erased."""
+    if pull.title not in contents or (pull.body and pull.body not in contents):
+        return None
+    stored = STATED_REVERTS.of(state).get(pull.id, StatedRevert())
+    branch_number = branches.reverted_number if branches else stored.branch_number
+    description = contents[pull.body] if pull.body else ""
+    repository = state.repositories.get(pull.id.repo)
+    numbers = set()
+    for mention in find_reverted_pulls(contents[pull.title], description, branch_number, grammar):
+        found = name_lookup.look_up_mention(mention, repository.snapshot, state) if repository else None
+        is_own_repository = mention.repo is None or (found is not None and found[1].repo == pull.id.repo)
+        if is_own_repository and mention.number < pull.id.number:
+            numbers.add(mention.number)
+    stated = StatedRevert(tuple(sorted(numbers)), branch_number)
+    return None if stated == stored else stated
+
+
+def _build_revert_clue(
+    stated: StatedRevert, pull: ItemSnapshot, inbound: Inbound, state: State, contents: Mapping[TextId, str]
+) -> RevertClue:
+    known_pull = state.items.get(pull.id, pull)
+    editors = [pull.author]
+    if isinstance(inbound, ItemWritten) and inbound.change is ItemChange.EDITED:
+        editors.append(inbound.source.sender)
+    return RevertClue(
+        stated=stated,
+        is_edited_after_merge=known_pull.state is ItemState.MERGED and _has_other_words(pull, known_pull, contents),
+        possible_editors=tuple(actor for actor in editors if actor.login),
+    )
 
 
 def _list_pulls(inbound: Inbound, state: State) -> Iterator[tuple[ItemSnapshot, Branches | None]]:
@@ -95,6 +151,10 @@ def _may_change_clues(inbound: Inbound, state: State, contents: Mapping[TextId, 
         has_new_branches = inbound.branches not in (None, BRANCHES.of(state).get(pull.id))
         if has_new_branches or inbound.change in (ItemChange.OPENED, ItemChange.EDITED):
             return True
+    return _has_other_words(pull, known_pull, contents)
+
+
+def _has_other_words(pull: ItemSnapshot, known_pull: ItemSnapshot, contents: Mapping[TextId, str]) -> bool:
     versions = ((pull.title, known_pull.title), (pull.body, known_pull.body))
     return any((new and contents.get(new)) != (old and contents.get(old)) for new, old in versions)
 

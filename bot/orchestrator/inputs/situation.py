@@ -18,7 +18,7 @@ from bot.orchestrator.inputs.incoming_text import (
     list_incoming_texts,
 )
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
-from bot.orchestrator.inputs.pull_clues import PullClues, list_pull_titles, read_pull_clues
+from bot.orchestrator.inputs.pull_clues import PullClues, list_pull_texts, read_pull_clues
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
@@ -143,7 +143,7 @@ class Situation:
     lost: tuple[Restore, ...] = ()
     """The actions that restore people's edits which a write of ecos overwrote."""
     pulls: tuple[PullClues, ...] = ()
-    """The pull requests whose issues must be inferred again."""
+    """The pull requests whose issues and reverts must be read again."""
 
     @property
     def now(self) -> Instant:
@@ -175,7 +175,7 @@ def build_text_request(inbound: Inbound, state: State, app: AppIdentitySeen) -> 
     """Return the request for the texts that are needed to find out what is new in ``inbound``."""
     arriving = list_incoming_texts(inbound, state, app.user)
     text_ids = {*_get_titles_to_compare(inbound, state), *edit_conflict.list_texts_to_compare(inbound, state, app.user)}
-    text_ids.update(list_pull_titles(inbound, state))
+    text_ids.update(list_pull_texts(inbound, state))
     parse: list[tuple[TextId, TextId | None]] = []
     plans = tuple([incoming.text for incoming in arriving if incoming.text and _may_be_plan(incoming, inbound, state)])
     mute = tuple([incoming.text for incoming in arriving if incoming.text and incoming.is_by_mute_bot])

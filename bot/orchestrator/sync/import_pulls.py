@@ -1,4 +1,4 @@
-"""Imports what the titles and branches of pull requests reveal: their issues, and merges into side branches.
+"""Imports what the titles and branches of pull requests reveal: their issues, reverts and side branches.
 
 This step runs after the descriptions were read. GitHub's list of issues has no branches, so the pull requests
 are listed too.
@@ -22,6 +22,7 @@ from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, has_only_side_branches, is_on_side_branch
 from bot.state.graph import find_inferred_proofs
 from bot.text.pull_names import may_title_name_issue
+from bot.text.reverts import may_speak_of_revert
 
 MAX_UNINFORMATIVE_PULLS_IN_A_ROW = 100
 """The listing of closed pull requests stops after this many in a row whose branches reveal nothing."""
@@ -116,7 +117,7 @@ class PullImporter:
     def _select_pulls_to_log(
         self, due: Sequence[ItemSnapshot], branches: Mapping[IssueId, Branches]
     ) -> Iterator[ListedPull]:
-        """Yield the pull requests that may imply a link, or whose change is on another branch than the state says."""
+        """Yield the pull requests that may imply a link or a revert, or whose change has moved to another branch."""
         repo_import = self._repo_import
         changes = trace_merged_changes({pull: row for pull, row in branches.items() if row.merged_at})
         open_pulls = [branches[pull.id] for pull in due if pull.is_open_pull and pull.id in branches]
@@ -128,7 +129,7 @@ class PullImporter:
             row = change if change and has_only_side_branches(change, pull.id.repo, repo_import.state) else None
             has_moved = change is not None and row != BRANCHES.of(repo_import.state).get(pull.id)
             branches_to_log = change or branches.get(pull.id)
-            if has_moved or self._may_name_issue(pull, branches_to_log):
+            if has_moved or self._may_name_issue(pull, branches_to_log) or self._may_be_revert(pull):
                 yield ListedPull(pull.id, branches_to_log)
 
     def _must_wait_for_side_branch_merge(self, pull: IssueId) -> bool:
@@ -149,6 +150,11 @@ class PullImporter:
             or may_title_name_issue(self._repo_import.context.words(pull.title) or "")
             or any(find_inferred_proofs(state, pull.id))
         )
+
+    def _may_be_revert(self, pull: ItemSnapshot) -> bool:
+        words = self._repo_import.context.words
+        description = words(pull.body) if pull.body else None
+        return may_speak_of_revert(words(pull.title) or "", description or "")
 
     async def _log_pulls(self, pulls: list[ListedPull]) -> None:
         repo_import = self._repo_import

@@ -40,6 +40,7 @@ from bot.state.visibility import may_readers_know
 from bot.text.links import apply_github_closing_keywords
 from bot.text.templates import MessageTemplates
 from bot.work.closing import determine_closer_without_github, is_closed_by_github, may_close_issues_in
+from bot.work.reverts import list_reverted_solutions
 from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
 from bot.work.status_inputs import find_items_to_read_for_status
 
@@ -177,8 +178,9 @@ def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
 
 
 def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
-    """Return whether ``issue`` is open, and nobody has reopened it since the merge."""
-    return is_open_issue_in_served_repo(issue, state) and state.in_state_since.get(issue, 0) <= merged_at
+    """Return whether ``issue`` is open, and nobody has reopened it or reverted its work since the merge."""
+    is_still_open = is_open_issue_in_served_repo(issue, state) and state.in_state_since.get(issue, 0) <= merged_at
+    return is_still_open and not list_reverted_solutions(issue, state)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

@@ -23,7 +23,7 @@ from bot.text.escape import quote_as_code
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.work.closing import IssueClosingOutcome
-from bot.work.endings import get_end_reason, is_dropped
+from bot.work.endings import get_end_reason, is_dropped, is_open_by_revert
 from bot.work.reasons import ReasonKind
 
 TEXTS = MessageTemplates(__file__)
@@ -227,11 +227,13 @@ def find_head_commit(pull: IssueId, state: State) -> str:
 def describe_dependency_state(dependency: DependencyEntry, audience: Audience) -> str:
     """Return the keyword for the state of ``dependency`` that the templates use, or an empty string if it is unknown.
 
-    For a dropped dependency the keyword says why it was dropped. One that is merged only into a side branch
-    has a keyword of its own.
+    For a dropped dependency the keyword says why it was dropped. One that a person has reverted, or that is merged
+    only into a side branch, has a keyword of its own.
     """
     if is_dropped(dependency.item, audience.state):
         return str(get_end_reason(dependency.item, audience.state))
+    if is_open_by_revert(dependency.item, audience.state):
+        return ReasonKind.REVERTED.value
     if is_on_side_branch(dependency.item, audience.state):
         return ReasonKind.SIDE_BRANCH.value
     return dependency.state.value if dependency.state else ""

@@ -12,7 +12,7 @@ from bot.state.feature_tables.claims import find_closing_items, list_issues_clos
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.landings import LANDINGS, list_built_on
 from bot.state.model import State
-from bot.work.endings import is_dropped
+from bot.work.endings import is_dropped, is_open_by_revert
 
 TIME_TO_READ_CLOSING = Duration(5 * 60_000)
 """How long a poll may take to show that a merge has closed an issue."""
@@ -29,8 +29,8 @@ def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> s
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """
     state = audience.state
-    finished = set(merged)
-    for issue in {issue for pull in merged for issue in list_issues_of_pull(pull, state)}:
+    finished = {pull for pull in merged if not is_open_by_revert(pull, state)}
+    for issue in {issue for pull in finished for issue in list_issues_of_pull(pull, state)}:
         if not is_dropped(issue, state) and all(
             closer in merged or not audience.is_open(closer) for closer in find_closing_items(issue, state)
         ):
