@@ -43,6 +43,7 @@ from bot.dashboard.pages import (
     merging,
     operations,
     plan_files,
+    plan_status,
     related,
     search,
 )
@@ -124,6 +125,7 @@ def list_all_pages() -> tuple[Page[Any], ...]:
         *related.PAGES,
         *review.PAGES,
         *search.PAGES,
+        *plan_status.PAGES,
         *run_pages.PAGES,
     )
 
