@@ -52,7 +52,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("demo", "Try ecos on a simulated GitHub", "lab", ("", "--once", "--story agents")),
         Entry("scan", "Find the plans in your repositories", "scan.command", ("acme", "acme/api acme/web --web")),
         Entry("up", "Start the bot, your agent and the dashboard", "up.command", ("", "--owner acme --agent kilo")),
-        Entry("status", "Show the progress of all plans, or of one", "plans", ("'api#12'", "", "--all")),
+        Entry("status", "Show the progress of all plans, or of one", "plans", ("'api#12'", "", "--since 7d", "--all")),
         Entry(
             "split",
             "Propose the issues that a plan lacks",
