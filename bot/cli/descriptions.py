@@ -20,7 +20,7 @@ USAGES = {
     "untrack": "ITEM",
     "link": "ITEM RELATION OTHER",
     "unlink": "OTHER [as RELATION] from ITEM",
-    "confirm": "OTHER [as RELATION] from ITEM",
+    "confirm": "OTHER|all [as RELATION] from ITEM",
     "undo": "[KIND] [OTHER] from ITEM",
     "silence": "RULE ITEM [for TIME]",
     "unsilence": "RULE ITEM",
@@ -100,12 +100,14 @@ DESCRIPTIONS = {
         lists all. The form of comments works too, and means the same: OTHER as RELATION from ITEM.
     """,
     "unlink": """
-        Remove the links that lead from ITEM to OTHER.
+        Remove the links that lead from ITEM to OTHER. If OTHER is suggested for the plan ITEM, reject it for good.
 
         With a RELATION, such as depends-on, only that link is removed. ITEM RELATION OTHER means the same.
     """,
     "confirm": """
-        Count the unconfirmed mentions of OTHER in ITEM as links.
+        Link OTHER, which is suggested for the plan ITEM, or count its unconfirmed mentions in ITEM as links.
+
+        OTHER may be several items. "all" takes every suggestion that `ecos status ITEM --all` lists.
 
         A mention is unconfirmed if ecos only guesses that it states a link. Your confirmation holds until the
         text of the mention changes.

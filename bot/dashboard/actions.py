@@ -35,6 +35,7 @@ from bot.dashboard.submitting import (
     raise_if_refused,
     submit_for_decision,
 )
+from bot.dashboard.suggestions import handle_suggestions
 from bot.dashboard.translation import message
 from bot.features.agents.claims.hold_facts import AnswerSubmitted, NoChangeConfirmed
 from bot.features.agents.claims.rules import identify_wait_for_person
@@ -272,6 +273,8 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
     "/actions/close-plan": handle_plan_closing,
+    "/actions/confirm-suggestions": partial(handle_suggestions, command="confirm"),
+    "/actions/reject-suggestion": partial(handle_suggestions, command="unlink"),
     "/actions/split": _handle_split,
     "/actions/split-file": _handle_split_file,
     TYPED_PLAN_ROUTE: handle_typed_plan,
@@ -309,6 +312,8 @@ CONFIRMATIONS = {
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The proposal is approved. ecos now applies it on GitHub."),
     "/actions/close-plan": message("The plan is closed on GitHub."),
+    "/actions/confirm-suggestions": message("Confirmed. It now counts as the plan's work."),
+    "/actions/reject-suggestion": message("Rejected. It will not be suggested for this plan again."),
     "/actions/reject": message("The proposal is rejected."),
     "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),

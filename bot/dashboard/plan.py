@@ -105,6 +105,7 @@ class PlanPresenter:
             "item": self.viewer.describe_item(self.master),
             "path": self.path,
             **rollup.count_by_status(),
+            "suggestions": rollup.waiting_suggestions,
             "can_be_closed": is_finished_plan(self.master, self.audience.work),
             "longest_wait": self.build_row(rollup.waits[0].item) if rollup.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],

@@ -16,6 +16,7 @@ from bot.dashboard.runs.rows import ProgramRow, UsageRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.buttons import StartButtons
 from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.dashboard.suggestions import SuggestionRow
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem
 
@@ -48,6 +49,7 @@ class PresentDetails(TypedDict, total=False):
     checks: FirstRows[CheckRow]
     silences: FirstRows[SilenceRow]
     drafts: list[DraftRow]
+    suggested: FirstRows[SuggestionRow]
 
 
 class PlanBody(ChosenView, PresentDetails):
@@ -67,10 +69,12 @@ class HistoryLink(TypedDict):
 
 
 class PlanControls(TypedDict, total=False):
-    """A view of the past has no ``needs`` and ``buttons``."""
+    """A view of the past has none of these."""
 
     needs: Needs
     buttons: StartButtons
+    may_link: bool
+    """Whether the viewer gets the buttons that confirm and reject suggestions."""
 
 
 class PlanPage(PlanHead, PlanBody, PlanControls):

@@ -65,6 +65,8 @@ class SummaryRow(PlanCounts):
 
     item: NamedItem
     path: str
+    suggestions: int
+    """The number of suggestions that wait for a person. They count for nothing."""
     can_be_closed: bool
     longest_wait: WorkRow | None
     trend: list[DoneOfTotal]

@@ -31,6 +31,7 @@ from bot.state.feature_tables.plans import (
 )
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -64,6 +65,7 @@ _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
     EXPIRED_CLAIM_COUNTS,
     AGENT_RUNS,
     KEPT_WORKFLOWS,
+    PLAN_SUGGESTIONS,
     *HOLD_TABLES,
 )
 """The tables in which a change to one item's row affects only that item."""

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
+from bot.state.visibility import may_readers_know
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
@@ -41,6 +42,9 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
     item = suggestion.item
     named_items = (item, suggestion.part or item)
     if not all(named in state.items and work.sees(named.repo) for named in named_items):
+        return False
+    # The viewer may see more than the plan's readers, from whom a repository may have been hidden since.
+    if not all(may_readers_know(state, named.repo, plan.repo) for named in named_items):
         return False
     if is_dropped(item, state) or was_unlinked(item, plan, state):
         return False

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from functools import partial
 
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.dashboard.cache import PageCache
 from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph
@@ -36,6 +36,7 @@ from bot.dashboard.runs.activities import list_plan_rows
 from bot.dashboard.signals import build_draft_rows, build_signal_row
 from bot.dashboard.starting.buttons import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
+from bot.dashboard.suggestions import list_suggestion_rows
 from bot.dashboard.translation import message
 from bot.features.agents.claims.barriers import find_runner_barrier
 from bot.features.oversight.awareness.ranking import list_plan_signals
@@ -78,6 +79,7 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
         controls["needs"] = await add_viewer_actions(needs, viewer, request.parts)
         has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
         controls["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
+        controls["may_link"] = await viewer.has_permission(Permission.TRIAGE, item.repo)
     return {
         **head,
         **body,
@@ -149,6 +151,7 @@ def _build_present_details(plan: PlanPresenter) -> PresentDetails:
         "checks": plan.build_check_rows(),
         "silences": plan.build_silence_rows(),
         "drafts": build_draft_rows(plan.master, plan.viewer),
+        "suggested": list_suggestion_rows(plan.master, plan.viewer),
     }
 
 

@@ -16,6 +16,7 @@ from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link, LinkAddedByCommand, Origin
+from bot.state.feature_tables.plans import PassagesAnswered, PassageWork
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, Suggestion
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -142,7 +143,12 @@ def confirm_suggestions(
         LinkAddedByCommand(link, _choose_origin(link, speaker), speaker.provenance, speaker.at) for link in links
     )
     confirmations = tuple(Confirmation(row.plan, row.suggestion, row.link) for row in allowed)
-    return CommandAnswer(message, (*declared, SuggestionsConfirmed(thread, confirmations, speaker.at)))
+    answers = (
+        PassagesAnswered(row.plan, (PassageWork(row.suggestion.passage, row.link.source),))
+        for row in allowed
+        if row.suggestion.passage and row.link.target == row.plan
+    )
+    return CommandAnswer(message, (*declared, *answers, SuggestionsConfirmed(thread, confirmations, speaker.at)))
 
 
 def _may_make_link(link: Link, speaker: Speaker, situation: Situation) -> bool:
@@ -186,8 +192,9 @@ def list_repos_of_suggested_pulls(command: Confirm, where: RepositorySnapshot | 
         return
     target = _look_up_item(command.target, where, state) if command.target else None
     finder = SuggestedLinks(state, where.id)
-    for plan in PLAN_SUGGESTIONS.of(state):
-        if plan.repo != where.id and plan != target:
+    for plan, stored in PLAN_SUGGESTIONS.of(state).items():
+        is_meant = plan.repo == where.id or plan == target
+        if not is_meant or not any(row.solved_issue and target in (None, plan, row.item) for row in stored):
             continue
         for row in finder.list_of_plan(plan):
             repos = (row.link.source.repo, row.link.target.repo)

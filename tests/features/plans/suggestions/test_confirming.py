@@ -217,3 +217,28 @@ def test_item_of_a_repository_that_becomes_private_leaves_the_roll_up_and_cannot
     assert "DevTools" not in after.body
     assert "Not confirmed" not in command(harness, "/ecos confirm all")
     assert (OTHER, "part-of", PLAN) not in harness.list_links()
+
+
+def test_roll_up_follows_a_suggested_item_that_is_dropped():
+    harness = start_with_plan()
+    suggest(harness, ISSUE)
+
+    harness.act(acts.CloseIssue("anna", RepoName("gerivdb", "ECOYSTEM"), 236, completed=False))
+    settle(harness)
+
+    assert "#236" not in read_roll_up(harness)
+
+
+@pytest.mark.parametrize("item", [ISSUE, PULL])
+def test_task_counts_once_with_the_item_that_was_confirmed_for_it(item):
+    harness = start_with_plan("## Tasks\n- [ ] Mail invoices\n- [ ] Store gift cards\n")
+    suggest(harness, item, passage="Mail invoices")
+    assert "0 of 2 done · 2 open tasks" in read_roll_up(harness)
+
+    command(harness, f"/ecos confirm {item}")
+    assert "0 of 2 done" in read_roll_up(harness)
+    assert "1 open task" in read_roll_up(harness)
+    assert "Mail invoices" not in read_roll_up(harness)
+
+    command(harness, "/ecos undo")
+    assert "0 of 2 done · 2 open tasks" in read_roll_up(harness)
