@@ -29,6 +29,7 @@ from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
+from bot.work.reverts import is_revert
 
 __all__ = ["PlanMatch", "PlanRanking", "TermCache"]
 
@@ -119,6 +120,8 @@ class PlanRanking:
         masters = self._work.masters
         if item.repo not in self._served_repos or item not in self._items or item in masters:
             return False
+        if is_revert(item, self._audience.state):
+            return False
         return not is_dropped(item, self._audience.state) and masters.isdisjoint(
             find_reachable(item, self._list_wholes)
         )
@@ -144,7 +147,7 @@ class PlanRanking:
         terms = self._read_item(item)
         matches = []
         for part in self._list_parts(plan):
-            if part.kind is ItemKind.ISSUE and self._work.is_open(part.id):
+            if part.kind is ItemKind.ISSUE and self._work.counts_as_open(part.id):
                 part_terms = self._read_item(part)
                 similarity = max(
                     self._compare(terms.title, part_terms.title), self._compare(terms.whole, part_terms.whole)

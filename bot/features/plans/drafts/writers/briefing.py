@@ -29,7 +29,7 @@ from bot.text.mentions import ItemMention
 from bot.text.passages import PlanPassage
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
-from bot.work.endings import get_end_reason
+from bot.work.endings import get_end_reason, is_open_by_revert
 from bot.work.reasons import ReasonKind
 
 MAX_PLAN_FACTS = 120
@@ -283,7 +283,7 @@ def _build_work_fact(fact_id: FactId, work_item: IssueId, plan_item: IssueId, au
         item=work_item,
         ref=audience.render_short_name(work_item),
         title=to_plain_line(audience.get_title_text(work_item) or "", MAX_FACT_TEXT_LENGTH),
-        state=snapshot.state if snapshot is not None else ItemState.OPEN,
+        state=ItemState.OPEN if snapshot is None or is_open_by_revert(work_item, audience.state) else snapshot.state,
         relation=link.relation,
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,

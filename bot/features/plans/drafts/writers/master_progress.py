@@ -41,7 +41,7 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     state = audience.state
     count = count_plan(item, audience.work)
     work = count.items
-    left = tuple(sorted(filter(audience.is_open, work)))
+    left = tuple(sorted(filter(audience.work.counts_as_open, work)))
     tasks = tuple(
         audience.get_entry_texts(item, [task for task in plan_progress.tasks_without_issue if not task.ticked])
     )

@@ -313,7 +313,7 @@ class SummaryReport(WorkReport):
         inner_plans = filter(work.masters.__contains__, counted)
         self._masters = [*dict.fromkeys((*find_linked_masters(draft.item, audience), *inner_plans))]
         items = sort_by_last_change(counted.keys() - work.masters, audience.state)
-        left = sorted(filter(audience.is_open, items))
+        left = sorted(filter(work.counts_as_open, items))
         own = compute_progress(draft.item, audience)
         self._own_progress = own
         self._uncounted_pulls = sorted(own.count.uncounted_pulls, key=audience.get_state_change_time, reverse=True)

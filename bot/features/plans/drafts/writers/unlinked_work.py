@@ -12,6 +12,7 @@ from bot.features.plans.suggestions.plan_search import rank_items_for_plan
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
+from bot.work.reverts import is_revert
 
 MAX_CANDIDATES = 200
 """The most unlinked items that a search gives to a crew."""
@@ -35,14 +36,16 @@ class UnlinkedWork:
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
     """Rank the items that are not tied to ``plan``: first what it and its work mention, then all others.
 
-    Dropped items are left out, and so are those that a person has unlinked from the plan, or rejected for it.
+    Dropped items and reverts are left out, and so are those that a person has unlinked from the plan, or rejected for it.
     This is slow, and it does not check who wrote an item.
     """
     state = audience.state
     searched = rank_items_for_plan(plan, passages, audience)
     tied_items = find_tied_items(plan, audience)
     refused_pairs = RefusedPairs(state)
-    untied = [item for item in searched if item not in tied_items and not is_dropped(item, state)]
+    untied = [
+        item for item in searched if item not in tied_items and not (is_dropped(item, state) or is_revert(item, state))
+    ]
     allowed = [item for item in untied if not refused_pairs.has_pair(item, plan)]
     mentioned_by_plan = set(_list_neighbours((plan,), audience))
     mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
