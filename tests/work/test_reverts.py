@@ -5,9 +5,12 @@ import random
 import pytest
 
 from bot.basics.vocabulary import HOUR
+from bot.features.pulls.branches.earlier_reverts import REVERTS_RULES_VERSION, EarlierReverts
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
+from bot.orchestrator.inputs import pull_clues
 from bot.work.count import count_plan
 from bot.work.plan import can_be_closed
 from bot.work.reasons import WorkStatus
@@ -226,6 +229,34 @@ def test_pull_request_that_readers_of_the_issue_may_not_see_changes_nothing_ther
 
     assert "1 of 1 done" in read_roll_up(replica)
     assert get_work_status(replica, f"Vault#{pull}") is WorkStatus.ON_HOLD
+
+
+def test_upgrade_finds_an_earlier_revert_and_edits_only_its_roll_up(monkeypatch):
+    async def do_nothing(worker):
+        pass
+
+    with monkeypatch.context() as earlier:
+        earlier.setattr(decision_worker, "RULES_VERSION", REVERTS_RULES_VERSION - 1)
+        earlier.setattr(pull_clues, "read_stated_revert", lambda *_: None)
+        earlier.setattr(EarlierReverts, "run", do_nothing)
+        replica = start_plan()
+        press_revert(replica, merge_new_pull(replica, "Fixes #31"))
+        assert "1 of 1 done" in read_roll_up(replica)
+    earlier_writes = len([*replica.iter_app_writes()])
+
+    for _ in range(2):
+        replica.crash_and_restart()
+        assert "0 of 1 done" in read_roll_up(replica)
+
+    assert [(write.kind, write.number) for write in replica.iter_app_writes()][earlier_writes:] == [
+        ("comment-edited", 29)
+    ]
+
+
+def test_reverted_pull_request_that_only_its_title_ties_to_the_plan_is_listed_as_on_hold():
+    replica = start_plan("Sweep the floor.")
+    press_revert(replica, merge_new_pull(replica, "", "Sweep (#29)"))
+    assert "0 of 1 done · 1 on hold" in read_roll_up(replica)
 
 
 @pytest.mark.parametrize("seed", range(6))

@@ -69,12 +69,12 @@ def read_pull_clues(
         if _may_change_clues(inbound, state, contents):
             titles = (title for title in _get_new_and_known_title(pull, state) if title in contents)
             claims = {title: find_issues_in_title(contents[title], grammar) for title in titles}
-            stated = _read_stated_revert(pull, branches, state, contents, grammar)
+            stated = read_stated_revert(pull, branches, state, contents, grammar)
             revert = _build_revert_clue(stated, pull, inbound, state, contents) if stated else None
             yield PullClues(pull, claims, _find_branch_number(pull, branches, state), revert)
 
 
-def _read_stated_revert(
+def read_stated_revert(
     pull: ItemSnapshot,
     branches: Branches | None,
     state: State,

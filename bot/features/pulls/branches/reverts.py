@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.pull_clues import RevertClue
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
-from bot.record.inbound import Inbound
+from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, StatedRevert
 from bot.state.fold.facts import FactFold
@@ -21,9 +21,20 @@ class RevertStated(Fact):
     stated: StatedRevert
 
 
+@kind("earlier-revert-read")
+class EarlierRevertRead(FeatureInbound):
+    """The event that the texts which an earlier version has stored for the pull request ``item`` state a revert."""
+
+    item: IssueId
+    stated: StatedRevert
+
+
 def record_reverts(inbound: Inbound, situation: Situation) -> Decision:
     """Record what each pull request says it reverts, where that has changed."""
     state = situation.known
+    if isinstance(inbound, EarlierRevertRead):
+        is_news = inbound.item in state.items and inbound.item not in STATED_REVERTS.of(state)
+        return Decision((RevertStated(inbound.item, inbound.stated),)) if is_news else EMPTY_DECISION
     facts = []
     for clues in situation.pulls:
         pull = state.items.get(clues.pull.id)
@@ -60,4 +71,9 @@ def _describe_revert_stated(fact: RevertStated, log: LogFormatter) -> str:
 
 
 FOLD = FactFold(RevertStated, _fold_revert_stated)
-LOG_DESCRIPTION = LogDescription(RevertStated, _describe_revert_stated)
+LOG_DESCRIPTIONS = (
+    LogDescription(RevertStated, _describe_revert_stated),
+    LogDescription(
+        EarlierRevertRead, lambda read, log: f"the stored texts of {log.format_item(read.item)} state a revert"
+    ),
+)

@@ -36,8 +36,8 @@ class UnlinkedWork:
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
     """Rank the items that are not tied to ``plan``: first what it and its work mention, then all others.
 
-    Dropped items and reverts are left out, and so are those that a person has unlinked from the plan, or rejected for it.
-    This is slow, and it does not check who wrote an item.
+    Dropped items and reverts are left out, and so are those that a person has unlinked from the plan, or rejected
+    for it. This is slow, and it does not check who wrote an item.
     """
     state = audience.state
     searched = rank_items_for_plan(plan, passages, audience)
