@@ -8,6 +8,7 @@ from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.visibility import may_readers_know
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
+from bot.work.reverts import is_revert
 from bot.work.status import WorkModel
 
 
@@ -46,7 +47,7 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
     # The viewer may see more than the plan's readers, from whom a repository may have been hidden since.
     if not all(may_readers_know(state, named.repo, plan.repo) for named in named_items):
         return False
-    if is_dropped(item, state) or was_unlinked(item, plan, state):
+    if is_dropped(item, state) or is_revert(item, state) or was_unlinked(item, plan, state):
         return False
     issue = suggestion.solved_issue
     if issue and (was_unlinked(item, issue, state) or not is_work_of(issue, plan, work)):
