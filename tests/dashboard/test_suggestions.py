@@ -47,6 +47,7 @@ def test_page_and_its_json_list_the_suggestions_and_only_triagers_get_buttons(ha
     assert "Mail &lt;b&gt;invoices" in page
     assert "2 are guesses, and do not count" in page
     assert CONFIRM not in page
+    assert "2 suggestions to check" in Visitor(harness, "rita").html("/")
     assert data["summary"]["suggestions"] == 2
     assert [(row["item"]["number"], row["passage"]) for row in data["suggested"]["rows"]] == [
         (236, "Mail <b>invoices</b>"),

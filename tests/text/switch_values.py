@@ -73,6 +73,7 @@ from bot.state.feature_tables.merges import GitHubOnly, MergeStage, UntestedReas
 from bot.state.feature_tables.orders import RoundOutcome
 from bot.state.feature_tables.plan_reviews import PlanReviewStage
 from bot.state.feature_tables.repairs import RepairReason
+from bot.state.feature_tables.suggestions import ModelVerdict
 from bot.state.feature_tables.wishes import WishStage
 from bot.state.native_relations import MIRROR_FAILURES, MIRRORED_RELATIONS
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
@@ -257,6 +258,7 @@ WALKS: dict[str, Iterable[str]] = {
     "issue/starting.html:split_progress:progress.stage": DraftStage,
     "macros.html:purpose:value": DraftPurpose,
     # Code is hidden only from the readers of a thread, and a typed plan has none.
+    "plan/suggestions.html::row.model_verdict": ModelVerdict,
     "plan_files/typed.html::group.reason": without(LeftOutReason, LeftOutReason.HIDDEN_CODE),
     "review/diff.html:file_badges:file.folded": get_args(FoldReason),
     "review/diff.html:file_diff:file.omitted": get_args(Omission),
