@@ -3,13 +3,14 @@
 Changelogs, summaries and ``ecos status --since`` all take their work from here.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from bot.basics.vocabulary import Instant, IssueId
 from bot.state.imports import get_link_times_known_since
 from bot.state.model import State
 from bot.work.count import count_plan
-from bot.work.plan import find_pulls_that_solve_issues, has_own_work_items, is_pull_request
+from bot.work.endings import is_open_by_revert
+from bot.work.plan import find_contained_work, find_pulls_that_solve_issues, has_own_work_items, is_pull_request
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
@@ -31,6 +32,17 @@ def find_counted_work(plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
     # The pull requests for a master issue are its pieces.
     solving_pulls = find_pulls_that_solve_issues(pulls, parents.keys() - pulls - work.masters, work)
     return {item: parent for item, parent in parents.items() if item not in solving_pulls}
+
+
+def find_reverted_pulls_beside(counted: Collection[IssueId], plan: IssueId, work: WorkModel) -> dict[IssueId, IssueId]:
+    """Return the reverted pull requests that keep ``plan`` open beside its ``counted`` work, each with its parent.
+
+    One example is one of two pull requests for an issue, which stays done.
+    """
+    contained = find_contained_work(plan, work)
+    reverted = {item for item in contained if item not in counted and is_open_by_revert(item, work.state)}
+    reverted -= find_pulls_that_solve_issues(reverted, set(filter(work.counts_as_open, counted)), work)
+    return {pull: contained[pull] for pull in sorted(reverted)}
 
 
 def _may_have_pieces(item: IssueId, work: WorkModel) -> bool:

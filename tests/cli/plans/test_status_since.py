@@ -97,7 +97,7 @@ def test_wrong_argument_is_explained(run, arguments, message):
 def test_terminal_shortens_long_lists_unless_all_is_asked_for(run, week, monkeypatch):
     for number in range(6):
         week.add(f"Till {number}", f"Part of {CARDS}")
-    assert "Till 5" in run("--since", "7d").out
+    assert run("--since", "7d").out.count("Till 5") == 1, "it is new, and not among the first ready ones"
 
     monkeypatch.setattr(status_since, "is_stdout_terminal", lambda: True)
 

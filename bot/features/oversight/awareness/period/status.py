@@ -8,7 +8,7 @@ from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.orchestrator.say.audience import Audience
 from bot.work.activity import assess_plan_activity, sort_plans_by_activity
 from bot.work.count import PlanCount, count_plan
-from bot.work.period import find_counted_work, find_join_time, list_finished_work
+from bot.work.period import find_counted_work, find_join_time, find_reverted_pulls_beside, list_finished_work
 from bot.work.plan import can_be_closed, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
 from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
@@ -111,12 +111,16 @@ def _build_plan_status(
 ) -> PlanStatus:
     work = audience.work
     count = count_plan(plan, work)
-    parents = _leave_out_work_of_inner_plans(plan, find_counted_work(plan, work), work)
+    counted = find_counted_work(plan, work)
+    parents = _leave_out_work_of_inner_plans(plan, counted | find_reverted_pulls_beside(counted, plan, work), work)
     unfinished = [item for item in parents if work.get_final_status(item) is None]
     finished = list_finished_work(parents, work, since)
     model_links = {link.item: link.listed_at for link in list_model_links(plan, work)}
-    join_times = {item: model_links.get(item) or find_join_time(item, parents[item], work.state) for item in unfinished}
-    new = [item for item in unfinished if join_times[item] >= since]
+    new = [
+        item
+        for item in filter(work.is_open, unfinished)
+        if (model_links.get(item) or find_join_time(item, parents[item], work.state)) >= since
+    ]
     by_status = group_by_status((item for item in (*unfinished, *count.open_pulls) if item not in work.masters), work)
     stuck = _leave_out_parts_that_wait_with_parent([plan, *by_status.others], work)
     changed_at = max(audience.get_state_change_time(plan), progressed_at or 0)

@@ -15,6 +15,8 @@ from bot.work.texts import render_also_open, render_reasons, render_status
 TEXTS = MessageTemplates(__file__)
 MAX_ROWS = 5
 """The most rows of one list in a shortened status."""
+MAX_READY_ROWS = 3
+"""The most ready items that a text names as next. ``ecos ready`` has the others."""
 MAX_NAMED_PLANS = 10
 """The most plans that one line of a shortened status names."""
 
@@ -95,7 +97,7 @@ def _render_plan(
     yield from render_list(texts.in_progress(), status.in_progress, render_item)
     if status.step and (step := render_step(status.step, audience, language, format_command)):
         yield f"- {' '.join(step.split())}"
-    yield from render_list(texts.ready(), status.ready, render_item)
+    yield from render_list(texts.ready(), status.ready[:MAX_READY_ROWS], render_item)
     yield from render_list(texts.tasks(), status.tasks, quote_as_code)
     if status.suggestion_count:
         yield f"- {texts.waiting_suggestions(count=status.suggestion_count)}"

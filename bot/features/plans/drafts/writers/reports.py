@@ -29,6 +29,7 @@ from bot.text.templates import Markdown
 from bot.work.endings import get_end_reason
 from bot.work.period import find_counted_work, list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
+from bot.work.suggestions import list_model_links
 from bot.work.texts import render_also_open
 
 MAX_SHORT_LIST_ROWS = 5
@@ -56,6 +57,9 @@ class WorkReport:
         self._has_inferred_marker = False
         self._omitted_count = 0
         self._quoted_entries: set[str] = set()
+        self._counted_work = find_counted_work(draft.item, audience.work)
+        plans = (draft.item, *self._counted_work)
+        self._model_links = {link.item for plan in plans for link in list_model_links(plan, audience.work)}
 
     def list_subjects(self) -> Iterable[IssueId]:
         """Return the items to put into the crew's brief, the most important first."""
@@ -187,6 +191,8 @@ class WorkReport:
 
     def _render_work_row(self, item: IssueId, marker: str = "", entry: str = "") -> str:
         name = self._cite_item(item)
+        if item in self._model_links:
+            marker = self._say.found_by(engine=DraftAuthorKind.CREW.value)
         blockers = self._render_blockers(self._list_blockers(item))
         return f"- {self._say.work_for(name=name, entry=entry, how=marker, blockers=blockers)}"
 
@@ -309,10 +315,9 @@ class SummaryReport(WorkReport):
     def __init__(self, draft: Draft, audience: Audience) -> None:
         super().__init__(draft, audience)
         work = audience.work
-        counted = find_counted_work(draft.item, work)
-        inner_plans = filter(work.masters.__contains__, counted)
+        inner_plans = filter(work.masters.__contains__, self._counted_work)
         self._masters = [*dict.fromkeys((*find_linked_masters(draft.item, audience), *inner_plans))]
-        items = sort_by_last_change(counted.keys() - work.masters, audience.state)
+        items = sort_by_last_change(self._counted_work.keys() - work.masters, audience.state)
         left = sorted(filter(work.counts_as_open, items))
         own = compute_progress(draft.item, audience)
         self._own_progress = own
@@ -371,8 +376,7 @@ class ChangelogReport(WorkReport):
     """The section that lists the finished work of an issue, and of the plans in it, by day, the newest first."""
 
     def list_subjects(self) -> list[IssueId]:
-        work = self._audience.work
-        return list_finished_work(find_counted_work(self._draft.item, work), work, self._draft.since)
+        return list_finished_work(self._counted_work, self._audience.work, self._draft.since)
 
     def _render_lines(self) -> Iterator[str]:
         finished = self.list_subjects()

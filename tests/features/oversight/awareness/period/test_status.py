@@ -5,7 +5,7 @@ import pytest
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.lab.sandbox import acts
 from bot.record.payload import Received
-from bot.state.feature_tables.suggestions import Suggestion
+from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
 from tests.features.oversight.awareness.period.harness import (
     BOARD,
     CARDS,
@@ -51,6 +51,31 @@ def test_dropped_and_reopened_work_is_not_finished(week):
     cards = week.get_plan_status(CARDS)
 
     assert (cards.finished, cards.new) == ((), ())
+
+
+def revert(week, pull):
+    week.merge(week.pull(f"Reverts gerivdb/{pull}"))
+
+
+def test_reverted_work_is_on_hold_and_neither_it_nor_the_revert_is_finished(week):
+    pull = week.pull("Fixes #36")
+    week.merge(pull)
+    revert(week, pull)
+
+    cards = week.get_plan_status(CARDS)
+
+    assert (week.name(cards.finished), week.name(cards.on_hold), cards.new) == ([STORE], [SELL], ())
+
+
+def test_reverted_pull_request_is_listed_if_its_issue_stays_done(week):
+    week.merge(week.pull("Implements #36"))
+    pull = week.pull("Fixes #36\nPart of #32")
+    week.merge(pull)
+    revert(week, pull)
+
+    cards = week.get_plan_status(CARDS)
+
+    assert (week.name(cards.finished), week.name(cards.on_hold)) == ([SELL, STORE], [pull])
 
 
 def test_old_issue_is_new_when_it_is_linked_but_not_when_the_plan_is_edited(week):
@@ -102,6 +127,20 @@ def test_suggestion_is_counted_and_is_no_work(week):
 
     assert after.suggestion_count == before.suggestion_count + 1
     assert (after.new, after.count, after.is_quiet) == ((), before.count, True)
+
+
+def test_work_that_a_model_has_linked_is_marked_in_the_status_and_the_changelog(week):
+    chore = week.get_item_id("WAZAA#31")
+    link = Suggestion(chore, week.now, verdict=ModelVerdict.CONFIRMED)
+    week.propose(Received(WorkCompared(week.get_item_id(INVOICES), (link,))), "link")
+    invoices = week.get_plan_status(INVOICES)
+    assert (invoices.new, invoices.model_links) == ((chore,), {chore})
+
+    week.close("WAZAA#31")
+    week.comment_and_settle("anna", BOARD, "/ecos docs --changelog")
+    week.settle()
+
+    assert "“A chore” (found by a model)" in week.list_reply_texts(BOARD)[-1]
 
 
 def test_hidden_work_changes_nothing_for_the_readers_of_a_public_thread(week):
