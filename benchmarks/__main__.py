@@ -33,8 +33,10 @@ from benchmarks import (
     ingest,
     look,
     messaging,
+    new_work,
     pbft,
     performance,
+    plan_ranking,
     plan_search,
     push_check,
     reading,
@@ -82,6 +84,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "commit-test": commit_test.run,
     "comparison": comparison.run,
     "plan-search": plan_search.run,
+    "plan-ranking": plan_ranking.run,
 }
 SIZES = {
     "whole-path": replace(FULL, repetitions=1),
@@ -90,6 +93,7 @@ SIZES = {
     "run": replace(FULL, repetitions=1),
     "review-page": replace(FULL, repetitions=1),
     "changed-files": replace(FULL, repetitions=1),
+    "plan-ranking": replace(FULL, repetitions=1),
     "scan": replace(FULL, repetitions=3),
     "dashboard": replace(FULL, repetitions=1, items=100_000, seconds=25),
     "performance": replace(FULL, repetitions=1),
@@ -111,6 +115,8 @@ def main() -> int:
         return file_history.main(sys.argv[2:])
     if sys.argv[1:2] == ["real-repositories"]:
         return real_repositories.main(sys.argv[2:])
+    if sys.argv[1:2] == ["new-work"]:
+        return new_work.main(sys.argv[2:])
     if sys.argv[1:2] == ["history"]:
         return history.main(sys.argv[2:])
     said = _arguments()
@@ -139,7 +145,7 @@ def _arguments() -> argparse.Namespace:
         "name",
         choices=BENCHMARKS,
         help="or: forecast GIT_DIR..., earlier-tests GIT_DIR..., file-history GIT_DIR..., real-repositories CLONE..., "
-        "short-plans, history",
+        "new-work RECORDING, short-plans, history",
     )
     parser.add_argument("--json", action="store_true", help="on one line")
     parser.add_argument("--repetitions", type=int, metavar="N")

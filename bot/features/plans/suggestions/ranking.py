@@ -14,19 +14,19 @@ may not see changes a score. The first ranking of a cache reads thousands of tex
 import heapq
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from math import exp, fsum, hypot, log
-from operator import attrgetter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from functools import partial
+from math import exp, fsum, hypot, log, sqrt
+from operator import attrgetter, itemgetter
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, UserId
+from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, ItemState, Relation, UserId
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.term_cache import ItemTerms, PlanTerms, TermCache, Terms
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import MAX_SEARCHED_ITEMS, get_creation_sort_key
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span
-from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.reverts import is_revert
@@ -37,17 +37,27 @@ MIN_SIMILARITY_TO_ISSUE = 0.45
 """The least similarity at which a pull request is suggested for an open issue."""
 MIN_SIMILARITY_TO_PASSAGE = 0.6
 """The least similarity of a title to a task or sentence that is a match by itself."""
-MIN_RESEMBLANCE = 0.09
+MIN_RESEMBLANCE = 0.085
 """The least resemblance to a plan and its parts, for an item that directly follows its author's work on the plan."""
-WEIGHT_WITHOUT_MOMENTUM = 0.25
-"""How much resemblance counts if the author has filed nothing of the plan at about that time."""
-MOMENTUM_DAYS = 3
-"""The number of days in which an author's momentum falls to about a third."""
+WEIGHT_WITHOUT_MOMENTUM = 0.15
+"""How much resemblance counts in a plan that rests."""
+MOMENTUM_OF_OTHERS = 0.1
+"""The most momentum that an item gets from work that other people have filed."""
+SITTING = HOUR
+"""About how long somebody goes on filing the parts of one plan."""
+FOLLOW_UP = 3 * DAY
+"""About how long the work on a plan's part leads to further issues."""
 MIN_SHARED_TERMS = 2
 """One shared word, such as "release" or "fix", is chance."""
 ASSUMED_OTHER_ITEMS = 20
 """What is added to the number of items. Otherwise any shared word would seem common in a tracker of three."""
 MAX_EXISTING_WORK = 10
+MAX_COMPARED_PLANS = 5
+"""With how many plans an item is compared in full. An estimate chooses them."""
+MAX_COMPARED_ITEMS = 200
+"""How many existing items are compared in full with a new plan."""
+
+_WORK_RELATIONS = (Relation.PART_OF, Relation.IMPLEMENTS)
 
 _Vector = Mapping[str, float]
 """The TF-IDF weights of a text's terms, with a length of 1."""
@@ -90,12 +100,15 @@ class PlanRanking:
         self._vectors: dict[Terms, _Vector] = {}
         self._parts: dict[IssueId, list[ItemSnapshot]] = {}
         self._filing_times: dict[UserId, list[Instant]] = {}
+        self._linked_items: dict[IssueId, list[ItemSnapshot]] = {}
 
     def find_plan(self, item: IssueId) -> PlanMatch | None:
         """Return the likeliest open plan of ``item``, or None if it has none, or is some plan's work already."""
         if not self._is_free(item):
             return None
-        matches = (self._match(self._items[item], plan) for plan in sorted(self._open_plans))
+        snapshot = self._items[item]
+        plans = heapq.nlargest(MAX_COMPARED_PLANS, sorted(self._open_plans), key=partial(self._estimate, snapshot))
+        matches = (self._match(snapshot, plan) for plan in plans)
         return max(filter(None, matches), key=attrgetter("score"), default=None)
 
     def find_existing_work(self, plan: IssueId) -> list[PlanMatch]:
@@ -104,7 +117,9 @@ class PlanRanking:
             return []
         snapshots = self._cache.list_snapshots(self._served_repos)
         newest = heapq.nlargest(MAX_SEARCHED_ITEMS, snapshots, key=get_creation_sort_key)
-        matches = (self._match(item, plan) for item in newest if self._is_free(item.id))
+        free = (item for item in newest if self._is_free(item.id))
+        likeliest = heapq.nlargest(MAX_COMPARED_ITEMS, free, key=lambda item: self._estimate(item, plan))
+        matches = (self._match(item, plan) for item in likeliest)
         return heapq.nlargest(MAX_EXISTING_WORK, filter(None, matches), key=attrgetter("score"))
 
     def find_current_plan(self, item: IssueId) -> IssueId | None:
@@ -126,20 +141,29 @@ class PlanRanking:
             find_reachable(item, self._list_wholes)
         )
 
+    def _estimate(self, item: ItemSnapshot, plan: IssueId) -> float:
+        """Estimate the score of ``item`` for ``plan``, without weighing the words of other items or judging links."""
+        terms = self._read_item(item)
+        vector = self._weigh(terms.whole)
+        linked_items = self._list_linked_items(plan)
+        to_plan = _estimate_similarity(vector, self._read_plan(plan).vocabulary)
+        to_parts = (_estimate_similarity(vector, self._read_item(linked).vocabulary) for linked in linked_items)
+        to_part = max(to_parts, default=to_plan)
+        by_issue = to_part / MIN_SIMILARITY_TO_ISSUE if item.kind is ItemKind.PULL_REQUEST else 0.0
+        by_passage = self._match_passage(item, plan)
+        by_resemblance = _score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, linked_items))
+        return max(by_issue, by_passage.score if by_passage else 0.0, by_resemblance)
+
     def _match(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         """Return how ``item`` matches ``plan``, or None if it does not, or may not be suggested for it."""
-        by_issue = self._match_open_issue(item, plan)
-        by_passage = self._match_passage(item, plan)
-        by_resemblance = self._match_resemblance(item, plan)
-        matches = [match for match in (by_issue, by_passage, by_resemblance) if match and match.score >= 1]
-        if not matches or self._refused_pairs.has_pair(item.id, plan):
-            return None
-        if item.id in find_reachable(plan, self._list_wholes):
-            return None  # The plan is part of the item.
-        if matches[0] is by_issue and by_issue.part and self._refused_pairs.has_pair(item.id, by_issue.part):
+        ways = (self._match_open_issue, self._match_passage, self._match_resemblance)
+        matches = [match for way in ways if (match := way(item, plan)) and match.score >= 1]
+        if not matches or item.id in find_reachable(plan, self._list_wholes):
             return None
         # The most specific match says best what the item is for.
-        return replace(matches[0], score=max(match.score for match in matches))
+        best = replace(matches[0], score=max(match.score for match in matches))
+        targets = (plan, best.part) if best.part and best.implements_part else (plan,)
+        return None if any(self._refused_pairs.has_pair(item.id, target) for target in targets) else best
 
     def _match_open_issue(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         if item.kind is not ItemKind.PULL_REQUEST:
@@ -147,7 +171,7 @@ class PlanRanking:
         terms = self._read_item(item)
         matches = []
         for part in self._list_parts(plan):
-            if part.kind is ItemKind.ISSUE and self._work.counts_as_open(part.id):
+            if self._is_open_issue(part.id):
                 part_terms = self._read_item(part)
                 similarity = max(
                     self._compare(terms.title, part_terms.title), self._compare(terms.whole, part_terms.whole)
@@ -157,9 +181,30 @@ class PlanRanking:
         return max(matches, key=attrgetter("score"), default=None)
 
     def _match_passage(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
+        """Compare the title of ``item`` with the title and with each passage of ``plan``."""
         title = self._read_item(item).title
-        similarity, passage = self._find_closest_passage(title, plan)
-        return PlanMatch(item.id, plan, similarity / MIN_SIMILARITY_TO_PASSAGE, passage) if passage else None
+        vector = self._weigh(title)
+        vocabulary = self._read_plan(plan).vocabulary
+        # No passage can be more similar than this, which rules out nearly all plans.
+        if hypot(*(vector[term] for term in vector if term in vocabulary)) < MIN_SIMILARITY_TO_PASSAGE:
+            return None
+        to_title = self._compare(title, self._read_item(self._items[plan]).title)
+        to_passage, passage = self._find_closest_passage(title, plan)
+        score = max(to_title, to_passage) / MIN_SIMILARITY_TO_PASSAGE
+        if passage is None or to_title > to_passage:
+            return PlanMatch(item.id, plan, score)
+        if score >= 1 and item.kind is ItemKind.PULL_REQUEST and (issue := self._find_open_issue_of(passage, plan)):
+            return PlanMatch(item.id, plan, score, part=issue, implements_part=True)
+        return PlanMatch(item.id, plan, score, passage)
+
+    def _find_open_issue_of(self, passage: Span, plan: IssueId) -> IssueId | None:
+        """Return the open issue that the task at ``passage`` stands for, if any."""
+        entries = self._work.list_plan_work_entries(plan)
+        items = (item for entry in entries if entry.start <= passage.start < entry.end for item in entry.items)
+        return next(filter(self._is_open_issue, items), None)
+
+    def _is_open_issue(self, item: IssueId) -> bool:
+        return self._work.counts_as_open(item) and self._items[item].kind is ItemKind.ISSUE
 
     def _match_resemblance(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         terms = self._read_item(item).whole
@@ -167,9 +212,7 @@ class PlanRanking:
         to_plan = self._compare(terms, self._read_plan(plan).whole)
         to_parts = ((self._compare(terms, self._read_item(part).whole), part.id) for part in parts)
         to_part, part = max(to_parts, default=(to_plan, None))
-        momentum = self._compute_momentum(item, (self._items[plan], *parts))
-        weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum
-        score = (to_plan + to_part) / 2 * weight / MIN_RESEMBLANCE
+        score = _score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, parts))
         if score < 1:
             return None
         to_passage, passage = self._find_closest_passage(terms, plan)
@@ -179,39 +222,49 @@ class PlanRanking:
 
     def _find_closest_passage(self, terms: Terms, plan: IssueId) -> tuple[float, Span | None]:
         """Return the similarity and the place of the passage of ``plan`` that is closest to ``terms``."""
-        stored = PLAN_ENTRIES.of(self._audience.state).get(plan)
-        criteria = stored.criteria if stored else ()
-        best: tuple[float, Span | None] = 0.0, None
-        for passage in self._read_plan(plan).passages:
-            similarity = self._compare(terms, passage.terms)
-            # A criterion such as "The changelog is updated" fits the work of any plan.
-            if similarity > best[0] and not any(entry.start <= passage.span.start < entry.end for entry in criteria):
-                best = similarity, passage.span
-        return best
+        passages = (passage for passage in self._read_plan(plan).passages if passage.names_work)
+        similarities = ((self._compare(terms, passage.terms), passage.span) for passage in passages)
+        similarity, span = max(similarities, key=itemgetter(0), default=(0.0, None))
+        return similarity, span if similarity else None
 
-    def _compute_momentum(self, item: ItemSnapshot, work: Iterable[ItemSnapshot]) -> float:
-        """Return 1 if the author of ``item`` filed some of ``work`` right beside it, and down to 0 otherwise.
+    def _compute_momentum(self, item: ItemSnapshot, plan: IssueId, parts: Iterable[ItemSnapshot]) -> float:
+        """Return 1 if the author of ``item`` filed the plan or a part right beside it, and down to 0 otherwise.
 
         It falls with the time between the two, and with each other issue that the author filed in that time.
         """
-        own_times = [piece.created_at for piece in work if piece.author.id == item.author.id]
-        if not own_times:
-            return 0.0
+        work = (self._items[plan], *parts)
         moments = [item.created_at]
         if item.state is ItemState.MERGED:
             moments.append(self._audience.get_state_change_time(item.id))
+        rest = min(abs(moment - piece.created_at) for moment in moments for piece in work)
+        of_others = MOMENTUM_OF_OTHERS * exp(-rest / FOLLOW_UP)
+        author = item.author.id
+        own_times = [piece.created_at for piece in work if piece.author.id == author]
+        if not own_times:
+            return of_others
         spans = (sorted((moment, own_time)) for moment in moments for own_time in own_times)
         start, end = min(spans, key=lambda span: span[1] - span[0])
-        filing_times = self._list_filing_times(item.author.id)
-        other_issues = max(0, bisect_left(filing_times, end) - bisect_right(filing_times, start))
-        return exp((start - end) / DAY / MOMENTUM_DAYS) / (1 + other_issues)
-
-    def _list_filing_times(self, author: UserId) -> Sequence[Instant]:
         if author not in self._filing_times:
-            snapshots = self._cache.list_snapshots(self._repos)
-            issues = (item for item in snapshots if item.author.id == author and item.kind is ItemKind.ISSUE)
-            self._filing_times[author] = sorted(issue.created_at for issue in issues)
-        return self._filing_times[author]
+            self._filing_times[author] = self._cache.list_filing_times(author, self._repos)
+        filing_times = self._filing_times[author]
+        other_issues = max(0, bisect_left(filing_times, end) - bisect_right(filing_times, start))
+        nearness = (exp((start - end) / SITTING) + exp((start - end) / FOLLOW_UP)) / 2
+        return max(of_others, nearness / (1 + other_issues))
+
+    def _list_linked_items(self, plan: IssueId) -> Sequence[ItemSnapshot]:
+        """List the visible items whose links may make them work of ``plan``. That is far quicker than to judge them."""
+        links_of = self._audience.state.links_of
+
+        def list_children(item: IssueId) -> list[IssueId]:
+            links = links_of.get(item, ())
+            children = [link.source for link in links if link.target == item and link.relation in _WORK_RELATIONS]
+            if item == plan:
+                children += (link.target for link in links)  # Its description may list them.
+            return [child for child in children if child.repo in self._repos]
+
+        if plan not in self._linked_items:
+            self._linked_items[plan] = [*filter(None, map(self._items.get, find_reachable(plan, list_children)))]
+        return self._linked_items[plan]
 
     def _list_parts(self, plan: IssueId) -> Sequence[ItemSnapshot]:
         """List the work of ``plan`` at any depth. An open plan inside it keeps its own work."""
@@ -251,3 +304,14 @@ class PlanRanking:
             item_count = self._cache.count_items_with_term(term, self._repos)
             rarity = self._rarities[term] = log(self._item_count / max(1, item_count))
         return rarity
+
+
+def _score_resemblance(to_plan: float, to_part: float, momentum: float) -> float:
+    weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum
+    return (to_plan + to_part) / 2 * weight / MIN_RESEMBLANCE
+
+
+def _estimate_similarity(vector: _Vector, terms: Collection[str]) -> float:
+    """Return the cosine of ``vector`` and a text all of whose ``terms`` weigh the same."""
+    shared = vector.keys() & terms
+    return fsum(map(vector.__getitem__, shared)) / sqrt(len(terms)) if shared else 0.0

@@ -6,25 +6,30 @@ from collections.abc import Iterator
 from itertools import islice
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId, RepoId, TextId
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId, TextId, UserId
 from bot.orchestrator.say.item_terms import read_opening_words
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span, TextLookup
 from bot.state.model import State
+from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
 from bot.text.tfidf import MAX_BODY_CHARS
 from bot.text.words import extract_keywords
 
-MAX_COUNTED_ITEMS = 2_000
+MAX_COUNTED_ITEMS = 1_000
 """How many of a repository's newest items decide how rare a word is."""
 MAX_PASSAGES = 300
 """The most lines and sentences of a plan that are compared."""
+MIN_SENTENCE_TERMS = 3
+"""Prose with fewer terms is a fragment, such as the end of a wrapped line."""
 TITLE_WEIGHT = 3
 """How often the words of a title count."""
 
 _LINE_MARKUP = re.compile(r"[\s>]*(?:#{1,6}\s+|(?:[-*+]|\d{1,9}[.)])\s+(?:\[[ xX]\]\s+)?)?")
+_HEADING = re.compile(r"(?P<level>#{1,6}) (?P<words>.+)|\*\*(?P<label>[^*]+)\*\*:?")
+_LEVEL_OF_BOLD_LABELS = 7
 _SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÀ-Ý])")
 
 Terms = tuple[str, ...]
@@ -39,6 +44,8 @@ class ItemTerms:
     title: Terms
     whole: Terms
     """The terms of the title and of the start of the description."""
+    vocabulary: Terms
+    """The same without repeats."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +54,8 @@ class Passage:
 
     span: Span
     terms: Terms
+    names_work: bool
+    """Whether an item can match this passage alone. Otherwise it only adds to the plan's words."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +80,7 @@ class TermCache:
         self._known: dict[int, ItemSnapshot] = {}
         """The snapshots of the last state, by their identity."""
         self._snapshots = defaultdict[RepoId, dict[int, ItemSnapshot]](dict)
+        self._issues_by_author = defaultdict[UserId, dict[IssueId, Instant]](dict)
         self._changed_repos: set[RepoId] = set()
         self._items: dict[IssueId, ItemTerms] = {}
         self._plans: dict[IssueId, PlanTerms] = {}
@@ -84,9 +94,7 @@ class TermCache:
         for key in self._known.keys() - known.keys():
             self._forget(self._known[key], state)
         for key in known.keys() - self._known.keys():
-            item = known[key].id
-            self._snapshots[item.repo][item.number] = known[key]
-            self._changed_repos.add(item.repo)
+            self._remember(known[key])
         self._known = known
         for repo in self._changed_repos & repos:
             self._count_newest_items(repo, words)
@@ -98,11 +106,15 @@ class TermCache:
 
     def count_items_with_term(self, term: str, repos: frozenset[RepoId]) -> int:
         counts = self._counts.get(term, {})
-        return sum(map(counts.__getitem__, counts.keys() & repos))
+        return sum(map(counts.__getitem__, repos.intersection(counts)))
 
     def list_snapshots(self, repos: frozenset[RepoId]) -> Iterator[ItemSnapshot]:
         for repo in repos:
             yield from self._snapshots[repo].values()
+
+    def list_filing_times(self, author: UserId, repos: frozenset[RepoId]) -> list[Instant]:
+        """List the times at which ``author`` opened issues in ``repos``, sorted."""
+        return sorted(opened_at for issue, opened_at in self._issues_by_author[author].items() if issue.repo in repos)
 
     def read_item(self, item: ItemSnapshot, words: TextLookup) -> ItemTerms:
         """Return the terms of ``item``, and read its texts only if they have changed."""
@@ -111,7 +123,8 @@ class TermCache:
         if terms is None or terms.texts != texts:
             title = tuple(extract_keywords(to_plain_line(words(item.title) or "", MAX_BODY_CHARS)))
             opening = extract_keywords(read_opening_words(_read_description(item, words)))
-            terms = self._items[item.id] = ItemTerms(texts, title, (*title * TITLE_WEIGHT, *opening))
+            whole = (*title * TITLE_WEIGHT, *opening)
+            terms = self._items[item.id] = ItemTerms(texts, title, whole, tuple(set(whole)))
         return terms
 
     def read_plan(self, plan: ItemSnapshot, words: TextLookup) -> PlanTerms:
@@ -125,10 +138,18 @@ class TermCache:
             terms = self._plans[plan.id] = PlanTerms(texts, passages, whole, frozenset(whole))
         return terms
 
+    def _remember(self, snapshot: ItemSnapshot) -> None:
+        item = snapshot.id
+        self._snapshots[item.repo][item.number] = snapshot
+        self._changed_repos.add(item.repo)
+        if snapshot.kind is ItemKind.ISSUE:
+            self._issues_by_author[snapshot.author.id][item] = snapshot.created_at
+
     def _forget(self, snapshot: ItemSnapshot, state: State) -> None:
         item = snapshot.id
         del self._snapshots[item.repo][item.number]
         self._changed_repos.add(item.repo)
+        self._issues_by_author[snapshot.author.id].pop(item, None)
         if item.number in self._counted[item.repo]:
             self._uncount(item.repo, item.number)
         if item not in state.items:
@@ -141,14 +162,14 @@ class TermCache:
         for number in counted.keys() - newest:
             self._uncount(repo, number)
         for number in newest - counted.keys():
-            terms = self.read_item(snapshots[number], words).whole
+            terms = self.read_item(snapshots[number], words).vocabulary
             counted[number] = terms
-            for term in set(terms):
+            for term in terms:
                 counts = self._counts.setdefault(term, {})
                 counts[repo] = counts.get(repo, 0) + 1
 
     def _uncount(self, repo: RepoId, number: int) -> None:
-        for term in set(self._counted[repo].pop(number)):
+        for term in self._counted[repo].pop(number):
             counts = self._counts[term]
             counts[repo] -= 1
             if not counts[repo]:
@@ -168,10 +189,31 @@ def _split_into_passages(plan: ItemSnapshot, words: TextLookup) -> Iterator[Pass
     if plan.body is None or source is None:
         return
     position = 0
-    for line in strip_hidden_text(strip_sections(source)).splitlines():
-        for sentence in _SENTENCE_END.split(_LINE_MARKUP.sub("", line, count=1).rstrip()):
-            terms = tuple(extract_keywords(sentence))
+    for line, topics in _list_lines_with_topics(strip_hidden_text(strip_sections(source))):
+        content = _LINE_MARKUP.sub("", line, count=1)
+        is_prose = content == line.lstrip()
+        for sentence in _SENTENCE_END.split(content.rstrip()):
             # A sentence with a comment or an invisible character inside is not found, and cannot be quoted.
-            if terms and (start := source.find(sentence, position)) >= 0:
-                position = start + len(sentence)
-                yield Passage(Span(plan.body, start, position), terms)
+            if (start := source.find(sentence, position)) < 0:
+                continue
+            position = start + len(sentence)
+            terms = tuple(extract_keywords(sentence))
+            if terms and HeadingTopic.EXCLUDED not in topics:
+                is_fragment = is_prose and len(terms) < MIN_SENTENCE_TERMS
+                # A criterion such as "The changelog is updated" fits the work of any plan.
+                names_work = not is_fragment and HeadingTopic.CRITERIA not in topics
+                yield Passage(Span(plan.body, start, position), terms, names_work)
+
+
+def _list_lines_with_topics(description: str) -> Iterator[tuple[str, set[HeadingTopic]]]:
+    """Yield each line with the topics of the headings above it, such as "Out of scope"."""
+    topics_by_level: dict[int, HeadingTopic] = {}
+    is_in_code = False
+    for line in description.splitlines():
+        if line.lstrip().startswith(("```", "~~~")):
+            is_in_code = not is_in_code
+        elif not is_in_code and (heading := _HEADING.fullmatch(line.rstrip())):
+            level = len(heading["level"]) if heading["level"] else _LEVEL_OF_BOLD_LABELS
+            topics_by_level = {above: topic for above, topic in topics_by_level.items() if above < level}
+            topics_by_level[level] = classify_heading(heading["words"] or heading["label"])
+        yield line, set(topics_by_level.values())
