@@ -14,6 +14,7 @@ from typing import Any
 import httpx2
 import pytest
 
+from benchmarks import new_work
 from benchmarks.__main__ import SIZES
 from benchmarks.against import build_command
 from benchmarks.harness.claimants import Held, doubles
@@ -88,6 +89,7 @@ ROWS = {
     "commit-test": {"runner"},
     "comparison": {"read and compare"},
     "plan-search": {"without dashboard", "with dashboard"},
+    "plan-ranking": {"5 repositories", "200 repositories"},
     "performance": {"200 entries", "2,000 entries"},
     "dashboard": {"no requests", "all pages in turn", "as of", "as of, again"}
     | {"new searches", "before adoption"}
@@ -338,3 +340,23 @@ def test_history_passes_a_sound_commit_stops_a_break_and_keeps_its_rows(tmp_path
         "doubtful": {},
         "breaks": {"stopped": 1},
     }
+
+
+def test_replay_of_new_work_hides_references_and_links_a_part_only_after_judging_it() -> None:
+    def record_issue(number: int, title: str, body: str = "") -> dict[str, Any]:
+        opened = f"2026-{number:02}-01T00:00:00Z"
+        return {"number": number, "title": title, "body": body, "created_at": opened, "user": {"id": 1, "login": "a"}}
+
+    issues = [
+        record_issue(1, "Winter", "- [ ] Store gift cards\n- [ ] Print paper labels\n- [ ] Rotate signing keys #3"),
+        record_issue(2, "Store gift cards"),
+        record_issue(3, "Rotate signing keys"),
+        record_issue(4, "Zebra"),
+        record_issue(5, "Print paper labels"),
+        record_issue(6, "Rotate signing keys", "Closes #3") | {"pull_request": {}},
+    ]
+
+    report = new_work.measure({"shop": {"issues": issues, "relations": {"part-of": [[2, 1], [3, 1], [4, 1]]}}})
+
+    assert (report["arrivals"], report["precision"], report["recall"]) == (4, 0.5, 0.333)
+    assert report["pull_requests"]["suggested_for_the_right_issue"] == 1

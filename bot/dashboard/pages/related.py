@@ -3,7 +3,7 @@
 import heapq
 from dataclasses import replace
 from functools import partial
-from typing import TypedDict
+from typing import Literal, TypedDict
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
@@ -37,7 +37,7 @@ class SimilarRow(TypedDict):
 class NewIssueRow(TypedDict):
     item: NamedItem
     master: NamedItem | None
-    reason: str | None
+    reason: Literal["linked", "words"] | None
     similar: list[SimilarRow]
 
 
@@ -72,10 +72,11 @@ def _describe_newest_issues(parts: BotParts, viewer: Viewer) -> RelatedPage:
 
 def _build_issue_row(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> NewIssueRow:
     result = search.find_suggestions(item)
+    plan = result.match.plan if result.match else result.current_plan
     return {
         "item": viewer.describe_item(item),
-        "master": viewer.describe_item(result.master) if result.master else None,
-        "reason": result.reason.value if result.reason else None,
+        "master": viewer.describe_item(plan) if plan else None,
+        "reason": "words" if result.match else "linked" if plan else None,
         "similar": [_build_similar_row(item, other, score, viewer) for other, score in result.similar],
     }
 

@@ -28,11 +28,16 @@ It never matches the end of an HTML comment.
 """
 
 
-def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, TermCounts]]:
-    """Yield the newest items that ``audience`` may see, each with its search terms, the newest first."""
+def list_searched_items(audience: Audience) -> list[ItemSnapshot]:
+    """List the newest items that ``audience`` may see, the newest first."""
     repos = {*filter(audience.can_name_repo, audience.state.repositories)}
     visible_items = (snapshot for snapshot in audience.state.items.values() if snapshot.id.repo in repos)
-    for item in heapq.nlargest(MAX_SEARCHED_ITEMS, visible_items, key=get_creation_sort_key):
+    return heapq.nlargest(MAX_SEARCHED_ITEMS, visible_items, key=get_creation_sort_key)
+
+
+def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, TermCounts]]:
+    """Yield each searched item with its search terms."""
+    for item in list_searched_items(audience):
         yield item.id, extract_item_terms(item, audience)
 
 

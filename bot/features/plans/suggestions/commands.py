@@ -4,7 +4,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.plans.suggestions.search import Found, MasterReason, SuggestionSearch
+from bot.features.plans.suggestions.search import Found, SuggestionSearch
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -59,15 +59,19 @@ def _render_suggestions(message: RelatedShown, audience: Audience) -> str:
         if is_still_visible(similar_item)
     ]
     parts = ["\n".join((texts.similar(), "", *rows)) if rows else texts.nothing_similar()]
-    if suggestions.master and suggestions.reason and is_still_visible(suggestions.master):
-        name = audience.render_item_link(suggestions.master)
-        title = audience.render_title(suggestions.master)
-        if suggestions.reason is MasterReason.LINKED:
-            parts.append(texts.own_master(name=name, title=title))
-        else:
-            command = f"/ecos part of {audience.render_short_name(suggestions.master)}"
-            is_by_words = suggestions.reason is MasterReason.WORDS
-            parts.append(texts.likely_master(name=name, title=title, by_words=is_by_words, command=command))
+    if (plan := suggestions.current_plan) and is_still_visible(plan):
+        parts.append(texts.own_master(name=audience.render_item_link(plan), title=audience.render_title(plan)))
+    elif (match := suggestions.match) and is_still_visible(match.plan):
+        issue = match.part if match.implements_part and match.part and is_still_visible(match.part) else None
+        command = f"/ecos {'implements' if issue else 'part of'} {audience.render_short_name(issue or match.plan)}"
+        parts.append(
+            texts.likely_master(
+                name=audience.render_item_link(match.plan),
+                title=audience.render_title(match.plan),
+                issue=audience.render_item_link(issue) if issue else "",
+                command=command,
+            )
+        )
     return "\n\n".join(parts)
 
 

@@ -9,10 +9,9 @@ from itertools import chain, islice
 from math import exp
 
 from bot.basics.vocabulary import DAY, IssueId, ItemKind
+from bot.features.plans.suggestions.term_cache import TermCache
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.item_terms import list_item_terms
 from bot.record.snapshots import ItemSnapshot
-from bot.text.tfidf import TfidfIndex
 from bot.text.words import extract_keywords
 
 MATCHES_PER_PASSAGE = 30
@@ -32,12 +31,12 @@ PLACES_BY_TIME = 3
 """For how many items that are ranked by words and time, one is ranked by words alone."""
 
 
-def rank_items_for_plan(plan: IssueId, passages: Iterable[str], audience: Audience) -> list[IssueId]:
+def rank_items_for_plan(plan: IssueId, passages: Iterable[str], audience: Audience, cache: TermCache) -> list[IssueId]:
     """Return the searched items of the repositories that ecos serves, the likeliest work of ``plan`` first."""
     items = audience.state.items
     title_terms = extract_keywords(audience.words(items[plan].title) or "")
     passage_terms = [*map(extract_keywords, passages)]
-    index = TfidfIndex(list_item_terms(audience))
+    index = cache.build_index(audience)
     similarities = defaultdict[IssueId, float](float)
     for terms in (title_terms, *passage_terms):
         # One word, such as the heading "Tasks" or "Security", is no description of work.

@@ -24,7 +24,7 @@ from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, ItemSta
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.term_cache import ItemTerms, PlanTerms, TermCache, Terms
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.item_terms import MAX_SEARCHED_ITEMS, get_creation_sort_key
+from bot.orchestrator.say.item_terms import list_searched_items
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span
 from bot.work.endings import is_dropped
@@ -92,9 +92,9 @@ class PlanRanking:
             repo for repo in self._repos if state.repositories[repo].installation is not None
         )
         self._cache = cache or TermCache()
-        self._cache.update(state, self._repos, audience.words)
-        self._item_count = self._cache.count_items(self._repos) + ASSUMED_OTHER_ITEMS
         self._open_plans = frozenset(filter(self._work.is_open, self._work.masters))
+        self._cache.update(state, self._repos if self._open_plans else frozenset(), audience.words)
+        self._item_count = self._cache.count_items(self._repos) + ASSUMED_OTHER_ITEMS
         self._refused_pairs = RefusedPairs(state)
         self._rarities: dict[str, float] = {}
         self._vectors: dict[Terms, _Vector] = {}
@@ -115,9 +115,7 @@ class PlanRanking:
         """Return the items that match the open ``plan`` and are no plan's work yet, the best first."""
         if plan not in self._open_plans:
             return []
-        snapshots = self._cache.list_snapshots(self._served_repos)
-        newest = heapq.nlargest(MAX_SEARCHED_ITEMS, snapshots, key=get_creation_sort_key)
-        free = (item for item in newest if self._is_free(item.id))
+        free = (item for item in list_searched_items(self._audience) if self._is_free(item.id))
         likeliest = heapq.nlargest(MAX_COMPARED_ITEMS, free, key=lambda item: self._estimate(item, plan))
         matches = (self._match(item, plan) for item in likeliest)
         return heapq.nlargest(MAX_EXISTING_WORK, filter(None, matches), key=attrgetter("score"))

@@ -1,13 +1,14 @@
 """Keeps the search terms of items and plans between rankings, so that only changed texts are read again."""
 
 import re
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from itertools import islice
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId, TextId, UserId
-from bot.orchestrator.say.item_terms import read_opening_words
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.item_terms import list_searched_items, read_opening_words
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span, TextLookup
 from bot.state.model import State
@@ -15,7 +16,7 @@ from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
-from bot.text.tfidf import MAX_BODY_CHARS
+from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, TfidfIndex
 from bot.text.words import extract_keywords
 
 MAX_COUNTED_ITEMS = 1_000
@@ -46,6 +47,10 @@ class ItemTerms:
     """The terms of the title and of the start of the description."""
     vocabulary: Terms
     """The same without repeats."""
+
+    def count(self) -> TermCounts:
+        """Count the terms as :func:`bot.text.tfidf.count_terms` does, in which a title counts twice."""
+        return Counter(self.whole[(TITLE_WEIGHT - 2) * len(self.title) :])
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,13 +113,14 @@ class TermCache:
         counts = self._counts.get(term, {})
         return sum(map(counts.__getitem__, repos.intersection(counts)))
 
-    def list_snapshots(self, repos: frozenset[RepoId]) -> Iterator[ItemSnapshot]:
-        for repo in repos:
-            yield from self._snapshots[repo].values()
-
     def list_filing_times(self, author: UserId, repos: frozenset[RepoId]) -> list[Instant]:
         """List the times at which ``author`` opened issues in ``repos``, sorted."""
         return sorted(opened_at for issue, opened_at in self._issues_by_author[author].items() if issue.repo in repos)
+
+    def build_index(self, audience: Audience) -> TfidfIndex[IssueId]:
+        """Return an index of the searched items that ``audience`` may see."""
+        items = list_searched_items(audience)
+        return TfidfIndex((item.id, self.read_item(item, audience.words).count()) for item in items)
 
     def read_item(self, item: ItemSnapshot, words: TextLookup) -> ItemTerms:
         """Return the terms of ``item``, and read its texts only if they have changed."""

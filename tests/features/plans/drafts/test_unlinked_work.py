@@ -83,15 +83,16 @@ def test_section_that_updates_itself_sends_no_unlinked_item_to_the_model():
     assert "Each voucher keeps its balance" in read_theory_section(harness)
 
 
-def test_what_the_plan_and_its_work_mention_is_a_candidate_before_better_words(monkeypatch):
-    monkeypatch.setattr(theory_runner, "MAX_CANDIDATES", 2)
+def test_candidates_begin_with_the_plans_matches_and_what_it_and_its_work_mention(monkeypatch):
+    monkeypatch.setattr(theory_runner, "MAX_CANDIDATES", 4)
     harness = start_with_unlinked_work()
+    harness.create_issue("anna", "WAZAA", "Print the logs")
     harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29\n\nSee DevTools#162.")
     say(harness, "Compare Extension#1.")
 
     ask_for_draft(harness)
 
-    assert list_candidates(harness) == ["Extension#1", "DevTools#162"]
+    assert list_candidates(harness) == [ISSUE, PULL, "Extension#1", "DevTools#162"]
 
 
 def test_own_work_parents_blockers_and_dropped_items_are_no_candidates():

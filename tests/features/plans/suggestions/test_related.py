@@ -2,6 +2,7 @@
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
 from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import IssueName, parse_issue_name
@@ -49,9 +50,7 @@ def test_related_command_suggests_a_master_issue_and_gives_the_reason(harness: A
 
     harness.comment("anna", by_line, "/ecos part of WAZAA#29")
     assert "This belongs to the master issue [WAZAA\\#29]" in related(harness, by_line)
-    by_work = harness.create_issue("anna", "DevTools", "Never")
-    assert "its work has similar words" in related(harness, by_work)
-    assert "previous issue" in related(harness, harness.create_issue("tom", "FLUENCE", "Zebra"))
+    assert "master issue" not in related(harness, harness.create_issue("tom", "FLUENCE", "Zebra"))
     assert "master issue" not in related(harness, harness.create_issue("tom", "DevTools", "Giraffe"))
 
 
@@ -80,3 +79,15 @@ def test_related_command_says_when_no_item_is_similar(harness: AgentHarness) -> 
     reply = related(harness, harness.create_issue("tom", "FLUENCE", "Giraffe"))
 
     assert reply == "No item that can be shown here has similar words."
+
+
+def test_related_command_offers_an_open_issue_of_the_plan_for_a_pull_request(harness: AgentHarness) -> None:
+    issue = harness.create_issue("anna", "WAZAA", "Rotate signing keys", "Part of #29")
+    opened = harness.act(acts.OpenPull("tom", RepoName("gerivdb", "FLUENCE"), "Rotate the signing keys", ""))
+    pull = f"FLUENCE#{opened.number}"
+
+    command = f"/ecos implements {issue}"
+    assert f"write `{command}`" in related(harness, pull)
+
+    harness.comment("anna", pull, command)
+    assert "This belongs to the master issue [WAZAA\\#29]" in related(harness, pull)

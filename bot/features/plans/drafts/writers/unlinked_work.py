@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from bot.basics.vocabulary import IssueId, Relation
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.plan_search import rank_items_for_plan
+from bot.features.plans.suggestions.ranking import PlanRanking, TermCache
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
@@ -34,13 +35,15 @@ class UnlinkedWork:
 
 
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
-    """Rank the items that are not tied to ``plan``: first what it and its work mention, then all others.
+    """Rank the items that are not tied to ``plan``: its matches, what it and its work mention, then all others.
 
     Dropped items and reverts are left out, and so are those that a person has unlinked from the plan, or rejected
     for it. This is slow, and it does not check who wrote an item.
     """
     state = audience.state
-    searched = rank_items_for_plan(plan, passages, audience)
+    cache = TermCache()
+    searched = rank_items_for_plan(plan, passages, audience, cache)
+    matches = [match.item for match in PlanRanking(audience, cache).find_existing_work(plan)]
     tied_items = find_tied_items(plan, audience)
     refused_pairs = RefusedPairs(state)
     untied = [
@@ -50,6 +53,7 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     mentioned_by_plan = set(_list_neighbours((plan,), audience))
     mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
     ranked = (
+        *(item for item in matches if item in allowed),
         *(item for item in allowed if item in mentioned_by_plan),
         *[item for item in allowed if item in mentioned_by_work][:MAX_MENTIONED_BY_WORK],
         *allowed,
