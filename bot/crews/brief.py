@@ -142,6 +142,8 @@ class Brief:
     """The search for unlinked work. Only a comparison that a person has asked for has one."""
     follows_plan_language: bool = False
     """Whether a model writes in the language of the plan, since nobody has set ``language``."""
+    judges_suggestions: bool = False
+    """Whether the crew only says which unlinked work belongs to the plan, without gaps or sentences."""
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:

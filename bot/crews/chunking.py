@@ -84,6 +84,8 @@ def divide_brief(
 
 def _needs_longer_answer(brief: Brief, answer_tokens: int) -> bool:
     """Return whether the sentences about the lines of ``brief`` will probably take more than ``answer_tokens``."""
+    if brief.judges_suggestions:
+        return False
     open_lines = [line for line in brief.theory if line.kind is not PlanLineKind.HEADING and not line.names_its_work]
     return brief.purpose is DraftPurpose.LINK_THEORY and len(open_lines) * ANSWER_TOKENS_PER_ITEM > answer_tokens
 

@@ -1,7 +1,7 @@
 """Decides which steps of a crew run are due after those that are done, and what the run's result is.
 
 The matcher works first, then the reviewer. If the reviewer rejects pairs, both have one more pass, except for a
-summary or an update.
+summary, an update or suggestions.
 """
 
 from collections.abc import Collection, Sequence
@@ -38,7 +38,7 @@ _PURPOSES_WITH_ONE_PASS = (DraftPurpose.SUMMARY, DraftPurpose.UPDATES)
 
 def list_due_stages(done: Sequence[Step], brief: Brief) -> tuple[DueMatchingStep, ...]:
     """Return the remaining steps of the current pass, or an empty tuple if the matching is complete."""
-    passes = 1 if brief.purpose in _PURPOSES_WITH_ONE_PASS else 2
+    passes = 1 if brief.purpose in _PURPOSES_WITH_ONE_PASS or brief.judges_suggestions else 2
     remaining = [stage for stage in _ALL_STAGES[len(done) :] if stage.pass_number <= passes]
     if done and not _parse_pairs_to_review_or_redo(_ALL_STAGES[len(done) - 1].part, done[-1].answer):
         return ()

@@ -109,7 +109,8 @@ class _AgentStep:
 
     def _get_task(self, brief: Brief) -> dict[str, str]:
         """Return the agent's task for the purpose of ``brief``, or its general task if there is none."""
-        return _TASKS.get(f"{self.stage.part} {brief.purpose}") or _TASKS[self.stage.part]
+        purpose = "suggestions" if brief.judges_suggestions else brief.purpose
+        return _TASKS.get(f"{self.stage.part} {purpose}") or _TASKS[self.stage.part]
 
     def _render_task_description(self, brief: Brief) -> str:
         """Return the description of the agent's task, with the data of ``brief`` and the previous answer.

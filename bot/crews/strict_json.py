@@ -54,6 +54,7 @@ _OPTIONAL_KEYS = (
     "search",
     "refused_count",
     "follows_plan_language",
+    "judges_suggestions",
     "title",
     *WISH_FIELDS,
 )

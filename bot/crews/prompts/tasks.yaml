@@ -1,5 +1,6 @@
 # The task of each agent. In the prompt, the data of the brief follows, then the agents' earlier answers.
-# "matching PURPOSE" takes the place of "matching" for the drafts of that purpose.
+# "matching PURPOSE" takes the place of "matching" for the drafts of that purpose, and "suggestions" is one for
+# the judging of a plan's suggestions.
 # No brief has the ids of the examples, so a model that repeats an example is refused.
 matching:
   description: >-
@@ -37,6 +38,17 @@ matching link-theory:
     JSON and nothing else, in this form but with ids of the data. Empty sentences may be left out:
     {"pairs":[{"theory":"T901","work":["W901","W902"],"how":"…","missing":"…"},{"theory":"T902","work":[],"missing":"…"}]}
 
+matching suggestions:
+  description: |-
+    The data below is a plan (theory: T0 is its title, and T1, T2 … its text in order) and issues and pull requests (work: W1, W2 …). Work whose `relation` is `none` was suggested by a search, and may belong elsewhere. The other work is known to belong to the plan, and only shows what does. The plan was opened on day 0.
+
+    Judge each suggested piece of work: would the plan's author file it under this plan? What you name is counted as the plan's work, and no person checks it first. It belongs if it builds what an item describes or asks for, or a clear part of that, or if it finishes, mends, tests or documents the very thing that the plan or its known work builds, while the plan is being carried out. They need not share a word or a language, and the work may be open or closed. It does not belong if it only shares a subject, or is a later feature, upkeep long after, or a release. Leave out each one of which you are not sure.
+
+    Give each piece that belongs to the one item that describes it best, or else to T0. Name no known work, and write no sentences.
+  expected_output: >-
+    JSON and nothing else, in this form but with ids of the data. If nothing belongs, `pairs` is empty:
+    {"pairs":[{"theory":"T901","work":["W901","W902"]},{"theory":"T902","work":["W903"]}]}
+
 matching summary:
   description: |-
     The data below is a plan (theory: T1, T2 … in its order) and the most recent and most urgent of its work (work: W1, W2 …), each with its `status`. ecos lists that work for the plan's readers. Write what stands above that list.
@@ -71,3 +83,17 @@ review:
     JSON and nothing else, in this form but with ids of the data:
     {"pairs":[{"theory":"T901","right":["W901"],"wrong":["W902"],"why":"W902 only tests it."},
     {"theory":"T902","right":["W903"],"wrong":[],"why":""}]}
+
+review suggestions:
+  description: >-
+    The data below is a plan (theory: T0 is its title, and T1, T2 … its text) and issues and pull requests (work: W1,
+    W2 …). Work whose `relation` is `none` was suggested by a search; the other work is known to belong to the plan. The
+    last answer of the matcher says which suggested work belongs too. Judge every pair of it, and no other. Work that you
+    call right is counted as the plan's, and no person checks it first. It is right if it builds what the plan describes
+    or asks for, or a clear part of that, or if it finishes, mends, tests or documents the very thing that the plan or
+    its known work builds, while the plan is being carried out; the plan was opened on day 0. It is right even if another
+    item of the plan would fit better. It is wrong if it only shares a subject, or is a later feature, upkeep long after,
+    or a release. Give each item that has work in the answer once, with its work sorted into right and wrong.
+  expected_output: >-
+    JSON and nothing else, in this form but with ids of the data:
+    {"pairs":[{"theory":"T901","right":["W901"],"wrong":["W902"]},{"theory":"T902","right":["W903"],"wrong":[]}]}

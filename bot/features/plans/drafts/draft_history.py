@@ -128,7 +128,12 @@ def _list_decision_events(
     event: CauseEvent, decided: Decided, sections: Mapping[DraftId, RefreshItemAspect], history: HistoryReader
 ) -> Iterator[DraftEvent]:
     """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
-    facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
+    # The judging of suggestions books its costs too, but has no draft.
+    facts = [
+        fact
+        for fact in decided.facts
+        if isinstance(fact, DraftFact) or (isinstance(fact, CostBooked) and fact.draft in sections)
+    ]
     if not facts or not did_decision_take_effect(event, read_cause_events(decided.cause, history), history):
         return
     entry = event.entry

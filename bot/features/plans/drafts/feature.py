@@ -7,6 +7,9 @@ from bot.features.plans.drafts.events import EVENTS
 from bot.features.plans.drafts.folds import FOLDS, RECEIPTS
 from bot.features.plans.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
 from bot.features.plans.drafts.handlers import COMMAND_HANDLERS
+from bot.features.plans.drafts.judging import facts as judging_facts
+from bot.features.plans.drafts.judging import rules as judging_rules
+from bot.features.plans.drafts.judging.worker import SuggestionJudge
 from bot.features.plans.drafts.log_descriptions import LOG_DESCRIPTIONS
 from bot.features.plans.drafts.needs import NEEDS
 from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
@@ -30,8 +33,15 @@ from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 DRAFTS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(*FOLDS, crew_budgets.FOLD),
-    tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, PLANNING_USAGE, *SECTION_TABLES.values()),
+    folds=(*FOLDS, crew_budgets.FOLD, *judging_facts.FOLDS),
+    tables=(
+        OPEN_DRAFTS,
+        HANDLED_SESSIONS,
+        SEEN_MASTERS,
+        PLANNING_USAGE,
+        judging_facts.JUDGING_TIMES,
+        *SECTION_TABLES.values(),
+    ),
     message_renderers=(*MESSAGE_RENDERERS, SETTLED_RENDERER),
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
     write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
@@ -39,6 +49,7 @@ DRAFTS = Feature(
     log_descriptions=(
         *LOG_DESCRIPTIONS,
         *crew_budgets.LOG_DESCRIPTIONS,
+        *judging_facts.LOG_DESCRIPTIONS,
         *proposal_editing.LOG_DESCRIPTIONS,
         *proposal_notes.LOG_DESCRIPTIONS,
     ),
@@ -48,11 +59,12 @@ DRAFTS = Feature(
     rules=(
         decide_draft_inbound,
         crew_budgets.decide_cost_booking,
+        judging_rules.decide_judging,
         proposal_editing.decide_submitted_edit,
         proposal_notes.decide_due_note,
     ),
     final_rules=(refresh_affected_sections, close_ended_proposals),
-    decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS),
+    decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS, judging_rules.NEEDS),
     workers=(
         draft_runner.DraftRunner,
         theory_runner.TheoryRunner,
@@ -60,6 +72,7 @@ DRAFTS = Feature(
         PapersWriter,
         ProposalWatcher,
         SectionUpdater,
+        SuggestionJudge,
         SessionWatcher,
         MasterWatcher,
     ),

@@ -95,6 +95,13 @@ class SectionRemoved(Message):
     """The number of links of the section's approval that are taken back with it."""
 
 
+@kind("auto-update-confirmed")
+class AutoUpdateConfirmed(Message):
+    """Says that the approved section of ``item`` is kept up to date from now on, and what a model gets for that."""
+
+    item: IssueId
+
+
 @kind("auto-update-ended")
 class AutoUpdateEnded(Message):
     """Says that the section of ``item`` is no longer updated automatically."""

@@ -239,9 +239,9 @@ def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation
         fault=report.fault,
     )
     if draft.anew:
-        by = _recheck_auto_update_right(draft.by, item, situation)
+        by = recheck_auto_update_right(draft.by, item, situation)
         if by is None:
-            return _stop_updates_for_lost_right(draft.by, item, situation)
+            return stop_updates_for_lost_right(draft.by, item, situation)
         return Decision((drafted, DraftApproved(draft_id, report.body, by, situation.now)))
     if draft.revises is None:
         return Decision((drafted,)) + decide_reply(item, DraftProposed(draft_id), situation)
@@ -371,14 +371,14 @@ def _request_section_update(item: IssueId, situation: Situation) -> Decision:
     if is_section_edited_by_person(item, purpose, situation.known):
         message = AutoUpdateEnded(item, edited=True)
         return Decision((AutoUpdateStopped(item, purpose),)) + decide_reply(item, message, situation)
-    by = _recheck_auto_update_right(section.auto, item, situation)
+    by = recheck_auto_update_right(section.auto, item, situation)
     if by is None:
-        return _stop_updates_for_lost_right(section.auto, item, situation)
+        return stop_updates_for_lost_right(section.auto, item, situation)
     draft_id = handlers.make_draft_id(situation.cause, item)
     return Decision((DraftAsked(draft_id, item, purpose, by, situation.now, anew=True),))
 
 
-def _recheck_auto_update_right(requester: Provenance, item: IssueId, situation: Situation) -> Provenance | None:
+def recheck_auto_update_right(requester: Provenance, item: IssueId, situation: Situation) -> Provenance | None:
     """Return the person who gave ``--auto-update`` with their current right, or None if that is no longer enough."""
     if requester.by == OPERATOR:
         return requester
@@ -386,7 +386,7 @@ def _recheck_auto_update_right(requester: Provenance, item: IssueId, situation: 
     return replace(requester, right=right) if right.is_at_least(handlers.AUTO_UPDATE_PERMISSION) else None
 
 
-def _stop_updates_for_lost_right(requester: Provenance, item: IssueId, situation: Situation) -> Decision:
+def stop_updates_for_lost_right(requester: Provenance, item: IssueId, situation: Situation) -> Decision:
     """Stop the automatic updates of the section, and reply that ``requester`` has lost the right to ask for them."""
     stopped = AutoUpdateStopped(item, DraftPurpose.LINK_THEORY)
     return Decision((stopped,)) + decide_reply(item, AutoUpdateEnded(item, requester.login), situation)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from bot.basics.vocabulary import DraftId, IssueId, Language, Visibility
 from bot.crews.proposal import MAX_PROPOSED_ISSUES
 from bot.features.plans.drafts.messages import (
+    AutoUpdateConfirmed,
     AutoUpdateEnded,
     AutoUpdateRefused,
     DraftFailed,
@@ -172,6 +173,10 @@ def describe_activity(draft: Draft, language: Language) -> Markdown:
     return TEXTS[language].activity(stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals)
 
 
+def _render_auto_update_confirmed(message: AutoUpdateConfirmed, audience: Audience) -> str:
+    return TEXTS[audience.language].auto_update_started(name=audience.render_item_link(message.item))
+
+
 def _render_auto_update_ended(ended: AutoUpdateEnded, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if not ended.news:
@@ -277,6 +282,7 @@ MESSAGE_RENDERERS = (
     MessageRenderer(TogetherNeedsSplit, lambda _, audience: TEXTS[audience.language].together_needs_split()),
     MessageRenderer(NoBibliography, _render_no_bibliography),
     MessageRenderer(DraftsShown, _render_draft_list),
+    MessageRenderer(AutoUpdateConfirmed, _render_auto_update_confirmed),
     MessageRenderer(AutoUpdateEnded, _render_auto_update_ended),
     MessageRenderer(
         SectionRemoved,
