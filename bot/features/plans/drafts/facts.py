@@ -7,12 +7,13 @@ from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
 from bot.record.action import Action, Aspect
 from bot.record.detail import FeatureDetail, WriteOutcomeDetail
 from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage, RepeatPeriod
-from bot.record.fact import Fact
+from bot.record.fact import Fact, PlanEntry
 from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind
 from bot.record.session import SessionId
 from bot.record.text import Span
+from bot.state.feature_tables.plans import PassageWork
 
 SECTION_ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
 """Maps each purpose whose approved draft becomes a section of the issue's body to the aspect that names the section."""
@@ -178,6 +179,8 @@ class DraftApproved(Fact):
     at: Instant
     together: bool | None = None
     """Whether the approver asked that the issues of a split run together. It is None if they did not choose."""
+    engine: DraftAuthorKind | None = None
+    """Who wrote ``body``, if that is not the draft's own text. Older entries lack it, and there a crew did."""
 
 
 @kind("draft-ended")
@@ -246,7 +249,13 @@ class ProposalSeen(FeatureDetail):
     listed_items: tuple[IssueId, ...] = ()
     """The items in the text's list of new links."""
     trimmed: TextId | None = None
-    """The section without the items that a person has deleted from that list, if they have changed nothing else."""
+    """The section without that list, and without the items that a person has deleted from it."""
+    engine: DraftAuthorKind | None = None
+    """Who wrote ``trimmed``."""
+    gaps: tuple[PlanEntry, ...] | None = None
+    """The gaps that the plan has once a comparison is approved."""
+    answers: tuple[PassageWork, ...] = ()
+    """The work that the comparison has found for the plan's passages."""
 
 
 @dataclass(frozen=True, slots=True)

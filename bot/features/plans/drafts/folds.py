@@ -44,6 +44,7 @@ from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
+from bot.state.feature_tables.plans import withdraw_passages_of_draft
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.wishes import WISHES, WishStage, list_wishes
 from bot.state.fold.erasing import convert_origin_to_place
@@ -162,8 +163,7 @@ def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: 
         auto=draft.by if draft.auto or (draft.anew and old_auto) else old_auto,
         asked=None if draft.unasked else draft.by,
         approved=fact.provenance,
-        # A person who has only deleted new links has approved the rest of what the crew wrote.
-        engine=draft.engine if fact.body == draft.body else DraftAuthorKind.CREW,
+        engine=draft.engine if fact.body == draft.body else fact.engine or DraftAuthorKind.CREW,
         steps=draft.steps if get_purpose_definition(draft.purpose).allows_auto_update else (),
         approved_draft=old_section.approved_draft if draft.anew and old_section else fact.draft,
     )
@@ -275,7 +275,10 @@ def _drop_auto_update_drafts(branch: State, item: IssueId, purpose: DraftPurpose
 
 
 def _fold_section_declined(branch: State, fact: SectionDeclined, index: Index, now: Instant) -> None:
-    """Remove a section that a person undid, along with the automatic updates that are being drafted for it."""
+    """Remove a section that a person undid, along with its gaps and the automatic updates that are being drafted."""
+    section = SECTION_TABLES[fact.purpose].of(branch).get(fact.item)
+    if section is not None and section.approved_draft is not None:
+        withdraw_passages_of_draft(branch, fact.item, section.approved_draft, index)
     _schedule_section_erasure(branch, fact.item, fact.purpose, index)
     SECTION_TABLES[fact.purpose].drop(branch, fact.item, index)
     _drop_auto_update_drafts(branch, fact.item, fact.purpose, index)

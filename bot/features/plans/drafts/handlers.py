@@ -3,7 +3,7 @@
 A draft depends on its text and on the items that it cites. When these change, it cannot be approved any more.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from datetime import date
 from hashlib import sha256
 
@@ -49,6 +49,7 @@ from bot.record.message import LateCommandSkipped, Message, MistakeKind, Mistake
 from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.feature_tables.consent import find_request_wait
+from bot.state.feature_tables.plans import GapsChanged, PassagesAnswered, list_gaps
 from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
 
@@ -268,13 +269,21 @@ def decide_approval(
     mistake = _check_proposal_showed_draft(seen, at, situation, names_version=names_version)
     if mistake is not None:
         return mistake
-    approved = DraftApproved(draft_id, seen.trimmed or draft.body, by, at, together)
+    approved = DraftApproved(draft_id, seen.trimmed or draft.body, by, at, together, seen.engine)
     effect = get_purpose_definition(draft.purpose).effect
     if effect is None:
         links = new_links.build_link_facts(approved, seen.listed_items, situation.known)
-        return (approved, *links), None
+        return (approved, *links, *_list_passage_facts(draft.item, seen, situation.known)), None
     effect_result = effect.approve(approved, situation)
     return effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
+
+
+def _list_passage_facts(plan: IssueId, seen: ProposalSeen, state: State) -> Iterator[Fact]:
+    """Yield the facts that give ``plan`` the gaps of an approved comparison, and the work of its passages."""
+    if seen.gaps is not None and seen.gaps != list_gaps(plan, state):
+        yield GapsChanged(plan, state.items[plan].body, seen.gaps)
+    if seen.answers:
+        yield PassagesAnswered(plan, seen.answers)
 
 
 def _check_proposal_showed_draft(

@@ -32,7 +32,7 @@ from bot.features.plans.drafts.table import (
     find_draft_in_comment,
     list_open_drafts,
 )
-from bot.features.plans.drafts.writers.comparison_text import render_without_deleted_links
+from bot.features.plans.drafts.writers.approved_comparison import read_approved_comparison
 from bot.github.comment import CurrentComment, build_comment_call, read_current_comment
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision_needs import (
@@ -46,7 +46,7 @@ from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
-from bot.record.draft import DraftAuthorKind, DraftPurpose
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
 from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Origin
@@ -170,8 +170,9 @@ async def _gather_details(
     details: list[FeatureDetail] = []
     texts: list[Text] = []
     for draft_id in list_drafts_being_approved(asked):
-        seen, trimmed_texts = await _read_new_links(await _inspect_proposal(draft_id, asked, asking), asked, asking)
-        details.append(seen)
+        seen = await _inspect_proposal(draft_id, asked, asking)
+        proposal_details, trimmed_texts = await _read_comparison(seen, asked, asking)
+        details += proposal_details
         texts += trimmed_texts
         details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
@@ -248,31 +249,28 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
     return proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
 
 
-async def _read_new_links(
-    seen: ProposalSeen, asked: GatherRequest, asking: GatherSources
-) -> tuple[ProposalSeen, tuple[Text, ...]]:
-    """Add to ``seen`` what the approval of a comparison links, and its section without the links that were deleted.
-
-    Return it with the new text that it names, if any.
-    """
+async def _read_comparison(seen: ProposalSeen, asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Add to ``seen`` what the approval of a comparison links, which gaps it leaves, and the section that it writes."""
     state = asked.state
     draft = OPEN_DRAFTS.of(state).get(seen.draft)
     if seen.text is None or draft is None or draft.purpose is not DraftPurpose.LINK_THEORY:
-        return seen, ()
+        return (seen,), ()
     plan = state.items[draft.item]
-    is_edited = draft.engine is DraftAuthorKind.PERSON
-    sources = (plan.body, *(text for _, text in draft.steps)) if is_edited else ()
+    sources = (plan.body, *(text for _, text in draft.steps))
     request = TextRequest(tuple(filter(None, (seen.text, *sources))), (), build_grammar_settings())
     contents = (await asking.read_texts(request)).contents
     shown_text = contents.get(seen.text, "")
     listed_items = drop_plans_above(new_links.read_listed_items(shown_text, draft, state), plan.id, state)
     asked.wanted.update(map(keys.make_item_key, list_items_to_read(listed_items, state)))
     audience = Audience(state, contents.get, asked.pages, state.repositories[plan.id.repo].snapshot)
-    trimmed_words = render_without_deleted_links(draft, shown_text, audience) if is_edited else None
-    if trimmed_words is None:
-        return replace(seen, listed_items=listed_items), ()
-    trimmed = make_salted_text(trimmed_words, asked.salt(), Place(plan.id.repo, plan.id.number))
-    return replace(seen, listed_items=listed_items, trimmed=trimmed.id), (trimmed,)
+    approved = read_approved_comparison(seen.draft, draft, shown_text, audience)
+    if approved is None:
+        return (seen, QuotationErased(seen.draft)), ()
+    seen = replace(seen, listed_items=listed_items, gaps=approved.gaps, answers=approved.answers)
+    if proposal_check.is_same_text(approved.section, shown_text):
+        return (seen,), ()
+    trimmed = make_salted_text(approved.section, asked.salt(), Place(plan.id.repo, plan.id.number))
+    return (replace(seen, trimmed=trimmed.id, engine=approved.engine),), (trimmed,)
 
 
 async def _read_edited_draft(

@@ -14,6 +14,7 @@ from bot.record.link import Link, LinkAddedByCommand, Origin
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.model import State
 from bot.state.visibility import may_link_items
+from bot.text.markdown.blocks import normalize_newlines
 from bot.work.linking import choose_work_link
 from bot.work.status import build_work_for_readers
 
@@ -38,10 +39,17 @@ def read_listed_items(text: str, draft: Draft, state: State) -> tuple[IssueId, .
     return tuple(item for item in listed if item in cited_items)
 
 
-def strip_listed_items(text: str, heading: str) -> list[str]:
-    """Return the lines of ``text`` that have words, except the list of new links and its ``heading``."""
-    lines = (line.strip() for line in text.splitlines())
-    return [line for line in lines if line not in ("", heading) and not _NEW_LINK_LINE.match(line)]
+def remove_link_list(text: str, heading: str) -> str:
+    """Return ``text`` without the list of new links and its ``heading``, which only ask for the approval."""
+    kept_lines: list[str] = []
+    is_after_list = False
+    for line in normalize_newlines(text).split("\n"):
+        if line.strip() == heading or _NEW_LINK_LINE.match(line):
+            is_after_list = True
+        elif line.strip() or not (is_after_list and kept_lines[-1:] == [""]):
+            kept_lines.append(line)
+            is_after_list = False
+    return "\n".join(kept_lines)
 
 
 def build_link_facts(approval: DraftApproved, items: Iterable[IssueId], state: State) -> tuple[LinkAddedByCommand, ...]:

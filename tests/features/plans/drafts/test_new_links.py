@@ -6,7 +6,7 @@ from bot.basics.vocabulary import HOUR, Permission, RepoName, Visibility
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.new_links import read_listed_items
 from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
-from bot.features.plans.drafts.table import Draft
+from bot.features.plans.drafts.table import Draft, is_section_edited_by_person
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import APPROVALS
@@ -74,7 +74,7 @@ def test_thumb_links_too_and_the_roll_up_shows_the_work():
     approve_by_reaction(harness)
 
     assert harness.list_links() == BOTH_LINKS
-    assert "1 of 2 done" in harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN)[-1]
+    assert "1 of 3 done" in harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN)[-1]
 
 
 def delete_link_line(harness, *, reword=False):
@@ -99,7 +99,7 @@ def test_item_whose_line_a_person_deletes_is_not_linked_and_leaves_a_gap():
     assert ISSUE not in section
 
 
-def test_person_who_has_changed_more_than_the_links_gets_exactly_their_text():
+def test_person_who_has_changed_more_than_the_links_gets_their_text_without_the_list():
     harness = start_with_unlinked_work()
     ask_for_draft(harness)
 
@@ -108,7 +108,17 @@ def test_person_who_has_changed_more_than_the_links_gets_exactly_their_text():
     say(harness, "/ecos approve")
 
     assert harness.list_links() == {(PULL, "implements", PLAN)}
-    assert is_same_text(read_theory_section(harness), edited_text)
+    before, _, after = edited_text.replace("\r\n", "\n").partition("**New links.**")
+    assert is_same_text(read_theory_section(harness), before + after.split("\n\n", 2)[2])
+    assert is_section_edited_by_person(harness.get_item_id(PLAN), DraftPurpose.LINK_THEORY, harness.state)
+
+
+def test_approved_section_has_no_list_of_new_links_and_names_their_titles_in_its_rows():
+    section = strip_markup(read_theory_section(start_with_approval()))
+
+    assert "New links" not in section
+    assert "🔗" not in section
+    assert f"{ISSUE} (“Store the gift cards”)" in section
 
 
 def test_section_goes_on_updating_itself_after_a_line_was_deleted_and_does_not_bring_its_item_back():

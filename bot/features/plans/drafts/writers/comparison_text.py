@@ -1,19 +1,14 @@
-"""Makes the text of a comparison from its brief and its pairs, also after an approver has deleted new links. Pure."""
+"""Makes the text of a comparison from its brief and its pairs. Pure."""
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import FactId, IssueId, Relation
-from bot.crews import strict_json
+from bot.basics.vocabulary import FactId, Relation
 from bot.crews.brief import Brief
 from bot.crews.item_results import Found, compute_item_results
 from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
-from bot.features.plans.drafts.inbounds import BRIEF_STEP
-from bot.features.plans.drafts.new_links import read_listed_items, strip_listed_items
 from bot.features.plans.drafts.table import Draft
-from bot.features.plans.drafts.texts import TEXTS
-from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
 from bot.features.plans.drafts.writers.plan_comparison import (
     MAX_SECTION_CHARS,
     find_new_links,
@@ -47,10 +42,11 @@ def render_item_results(
     audience: Audience,
     *,
     unjudged: Collection[FactId] = (),
+    lists_links: bool = True,
 ) -> str:
     """Render ``item_results`` as a section that fits into the description of the plan.
 
-    A section that will not update itself has the day of its ``draft``.
+    A section that will not update itself has the day of its ``draft``. An approved one no longer ``lists_links``.
     """
     body = audience.state.items[brief.target].body
     description = (audience.words(body) if body else None) or ""
@@ -65,35 +61,7 @@ def render_item_results(
         lambda item: render_link_command(choose_work_link(item, brief.target, audience.work), audience),
         max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
         unjudged=unjudged,
+        lists_links=lists_links,
         sub_issues={link.source for link in links if link.relation is Relation.PART_OF},
         day="" if draft.auto or draft.anew else format_day(draft.at),
-    )
-
-
-def render_without_deleted_links(draft: Draft, edited_text: str, audience: Audience) -> str | None:
-    """Return the section as it is without the items whose lines a person has deleted from its list of new links.
-
-    Otherwise such an item would stay the work of its passage, and hide a gap. Return None if ``edited_text`` has any
-    other change, since the text is then the person's own.
-    """
-    state = audience.state
-    comparison = load_comparison(draft.steps, audience.words)
-    brief_id = dict(draft.steps).get(BRIEF_STEP)
-    brief_text = audience.words(brief_id) if brief_id else None
-    if comparison is None or brief_text is None or comparison.engine is not DraftAuthorKind.CREW:
-        return None
-    if not all(work.item in state.items and audience.can_see_item(work.item) for work in comparison.work):
-        return None
-    brief = strict_json.parse_brief(brief_text)
-
-    def render_without(items: Collection[IssueId]) -> str:
-        finished = drop_work(comparison, items).to_crew_result()
-        return render_item_results(draft, brief, list_item_results(brief, finished), finished, audience)
-
-    proposed_text = render_without(())
-    heading = TEXTS[brief.language].new_links()
-    proposed_items, kept_items = (set(read_listed_items(text, draft, state)) for text in (proposed_text, edited_text))
-    has_other_changes = strip_listed_items(proposed_text, heading) != strip_listed_items(edited_text, heading)
-    return (
-        render_without(proposed_items - kept_items) if kept_items < proposed_items and not has_other_changes else None
     )

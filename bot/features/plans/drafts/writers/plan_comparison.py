@@ -43,6 +43,7 @@ def render_comparison_section(
     *,
     max_chars: int = MAX_SECTION_CHARS,
     unjudged: Collection[FactId] = (),
+    lists_links: bool = True,
     sub_issues: Collection[IssueId] = (),
     day: str = "",
 ) -> str:
@@ -58,6 +59,7 @@ def render_comparison_section(
     all_link_rows = [
         writer.render_new_link(work, Relation.PART_OF if work.item in sub_issues else Relation.IMPLEMENTS, line)
         for work, line in find_new_links(brief, item_results).items()
+        if lists_links
     ]
     news = [found for found in item_results if not found.is_known_to_readers]
     all_rows: dict[PlanItemStatus, list[ResultRow]] = {}

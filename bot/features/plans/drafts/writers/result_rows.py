@@ -157,14 +157,9 @@ class ResultRenderer:
 
         Each item is named only once, so names in the plan's own words are left out of the quotation.
         """
-        entry_quote = (
-            _quote_without_names(item_result.item.words, item_result.works, item_result.item.refers)
-            if item_result.item
-            else ""
-        )
+        entry_quote = quote_passage(item_result)
         ticked = bool(item_result.item and item_result.item.ticked)
         if item_result.item and not item_result.works:
-            entry_quote = quote_as_code(item_result.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
             return self.say.ticked_alone(item=_trust_as_markdown(entry_quote)) if ticked else entry_quote
         return self.say.planned(
             item=_trust_as_markdown(entry_quote),
@@ -209,6 +204,15 @@ class ResultRenderer:
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
         return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)
+
+
+def quote_passage(item_result: Found) -> str:
+    """Return the quotation with which the row of ``item_result`` begins, or "" if that begins with its work."""
+    passage = item_result.item
+    if passage is None:
+        return ""
+    quotation = _quote_without_names(passage.words, item_result.works, passage.refers)
+    return quote_as_code(passage.words) if quotation == _EMPTY_QUOTE and not item_result.works else quotation
 
 
 def _trust_as_markdown(text: str) -> Markdown:
