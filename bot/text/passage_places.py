@@ -1,20 +1,28 @@
 """Says where the passages of a plan are in its description, and finds them again after an edit."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from difflib import SequenceMatcher
 
 from bot.basics.frozen import dataclass
 from bot.text.entries import OutlineEntryKind
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import LINE_END
 from bot.text.markdown.reader import parse_markdown
-from bot.text.outline import read_outline_entries
+from bot.text.outline import read_entry_texts, read_outline_entries
 from bot.text.passages import MAX_PASSAGE_CHARS, iter_blocks
+from bot.text.plain import truncate_line
 from bot.text.relations import build_grammar_settings
 
 MIN_REWORDING_SIMILARITY = 0.5
 """The share of words that a new passage must have in common with a removed one to count as its rewording."""
 MAX_COMPARED_TEXTS = 200
 """The most new passages that are compared with each removed one."""
+MIN_QUOTED_SHARE = 0.7
+"""The share of a quotation's words that a passage must have in a row. A roll-up may have cut the last one."""
+
+_WORD = compile_lazily(r"[^\W_]+")
+_CLOSING_REMARK = compile_lazily(r"\([^()]*\)[*_]?\s*\Z")
+"""Matches what a roll-up adds to the words of a task, such as "(gap)"."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -48,9 +56,31 @@ def list_passage_places(source: str) -> list[PassagePlace]:
     return sorted(places)
 
 
+def read_task_texts(source: str, limit: int, gap_starts: Collection[int]) -> dict[int, str]:
+    """Return the words of each entry of ``source``, and of its passages at ``gap_starts``, by their start offsets."""
+    places = list_passage_places(source) if gap_starts else ()
+    gap_texts = {place.start: truncate_line(place.words, limit) for place in places if place.start in gap_starts}
+    return read_entry_texts(source, limit) | gap_texts
+
+
 def find_place(places: Iterable[PassagePlace], start: int, end: int) -> PassagePlace | None:
     """Return the first of ``places`` that has any of the characters from ``start`` to ``end``."""
     return next((place for place in places if place.start < end and start < place.end), None)
+
+
+def find_quoted_place(places: Iterable[PassagePlace], quotation: str) -> PassagePlace | None:
+    """Return the passage that has the words of ``quotation``, or None if none has, or several do equally."""
+    quoted_words = _WORD.findall(_CLOSING_REMARK.sub("", quotation[:MAX_PASSAGE_CHARS]).casefold())
+    matcher = SequenceMatcher(None, b=quoted_words, autojunk=False)
+    places_by_fit: dict[tuple[int, bool], list[PassagePlace]] = {}
+    for place in places:
+        words = _WORD.findall(_CLOSING_REMARK.sub("", place.words[:MAX_PASSAGE_CHARS]).casefold())
+        matcher.set_seq1(words)
+        shared_count = matcher.find_longest_match().size
+        if shared_count and shared_count >= MIN_QUOTED_SHARE * len(quoted_words):
+            places_by_fit.setdefault((shared_count, shared_count == len(words)), []).append(place)
+    best_places = places_by_fit[max(places_by_fit)] if places_by_fit else []
+    return best_places[0] if len(best_places) == 1 else None
 
 
 def follow_places(old: Sequence[PassagePlace], new: Sequence[PassagePlace]) -> dict[PassagePlace, PassagePlace]:

@@ -6,6 +6,7 @@ closes or hands out work asks ``plan`` instead.
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId
+from bot.record.fact import PlanEntry
 from bot.work.plan import (
     Piece,
     compute_progress,
@@ -13,6 +14,7 @@ from bot.work.plan import (
     find_pulls_that_solve_issues,
     is_pull_request,
     list_open_solving_pulls,
+    list_unticked_tasks_by_plan,
 )
 from bot.work.reasons import WorkStatus
 from bot.work.reverts import is_merged_revert
@@ -81,6 +83,20 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
         wholes = (plan, *(item for piece in model_pieces if piece.end is WorkStatus.DONE for item in piece.items))
         also_open += sum(_count_open_items(whole, work) for whole in wholes) + len(open_pulls)
     return replace(count, also_open=also_open, open_goals=open_goals, open_pulls=open_pulls)
+
+
+def list_open_goals_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:
+    """Map ``plan``, and each open plan inside it, to the open goals that its count includes."""
+    goals_by_plan = (
+        (whole, work.get_plan_entry_listing(whole).goals) for whole in list_unticked_tasks_by_plan(plan, work)
+    )
+    return {whole: goals for whole, goals in goals_by_plan if goals and count_plan(whole, work).open_goals}
+
+
+def list_open_entries_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:
+    """Map ``plan``, and each open plan inside it, to its open tasks, gaps and goals that have no issue."""
+    goals = list_open_goals_by_plan(plan, work)
+    return {whole: [*tasks, *goals.get(whole, ())] for whole, tasks in list_unticked_tasks_by_plan(plan, work).items()}
 
 
 def list_pieces_named_after_plan(plan: IssueId, work: WorkModel) -> list[Piece]:

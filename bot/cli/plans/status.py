@@ -1,7 +1,7 @@
 """``ecos status``: shows what ecos knows, now or at an earlier time. It changes nothing."""
 
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypedDict
+from typing import Any, Literal, TypedDict
 
 import click
 
@@ -48,6 +48,7 @@ from bot.features.pulls.merging.harms import describe_harmful_landings
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.log_describer import LogDescriber
@@ -66,7 +67,7 @@ from bot.state.views import (
 )
 from bot.system.clock import wall_clock
 from bot.system.terminal import get_program_name
-from bot.work.count import count_plan
+from bot.work.count import count_plan, list_open_entries_by_plan
 from bot.work.plan import compute_progress
 from bot.work.texts import list_reason_texts
 
@@ -338,6 +339,15 @@ class ProgressCounts(TypedDict):
     also_open: int
 
 
+class OpenTask(TypedDict):
+    """A task, a gap or a goal that has no issue."""
+
+    plan: str
+    """The plan that has it, which may be an inner one."""
+    kind: Literal["task", "gap", "goal"]
+    words: str
+
+
 class ItemWork(TypedDict):
     """What ``--json`` adds to the stored facts of an item."""
 
@@ -346,6 +356,7 @@ class ItemWork(TypedDict):
     progress: ProgressCounts
     uncounted: int
     uncounted_ticked: int
+    open_tasks: list[OpenTask]
 
 
 def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
@@ -360,8 +371,20 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
         "progress": {"done": count.done, "total": count.total, "dropped": count.dropped, "also_open": count.also_open},
         "uncounted": len(plan_progress.uncounted_tasks),
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
+        "open_tasks": [*_list_open_tasks(item, audience)],
     }
     return {**_add_referenced_texts(to_json_value(row), ledger), **work}
+
+
+def _list_open_tasks(item: IssueId, audience: Audience) -> Iterator[OpenTask]:
+    for plan, entries in list_open_entries_by_plan(item, audience.work).items():
+        for entry, words in zip(entries, audience.get_entry_texts(plan, entries), strict=True):
+            is_goal = entry.ticked is None and not entry.unresolved
+            yield {
+                "plan": str(get_issue_ref(audience.state, plan)),
+                "kind": "gap" if entry.gap_of else "goal" if is_goal else "task",
+                "words": words,
+            }
 
 
 def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None, show_all: bool) -> None:

@@ -129,6 +129,7 @@ class PlanReport:
             "on_hold": [*map(self._describe_item, summary.on_hold)],
             "ready": [*map(self._describe_item, summary.ready)],
             "tasks": [WorkTask(title=title) for title in unticked],
+            "goals": [WorkTask(title=title) for title in summary.list_goal_texts(self._audience)],
             "done": [
                 *self._describe_ended_pieces(summary.list_ended_pieces(WorkStatus.DONE)),
                 *(WorkTask(title=title) for title in ticked),

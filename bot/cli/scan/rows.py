@@ -39,7 +39,7 @@ class ItemInProgress(ScannedItem):
 
 @final
 class WorkTask(TypedDict):
-    """An entry of a checklist that has no issue."""
+    """A task, a gap or a goal that has no issue."""
 
     title: str
 
@@ -51,7 +51,16 @@ class ScannedPlan(ScannedItem, PlanCounts):
 
 
 WorkGroup = Literal[
-    "waiting", "in_progress", "on_hold", "ready", "tasks", "done", "uncounted_ticked", "uncounted_pulls", "dropped"
+    "waiting",
+    "in_progress",
+    "on_hold",
+    "ready",
+    "tasks",
+    "goals",
+    "done",
+    "uncounted_ticked",
+    "uncounted_pulls",
+    "dropped",
 ]
 
 

@@ -31,13 +31,14 @@ MAX_PLAN_FILES_SHOWN = 12
 BAR_WIDTH = 10
 MAX_FOLDED_NAMES = 3
 """How many dormant plans, and how many empty ones, are named in the line that stands for them all."""
-_CountedGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "dropped"]
+_CountedGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "goals", "dropped"]
 _GROUP_LABELS: dict[_CountedGroup, str] = {
     "waiting": "blocked",
     "in_progress": "in progress",
     "on_hold": "on hold",
     "ready": "ready",
     "tasks": "without an issue",
+    "goals": "open goals",
     "dropped": "dropped",
 }
 _FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
@@ -52,12 +53,13 @@ _TABLE_GROUP_SEQUENCE: tuple[WorkGroup, ...] = (
     "ready",
     "on_hold",
     "tasks",
+    "goals",
     "done",
     "uncounted_ticked",
     "uncounted_pulls",
     "dropped",
 )
-_TASK_STATUS_BY_GROUP = {"tasks": "no issue", "done": "done", "uncounted_ticked": "ticked"}
+_TASK_STATUS_BY_GROUP = {"tasks": "no issue", "goals": "goal", "done": "done", "uncounted_ticked": "ticked"}
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
     "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
@@ -335,6 +337,7 @@ def _render_progress(plan: ScannedPlan) -> Text:
     parts = [f"{done} of {total} done" if total else without_work]
     labels = _GROUP_LABELS.copy()
     labels["tasks"] = f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"
+    labels["goals"] = f"open {'goal' if plan['goals'] == 1 else 'goals'} without an issue"
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
     if plan["criteria"]:
         parts.append(f"criteria met: {plan['criteria_met']} of {plan['criteria']}")

@@ -16,7 +16,7 @@ from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.work.count import count_plan
+from bot.work.count import count_plan, list_open_entries_by_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
@@ -94,7 +94,9 @@ class PlanContents:
         self.outside_items = plan.list_items_with_status(INDIRECT_LIST)
         """The open items that the plan does not contain, but only waits for."""
         self._open_items = {*plan.rollup.open}
-        wholes = (plan.master, *(item for item in self.parent if has_own_work_items(item, work)))
+        self._open_entries = list_open_entries_by_plan(plan.master, work)
+        inner_plans = (item for item in self.parent if has_own_work_items(item, work) or self._open_entries.get(item))
+        wholes = (plan.master, *inner_plans)
         self.progress = {whole: compute_progress(whole, work) for whole in wholes}
         self.parts = {
             whole: self._list_direct_parts(whole, whole_progress) for whole, whole_progress in self.progress.items()
@@ -121,6 +123,7 @@ class PlanContents:
             parts += [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
         parts += (item for item in self.work.find_child_work_items(whole) if item in self._open_items)
         parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
+        parts += (PlanTask(whole, entry) for entry in self._open_entries.get(whole, ()))
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
     def get_status(self, part: PlanPart) -> WorkStatus | None:
@@ -140,7 +143,7 @@ class PlanContents:
     def get_task_text(self, task: PlanTask) -> str:
         """Return the text of ``task``, with the URLs of items shortened as GitHub shows them."""
         if self._with_texts and task not in self._task_texts:
-            entries = self.progress[task.of].tasks_without_issue
+            entries = [*self.progress[task.of].tasks_without_issue, *self._open_entries.get(task.of, ())]
             tasks = (PlanTask(task.of, entry) for entry in entries)
             self._task_texts.update(zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True))
         return _ITEM_URL_PATTERN.sub(r"\1#\2", self._task_texts.get(task, ""))
@@ -154,7 +157,7 @@ class PlanContents:
                 "item": None,
                 "task": self.get_task_text(part),
                 "status": status and status.value,
-                "uncounted": self.progress[part.of].has_sub_issues and not part.entry.unresolved,
+                "uncounted": part.entry not in self.progress[part.of].counted_tasks,
             }
         state = self.work.state
         count = count_plan(part, self.work) if part in self.progress or part in self.work.masters else None

@@ -25,7 +25,7 @@ from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
 from bot.state.visibility import may_name_repository, may_show_code
 from bot.text.escape import escape_markdown, quote_as_code
-from bot.text.outline import read_entry_texts
+from bot.text.passage_places import read_task_texts
 from bot.text.templates import Markdown
 from bot.work.endings import is_open
 from bot.work.status import WorkModel
@@ -125,7 +125,8 @@ class Audience:
     def get_entry_texts(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
         """Return the words of each of these ``entries`` of ``plan``, or an ellipsis for each once they are erased."""
         source = self.words(PLAN_ENTRIES.of(self.state)[plan].text) if entries else None
-        words = read_entry_texts(source, MAX_TASK_CHARS) if source else {}
+        gap_starts = {entry.start for entry in entries if entry.gap_of}
+        words = read_task_texts(source, MAX_TASK_CHARS, gap_starts) if source else {}
         return [words.get(entry.start, "…") for entry in entries]
 
     @property

@@ -10,9 +10,9 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.payload import Received
 from bot.record.text import TextLookup
-from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches, list_gaps
 from bot.state.model import State
-from bot.text.outline import read_entry_texts
+from bot.text.passage_places import read_task_texts
 from bot.text.same_work import measure_similarity, prepare_title_for_comparison
 
 MAX_COMPARED_ENTRIES = 200
@@ -56,7 +56,8 @@ def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> Pa
     if not titles:
         return ()
     plan_entries = PLAN_ENTRIES.of(state)[plan]
-    lines = read_entry_texts(words(plan_entries.text) or "", MAX_TASK_CHARS)
+    gap_starts = {gap.start for gap in list_gaps(plan, state)}
+    lines = read_task_texts(words(plan_entries.text) or "", MAX_TASK_CHARS, gap_starts)
     entries = [
         (position, entry) for position, entry in enumerate(plan_entries.entries) if _is_entry_without_reference(entry)
     ]

@@ -31,8 +31,11 @@ class PlanCoverage:
         entries = listing.entries
         # A plain entry in an issue's passage would otherwise keep the plan open as a goal without work.
         filed_starts = find_filed_lines(plan, audience)
+        gaps = (entry for entry in entries if entry.gap_of and not (entry.items or entry.ticked))
         self._open_line_by_start |= {
-            goal.start: self.whole.find_line_at(goal.start) for goal in listing.goals if goal.start not in filed_starts
+            goal.start: self.whole.find_line_at(goal.start)
+            for goal in (*listing.goals, *gaps)
+            if goal.start not in filed_starts
         }
         self._settled_lines = {self.whole.find_line_at(entry.start) for entry in entries if entry.items or entry.ticked}
         """The lines that have their work already, or are done."""

@@ -14,16 +14,15 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines, list_gaps
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
+from bot.text.passage_places import MIN_REWORDING_SIMILARITY, follow_places, list_passage_places
 from bot.text.relations import build_grammar_settings
 
-MIN_REWORDING_SIMILARITY = 0.5
-"""The share of words that a new line must have in common with a removed line to count as its rewording."""
 MAX_COMPARED_LINES = 50
 """The maximum number of new lines that are compared with each removed line."""
 
@@ -68,8 +67,13 @@ async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> Gath
             await asking.read_texts(TextRequest((served.text, incoming.text), (), build_grammar_settings()))
         ).contents
         starts = {line.start for line in served.lines}
-        moved = match_moved_lines(contents.get(served.text, ""), contents.get(incoming.text, ""), starts)
-        details.append(LinesFound(incoming.origin.item, served.text, incoming.text, tuple(moved)))
+        old_text = contents.get(served.text, "")
+        new_text = contents.get(incoming.text, "")
+        moved = dict(match_moved_lines(old_text, new_text, starts))
+        if gap_starts := starts.intersection(gap.start for gap in list_gaps(incoming.origin.item, asked.state)):
+            places = follow_places(list_passage_places(old_text), list_passage_places(new_text))
+            moved |= {old.start: new.start for old, new in places.items() if old.start in gap_starts}
+        details.append(LinesFound(incoming.origin.item, served.text, incoming.text, tuple(moved.items())))
     return tuple(details), ()
 
 

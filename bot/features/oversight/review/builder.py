@@ -82,9 +82,9 @@ from bot.state.feature_tables.pull_tests import (
 from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
-from bot.work.count import count_plan
+from bot.work.count import count_plan, list_open_entries_by_plan
 from bot.work.endings import get_end_reason, is_left_out
-from bot.work.plan import compute_progress, find_contained_work, list_unticked_tasks_by_plan
+from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind
 from bot.work.texts import render_reason
@@ -173,7 +173,7 @@ def describe_review(
         ],
         lines_without_issue=[
             words
-            for parent, tasks in list_unticked_tasks_by_plan(plan, work).items()
+            for parent, tasks in list_open_entries_by_plan(plan, work).items()
             for words in audience.get_entry_texts(parent, tasks)
         ],
     )

@@ -1,6 +1,6 @@
 """Declares the feature that links items by command."""
 
-from bot.features.plans.links import confirmations, plan_sequence
+from bot.features.plans.links import confirmations, plan_sequence, quotations
 from bot.features.plans.links.commands import COMMAND_SPECS
 from bot.features.plans.links.events import EVENTS
 from bot.features.plans.links.handlers import COMMAND_HANDLERS, LINK_CALL_DESCRIPTION, NEEDS, decide_link_call
@@ -21,7 +21,7 @@ LINKS = Feature(
     log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, plan_sequence.DESCRIPTION, confirmations.DESCRIPTION),
     undo_handlers=REVERSALS,
     rules=(decide_link_call,),
-    decision_inputs=(NEEDS,),
+    decision_inputs=(NEEDS, quotations.NEEDS),
     workers=(NamedEarly, Watcher),
     event_sources=EVENTS,
 )

@@ -2,6 +2,7 @@
 
 from collections.abc import Container, Iterator
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
@@ -13,6 +14,7 @@ from bot.features.plans.links.plan_sequence import (
     is_implied_only_by_sequence,
     list_sequence_keys,
 )
+from bot.features.plans.links.quotations import list_answer_facts
 from bot.features.plans.links.texts import (
     LinkConfirmed,
     MentionsConfirmed,
@@ -97,7 +99,8 @@ def _handle_link_command(command: syntax.Link, speaker: Speaker, situation: Situ
     if record and record.native.declined is not None and speaker.is_late_and_written_before(record.native.heard_at):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "link"))
     declared = LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
-    return _declare_link(declared, situation.known)
+    answer = _declare_link(declared, situation.known)
+    return replace(answer, facts=(*answer.facts, *list_answer_facts(command, link, speaker, situation)))
 
 
 def _declare_link(declared: LinkAddedByCommand, state: State) -> CommandAnswer:

@@ -15,7 +15,7 @@ from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
-from bot.work.count import count_plan
+from bot.work.count import count_plan, list_open_goals_by_plan
 from bot.work.plan import compute_progress, find_remaining_items, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, WorkStatus
@@ -39,6 +39,8 @@ class PlanCounts(TypedDict):
     on_hold: int
     tasks: int
     """The unticked entries that stand for no item, including those of inner plans."""
+    goals: int
+    """The plan's own open goals, which are among ``also_open``."""
     uncounted: int
     uncounted_ticked: int
     dropped: int
@@ -65,6 +67,7 @@ class PlanSummary:
         self.progress = compute_progress(item, work)
         self.count = count_plan(item, work)
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
+        self.open_goals = list_open_goals_by_plan(item, work)
         open_items = find_remaining_items(item, work).union(
             filter(work.is_open, self.count.items), self.count.open_pulls
         )
@@ -107,6 +110,7 @@ class PlanSummary:
             "ready": len(self.ready),
             "on_hold": len(self.on_hold),
             "tasks": sum(map(len, self.open_tasks.values())),
+            "goals": self.count.open_goals,
             "uncounted": len(self.progress.uncounted_tasks),
             "uncounted_ticked": len(self.progress.ticked_uncounted_tasks),
             "dropped": self.count.dropped,
@@ -121,6 +125,13 @@ class PlanSummary:
         ticked = [task for task in self.progress.counted_tasks if task.ticked]
         unticked = (audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items())
         return audience.get_entry_texts(self.item, ticked), [*chain.from_iterable(unticked)]
+
+    def list_goal_texts(self, audience: Audience) -> list[str]:
+        return [words for plan, goals in self.open_goals.items() for words in audience.get_entry_texts(plan, goals)]
+
+    @property
+    def has_open_gap(self) -> bool:
+        return any(task.gap_of for tasks in self.open_tasks.values() for task in tasks)
 
     def list_ended_pieces(self, end: WorkStatus) -> Pieces:
         """Return the pieces that ended with the status ``end``, newest first, each with only its items that

@@ -78,6 +78,7 @@ def render_roll_up(
     pulls = data.count.uncounted_pulls
     changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
     heading = _render_heading(data, audience, changed_at)
+    goals = _render_open_goals(data, audience, texts)
     parts = (
         heading,
         _render_master_status(item, audience, texts),
@@ -91,6 +92,8 @@ def render_roll_up(
         _render_titled_list(
             texts.tasks(), _render_open_task_rows(data, audience, texts), data.count_by_status()["tasks"], texts
         ),
+        texts.settle_gaps() if data.has_open_gap else "",
+        goals,
         render_suggestions(item, audience),
         _render_collapsed_section(
             texts.done(count=done),
@@ -133,8 +136,11 @@ def render_roll_up(
     # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
     # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
     # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
-    earlier_text = text.replace(heading, _render_heading(data, audience, changed_at, as_earlier=True), 1)
-    return earlier_text if hash_text(earlier_text) == last_write.text else text
+    # Up to 0.6, a roll-up counted its goals without listing them.
+    without_goals = text.replace(f"\n\n{goals}", "", 1) if goals else text
+    earlier_heading = _render_heading(data, audience, changed_at, as_earlier=True)
+    earlier_texts = (without_goals, without_goals.replace(heading, earlier_heading, 1))
+    return next((earlier for earlier in earlier_texts if hash_text(earlier) == last_write.text), text)
 
 
 def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *, as_earlier: bool = False) -> str:
@@ -359,9 +365,24 @@ def _render_piece(items: Sequence[IssueId], audience: Audience, texts: TemplateM
 def _render_open_task_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
     for plan, tasks in data.open_tasks.items():
         for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
-            render_task = texts.not_found if task.unresolved else texts.task
+            render_task = texts.not_found if task.unresolved else texts.gap if task.gap_of else texts.task
             inner_plan = "" if plan == data.item else f" · {audience.render_item_link(plan)}"
             yield f"- {render_task(words=truncate_line(words, MAX_TITLE_LENGTH))}{inner_plan}"
+
+
+def _render_open_goals(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
+    """Render the open goals, unless all work is done. They then stand among what to check before closing."""
+    if is_plan_open_with_all_work_done(data.item, audience.work):
+        return ""
+    rows = [
+        texts.goal(
+            words=truncate_line(words, MAX_TITLE_LENGTH),
+            plan="" if plan == data.item else audience.render_item_link(plan),
+        )
+        for plan, goals in data.open_goals.items()
+        for words in audience.get_entry_texts(plan, goals)
+    ]
+    return _render_titled_list(texts.goals(), iter(rows), len(rows), texts)
 
 
 def _render_task_rows(tasks: Iterable[str], texts: TemplateMacros) -> Iterator[str]:

@@ -19,7 +19,13 @@ from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIM_TABLES, list_issues_closed_by
 from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
-from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
+from bot.state.feature_tables.plans import (
+    OVERRULED_PREDECESSORS,
+    PASSAGE_WORK,
+    PLAN_ENTRIES,
+    TRACKED_MASTERS,
+    list_gaps,
+)
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.taken import find_taken_reason
@@ -68,8 +74,20 @@ def _find_affected_masters(inbound: Inbound, before: Situation, changes: Decisio
         yield from (master for master in linked_masters if changes.is_visible_at(moved, master))
     yield from _find_masters_with_changed_ci(changes, masters)
     yield from _find_masters_with_changed_suggestions(changes, masters)
-    for item in (*_find_items_with_changed_holder(changes), *_find_stopped_or_resumed_items(changes)):
+    for item in (
+        *_find_items_with_changed_holder(changes),
+        *_find_stopped_or_resumed_items(changes),
+        *_find_plans_with_changed_passages(changes),
+    ):
         yield from _find_linked_masters(changes, item, masters)
+
+
+def _find_plans_with_changed_passages(changes: DecisionChanges) -> Iterator[IssueId]:
+    """Yield the plans whose gaps have changed, or the work that answers their passages."""
+    yield from PASSAGE_WORK.find_changed_keys(changes.before, changes.after)
+    for plan in PLAN_ENTRIES.find_changed_keys(changes.before, changes.after):
+        if list_gaps(plan, changes.before) != list_gaps(plan, changes.after):
+            yield plan
 
 
 def _find_masters_with_changed_suggestions(changes: DecisionChanges, masters: frozenset[IssueId]) -> Iterator[IssueId]:

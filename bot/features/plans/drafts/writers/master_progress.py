@@ -15,7 +15,7 @@ from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.imports import find_repos_in_first_import
 from bot.work import plan
-from bot.work.count import PlanCount, count_plan
+from bot.work.count import PlanCount, count_plan, list_open_entries_by_plan
 from bot.work.endings import get_end_reason
 from bot.work.period import list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
@@ -31,7 +31,7 @@ class MasterProgress:
     left: tuple[IssueId, ...]
     """The work that is still open."""
     tasks: tuple[str, ...]
-    """The unticked checklist entries that stand for no item."""
+    """The open tasks, gaps and goals that stand for no item."""
     ended: tuple[IssueId, ...]
     """The finished and dropped work, and the dependencies that have ended."""
 
@@ -42,9 +42,7 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     count = count_plan(item, audience.work)
     work = count.items
     left = tuple(sorted(filter(audience.work.counts_as_open, work)))
-    tasks = tuple(
-        audience.get_entry_texts(item, [task for task in plan_progress.tasks_without_issue if not task.ticked])
-    )
+    tasks = tuple(audience.get_entry_texts(item, list_open_entries_by_plan(item, audience.work)[item]))
     blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
         status = MasterStatus.CLOSED

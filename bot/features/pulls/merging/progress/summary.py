@@ -15,12 +15,12 @@ from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.views import get_issue_ref
+from bot.work.count import list_open_entries_by_plan
 from bot.work.landings import has_harmful_landing
 from bot.work.plan import (
     compute_progress,
     find_remaining_items,
     list_entries_keeping_plan_open,
-    list_unticked_tasks_by_plan,
 )
 from bot.work.suggestions import list_model_links
 
@@ -86,7 +86,7 @@ def _list_open_entries(plan: IssueId, merged: Collection[IssueId], audience: Aud
             item=str(get_issue_ref(audience.state, item)),
             url=audience.format_item_url(item),
         )
-    entries_by_plan = list_unticked_tasks_by_plan(plan, work)
+    entries_by_plan = list_open_entries_by_plan(plan, work)
     entries_by_plan[plan] += list_entries_keeping_plan_open(plan, work)
     for whole, entries in entries_by_plan.items():
         yield from map(OpenEntry, audience.get_entry_texts(whole, [*dict.fromkeys(entries)]))

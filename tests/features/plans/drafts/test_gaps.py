@@ -1,0 +1,239 @@
+"""A gap that a person has approved is an open task of the plan, until a person gives it work or settles it."""
+
+import pytest
+
+from bot.basics.vocabulary import HOUR, RepoName
+from bot.lab.sandbox import acts
+from tests.features.plans.drafts.approved_text_harness import find_proposal_comment
+from tests.features.plans.drafts.drafts_harness import DOCS
+from tests.features.plans.drafts.sections import strip_markup
+from tests.features.plans.drafts.unlinked_work_harness import (
+    ISSUE,
+    PLAN,
+    PULL,
+    TASKS,
+    ask_for_draft,
+    say,
+    start_with_unlinked_work,
+)
+
+pytestmark = pytest.mark.slow
+
+DONE = "Send invoices by mail, every month."
+GAP = "A customer can also hand a voucher on to a friend."
+PROSE = f"{DONE}\n\n{GAP}\n"
+GAP_ROW = f"- {GAP} *(gap)*"
+
+
+def start_with_draft(command=DOCS, plan=PROSE):
+    harness = start_with_unlinked_work()
+    harness.course.crew.matches[1] = {"theory": "A customer can", "work": [], "missing": "Nothing transfers one."}
+    harness.edit_body("anna", PLAN, plan)
+    ask_for_draft(harness, command)
+    return harness
+
+
+def start_with_gap(command=DOCS, plan=PROSE):
+    harness = start_with_draft(command, plan)
+    say(harness, "/ecos approve")
+    return harness
+
+
+def read_roll_up(harness):
+    return strip_markup(harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN)[-1])
+
+
+def edit_plan(harness, old, new):
+    """Edit what people wrote in the plan, and leave its section."""
+    body = harness.world.store.issues[harness.get_item_id(PLAN)].body
+    assert old in body
+    harness.edit_body("anna", PLAN, body.replace(old, new, 1))
+    harness.run_until_idle()
+
+
+def test_approved_gap_is_an_open_task_and_the_roll_up_says_how_to_settle_it():
+    roll_up = read_roll_up(start_with_gap())
+
+    assert "1 of 2 done" in roll_up
+    assert GAP_ROW in roll_up
+    assert "/ecos link ITEM as implemented-by" in roll_up
+    assert "can be closed" not in roll_up
+
+
+@pytest.mark.parametrize("command", [DOCS, f"{DOCS} --auto-update"])
+def test_gap_survives_other_edits_a_rewording_and_updates_of_the_section(command):
+    harness = start_with_gap(command)
+
+    edit_plan(harness, DONE, f"We begin in spring.\n\n## Tasks\n- [x] Choose a printer\n\n## Aims\n\n{DONE}")
+    assert GAP_ROW in read_roll_up(harness)
+    edit_plan(harness, "## Tasks\n- [x] Choose a printer\n\n", "")
+    edit_plan(harness, "to a friend", "to a relative")
+
+    roll_up = read_roll_up(harness)
+    assert "1 of 2 done" in roll_up
+    assert GAP_ROW.replace("friend", "relative") in roll_up
+
+
+@pytest.mark.parametrize(
+    ("passage", "count"),
+    [("", "1 of 1"), (f"~~{GAP}~~", "1 of 1"), (f"✅ {GAP}", "2 of 2"), (f"- [x] {GAP}", "2 of 2")],
+)
+def test_gap_is_settled_when_its_passage_is_deleted_struck_out_marked_or_ticked(passage, count):
+    harness = start_with_gap()
+
+    edit_plan(harness, GAP, passage)
+
+    roll_up = read_roll_up(harness)
+    assert f"{count} done" in roll_up
+    assert "can be closed" in roll_up
+
+
+def test_gap_opens_again_when_its_mark_is_removed():
+    harness = start_with_gap()
+    edit_plan(harness, GAP, f"{GAP} ✅")
+    assert GAP not in read_roll_up(harness).partition("Done: ")[0]
+
+    edit_plan(harness, " ✅", "")
+
+    assert GAP_ROW in read_roll_up(harness)
+
+
+def write_number_into_passage(harness):
+    edit_plan(harness, GAP, f"{GAP} ({ISSUE})")
+
+
+def quote_above_link_command(harness):
+    say(harness, f"> {GAP} (gap)\n\n/ecos link {ISSUE} as implemented-by")
+
+
+def quote_for_work_that_is_linked_already(harness):
+    say(harness, f"/ecos link {ISSUE} as implemented-by")
+    assert GAP_ROW in read_roll_up(harness)
+    quote_above_link_command(harness)
+
+
+def approve_draft_that_finds_work(harness):
+    harness.course.crew.matches[1] = {"theory": "A customer can", "work": ["Store the gift cards"]}
+    ask_for_draft(harness)
+    say(harness, "/ecos approve")
+
+
+@pytest.mark.parametrize(
+    "give_work",
+    [
+        write_number_into_passage,
+        quote_above_link_command,
+        quote_for_work_that_is_linked_already,
+        approve_draft_that_finds_work,
+    ],
+)
+def test_gap_and_its_work_count_once_and_the_gap_opens_again_if_they_are_unlinked(give_work):
+    harness = start_with_gap()
+
+    give_work(harness)
+    edit_plan(harness, DONE, f"We begin in spring.\n\n{DONE}")
+
+    roll_up = read_roll_up(harness)
+    assert "1 of 2 done · 1 ready · changed" in roll_up
+    assert "(gap)" not in roll_up
+
+    say(harness, f"/ecos unlink {PLAN}", ISSUE)
+    say(harness, f"/ecos unlink {ISSUE}")
+
+    assert "1 of 2 done · 1 open task" in read_roll_up(harness)
+
+
+def test_sub_issue_with_the_words_of_a_gap_is_its_work():
+    harness = start_with_gap()
+
+    harness.create_issue("anna", "WAZAA", "Hand a voucher on to a friend", f"Part of {PLAN}")
+
+    assert "1 of 2 done · 1 ready · changed" in read_roll_up(harness)
+
+
+def test_gap_opens_again_when_its_work_is_closed_as_not_planned():
+    harness = start_with_gap()
+    quote_above_link_command(harness)
+
+    harness.act(acts.CloseIssue("anna", RepoName("gerivdb", "FLUENCE"), 21, completed=False))
+
+    assert GAP_ROW in read_roll_up(harness)
+
+
+@pytest.mark.guard
+def test_person_without_rights_settles_no_gap_by_a_quotation():
+    harness = start_with_gap()
+    say(harness, f"/ecos link {ISSUE} as implemented-by")
+
+    say(harness, f"> {GAP}\n\n/ecos link {ISSUE} as implemented-by", by="stranger")
+
+    assert GAP_ROW in read_roll_up(harness)
+
+
+@pytest.mark.parametrize("command", [DOCS, f"{DOCS} --auto-update"])
+def test_undoing_the_approval_removes_the_gap(command):
+    harness = start_with_gap(command)
+    say(harness, f"/ecos link {PULL} as implemented-by")
+    assert GAP_ROW in read_roll_up(harness)
+
+    say(harness, "/ecos undo section")
+
+    assert "1 of 1 done" in read_roll_up(harness)
+
+
+@pytest.mark.parametrize(("row", "stays"), [("", False), (f"- ~~“{GAP}”~~", False), (f"- “{GAP}” comes in May", True)])
+def test_gap_whose_line_is_deleted_or_struck_before_the_approval_does_not_count(row, stays):
+    harness = start_with_draft()
+    comment = find_proposal_comment(harness)
+    lines = (row if line.startswith("- “A customer") else line for line in comment.body.split("\n"))
+    harness.edit_comment("anna", comment.id, "\n".join(lines))
+    harness.run_until_idle().wait(2_000)
+
+    say(harness, "/ecos approve")
+
+    assert ("1 of 2 done" if stays else "1 of 1 done") in read_roll_up(harness)
+
+
+def test_gap_stays_if_a_later_draft_says_nothing_about_it():
+    harness = start_with_gap()
+    harness.course.crew.matches.pop()
+
+    assert "A customer can" not in ask_for_draft(harness)
+    say(harness, "/ecos approve")
+
+    assert GAP_ROW in read_roll_up(harness)
+
+
+@pytest.mark.parametrize(
+    ("line", "count"),
+    [(f"- [ ] {GAP}", "1 of 2 done · 1 open task"), (f"## Remaining work\n- {GAP}", "1 of 1 done · 1 open goal")],
+)
+def test_gap_that_is_a_task_or_a_goal_counts_once(line, count):
+    roll_up = read_roll_up(start_with_gap(plan=f"{DONE}\n\n{line}\n"))
+
+    assert f"{count} without an issue · changed" in roll_up
+    assert roll_up.count(GAP) == 1
+
+
+def test_tasks_stay_in_the_total_and_count_once_with_the_work_that_an_approval_links():
+    harness = start_with_unlinked_work()
+    harness.edit_body("anna", PLAN, TASKS.replace("Store gift cards", "Store gift vouchers somewhere"))
+    ask_for_draft(harness)
+
+    say(harness, "/ecos approve")
+
+    assert "1 of 3 done · 1 ready · 1 open task without an issue" in read_roll_up(harness)
+
+
+@pytest.mark.parametrize("plan", [DONE, f"- [ ] {DONE}"])
+def test_passage_that_is_only_partly_covered_stays_open(plan):
+    harness = start_with_unlinked_work()
+    harness.course.crew.matches[:] = [
+        harness.course.crew.matches[0] | {"missing": "Nothing retries a bounced message."}
+    ]
+    harness.edit_body("anna", PLAN, plan)
+    ask_for_draft(harness)
+
+    say(harness, "/ecos approve")
+
+    assert "1 of 2 done · 1 open task" in read_roll_up(harness)
