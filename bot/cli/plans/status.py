@@ -36,6 +36,7 @@ from bot.cli.plans.next_step import build_step_finder, describe_next_step, descr
 from bot.cli.plans.running_programs import print_running_programs
 from bot.cli.plans.stage import describe_plans_awaiting_person, find_stage, format_headline
 from bot.cli.plans.status_since import show_status_since
+from bot.cli.plans.suggestions import SuggestedItem, describe_suggestions, list_suggested_items
 from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.report import PlanReport
 from bot.cli.scan.screen import show_plans, show_roll_up
@@ -357,6 +358,7 @@ class ItemWork(TypedDict):
     uncounted: int
     uncounted_ticked: int
     open_tasks: list[OpenTask]
+    suggested: list[SuggestedItem]
 
 
 def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
@@ -372,6 +374,7 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
         "uncounted": len(plan_progress.uncounted_tasks),
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
         "open_tasks": [*_list_open_tasks(item, audience)],
+        "suggested": list_suggested_items(item, audience),
     }
     return {**_add_referenced_texts(to_json_value(row), ledger), **work}
 
@@ -401,6 +404,8 @@ def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None
         headline = format_headline(stage, sum_plan_usage(item, audience.work)) if stage else ""
         roll_up = _build_plan_report(ledger).build_roll_up(item)
         show_roll_up(roll_up, whole=show_all, headline=headline)
+        for line in describe_suggestions(item, audience, whole=show_all or not is_stdout_terminal()):
+            print_safe_text(line)
         if is_stdout_terminal():
             print_wrapped(f"\n{note}" for note in _describe_unlisted_plans(ledger, [item]))
         for harm in describe_harmful_landings(item, audience, audience.language):

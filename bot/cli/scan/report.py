@@ -240,9 +240,11 @@ class PlanReport:
         }
 
     def _describe_plan(self, item: IssueId, activity: PlanActivity) -> ScannedPlan:
+        summary = PlanSummary(item, self._audience)
         return {
             **self._describe_item(item),
-            **PlanSummary(item, self._audience).count_by_status(),
+            **summary.count_by_status(),
+            "suggestions": summary.waiting_suggestions,
             "can_be_closed": is_finished_plan(item, self._audience.work),
             "activity": activity.liveness.value,
             "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,

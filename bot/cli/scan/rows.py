@@ -45,6 +45,8 @@ class WorkTask(TypedDict):
 
 
 class ScannedPlan(ScannedItem, PlanCounts):
+    suggestions: int
+    """The number of suggestions that wait for a person. They count for nothing."""
     can_be_closed: bool
     activity: str
     last_progress: str | None

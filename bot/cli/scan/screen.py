@@ -110,11 +110,12 @@ def show_plans(plans: list[ScannedPlan], *, unfold: bool, are_detected: bool) ->
             plan["title"] or "",
             _render_table_progress(plan),
             *(str(plan[key] or "") for key in _OPEN_GROUP_LABELS),
+            str(plan["suggestions"] or ""),
         )
         for plan in listed
     ]
     print_safe_text("")
-    print_table(("item", "title", "done", *_OPEN_GROUP_LABELS.values()), rows)
+    print_table(("item", "title", "done", *_OPEN_GROUP_LABELS.values(), "suggested"), rows)
     if not unfold and (folded := _summarize_idle_plans(plans)):
         show_note(folded, err=False)
 
@@ -132,14 +133,15 @@ def _select_plans(plans: list[ScannedPlan], *, unfold: bool) -> list[ScannedPlan
     """Return the plans that get a row of their own."""
     if unfold:
         return [plan for plan in plans if plan["state"] == "open"]
-    return [plan for plan in plans if plan["activity"] == PlanLiveness.LIVE]
+    return [plan for plan in plans if plan["activity"] == PlanLiveness.LIVE or plan["suggestions"]]
 
 
 def _summarize_idle_plans(plans: list[ScannedPlan]) -> str:
     """Return the line that stands for all dormant and empty plans, if there are any."""
+    idle_plans = [plan for plan in plans if not plan["suggestions"]]
     groups = []
     for kind in (PlanLiveness.DORMANT, PlanLiveness.EMPTY):
-        if names := [_strip_owner(plan["item"]) for plan in plans if plan["activity"] == kind]:
+        if names := [_strip_owner(plan["item"]) for plan in idle_plans if plan["activity"] == kind]:
             more = ", …" if names[MAX_FOLDED_NAMES:] else ""
             groups.append(f"{len(names)} {kind} ({', '.join(names[:MAX_FOLDED_NAMES])}{more})")
     return f"{', '.join(groups)}: see `{get_program_name()} status --all`" if groups else ""
@@ -339,6 +341,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     labels["tasks"] = f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"
     labels["goals"] = f"open {'goal' if plan['goals'] == 1 else 'goals'} without an issue"
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
+    if plan["suggestions"]:
+        parts.append(f"{format_count(plan['suggestions'], 'suggestion')} to check")
     if plan["criteria"]:
         parts.append(f"criteria met: {plan['criteria_met']} of {plan['criteria']}")
     if plan["activity"] == PlanLiveness.DORMANT:
