@@ -147,8 +147,8 @@ DESCRIPTIONS = {
         Two kinds change the plan's own lines instead. --lines proposes edits of them, and --tick lets ecos tick
         finished lines from now on.
 
-        With --link-theory, --auto-update lets ecos keep the approved section up to date. --stop ends
-        --auto-update or --tick.
+        With --link-theory, --auto-update lets ecos keep the approved section up to date, and a model judge
+        the plan's new suggestions once a day. --stop ends --auto-update or --tick.
     """,
     "adopt": """
         Let ecos keep roll-ups, labels and checks up to date in all repositories of the owner that it serves.

@@ -13,6 +13,7 @@ from bot.commands.command import CommandText
 from bot.features.plans.drafts import needs, new_links, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.plans.drafts.facts import (
+    LINK_THEORY_ASPECT,
     AutoUpdateStopped,
     DraftApproved,
     DraftAsked,
@@ -21,7 +22,9 @@ from bot.features.plans.drafts.facts import (
     ProposalSeen,
     QuotationErased,
 )
+from bot.features.plans.drafts.judging.facts import AutoUpdateStarted, JudgingAllowed
 from bot.features.plans.drafts.messages import (
+    AutoUpdateConfirmed,
     AutoUpdateEnded,
     AutoUpdateRefused,
     DraftingConfirmed,
@@ -31,7 +34,13 @@ from bot.features.plans.drafts.messages import (
     TogetherNeedsSplit,
 )
 from bot.features.plans.drafts.purposes import get_purpose_definition
-from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, find_successor, list_open_drafts
+from bot.features.plans.drafts.table import (
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    find_successor,
+    is_section_edited_by_person,
+    list_open_drafts,
+)
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -42,6 +51,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import RefreshItemAspect
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose, RepeatPeriod
 from bot.record.fact import Fact
 from bot.record.link import LinkAddedByCommand, Provenance
@@ -130,6 +140,13 @@ def handle_docs(
     open_ids = [*list_open_drafts(item, situation.known, command.purpose)]
     if speaker.was_answered:
         return _end_superseded_drafts(open_ids, speaker, situation)
+    if command.auto and _can_update_approved_section(item, situation.known):
+        # Writing the section again shows whether a person has edited it since the approval.
+        return CommandAnswer(
+            AutoUpdateConfirmed(item),
+            (AutoUpdateStarted(item, by), JudgingAllowed(item, by)),
+            actions=(RefreshItemAspect(item, LINK_THEORY_ASPECT),),
+        )
     drafts = OPEN_DRAFTS.of(situation.known)
     unwritten_ids = [name for name in open_ids if drafts[name].body is None and not drafts[name].is_master_issue_update]
     # One that waits for somebody to allow it may wait for ever, so it is replaced.
@@ -173,7 +190,19 @@ def handle_docs(
     )
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)
-    return CommandAnswer(message, (*ended, request))
+    permissions = (JudgingAllowed(item, by),) if command.auto else ()
+    return CommandAnswer(message, (*ended, request, *permissions))
+
+
+def _can_update_approved_section(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` has an approved comparison that nobody has edited, or has asked to replace."""
+    purpose = DraftPurpose.LINK_THEORY
+    drafts = OPEN_DRAFTS.of(state)
+    return (
+        item in SECTION_TABLES[purpose].of(state)
+        and not is_section_edited_by_person(item, purpose, state)
+        and all(drafts[name].anew for name in list_open_drafts(item, state, purpose))
+    )
 
 
 def _end_superseded_drafts(draft_ids: Sequence[DraftId], speaker: Speaker, situation: Situation) -> CommandAnswer:
