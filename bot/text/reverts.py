@@ -70,6 +70,11 @@ def may_speak_of_revert(title: str, description: str) -> bool:
     return bool(_ANY_REVERT_WORD.search(title) or _ANY_REVERT_WORD.search(description))
 
 
+def has_revert_title(title: str) -> bool:
+    """Return whether ``title`` begins as that of a revert, so that the branch may say what is reverted."""
+    return _REVERT_TITLE.match(title) is not None
+
+
 def find_reverted_number_in_branch(branch: str) -> int:
     """Return the number in the name that GitHub's button gives to the branch of a revert, or 0."""
     match = _BRANCH_BY_BUTTON.match(branch)
@@ -91,7 +96,7 @@ def find_reverted_pulls(
         return ()
     if stated := (*_read_statements(description, grammar),) or (*_read_statements(own_title, grammar),):
         return tuple(dict.fromkeys(stated))[:MAX_REVERTED_PULLS]
-    if not _REVERT_TITLE.match(title) or _NO_WHOLE_REVERT.search(description):
+    if not has_revert_title(title) or _NO_WHOLE_REVERT.search(description):
         return ()
     by_git = _TITLE_BY_GIT.match(title)
     number = branch_number or (int(by_git[1] or by_git[2]) if by_git else 0)

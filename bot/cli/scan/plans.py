@@ -14,7 +14,7 @@ from functools import partial
 
 from bot.basics.errors import UserMistake
 from bot.basics.persistent_map import Map
-from bot.basics.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
+from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemState, Relation, RepoId, RepoName
 from bot.cli.scan.scanner import Scanner
 from bot.github import listing, reader
 from bot.github.listing import FetchedComment
@@ -37,11 +37,16 @@ from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention, count_possible_mentions
-from bot.work.plan import find_remaining_items
-from bot.work.status import build_work_for_readers
+from bot.text.reverts import find_reverted_pulls, has_revert_title
+from bot.work.endings import is_done
+from bot.work.plan import find_contained_work, find_remaining_items
+from bot.work.status import WorkModel, build_work_for_readers
 
 MAX_ITEMS_PER_SCAN = 1_000
 """The most items that one scan of single plans reads. A plan with more needs a scan of its repositories."""
+MAX_PAGES_WITH_REVERTS = 5
+"""In each repository, reverts are looked for on this many pages of the closed items that changed last."""
+ITEMS_PER_PAGE = 100
 
 
 class PlanReader:
@@ -55,6 +60,7 @@ class PlanReader:
         self._entries_by_repo: dict[RepoId, ImportEntryWriter] = {}
         self._fetched_items: dict[IssueId, FetchedItem] = {}
         self._requested_items: set[IssueId] = set()
+        self._read_threads: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
         # Two items may have the same neighbours. This lock ensures that each text is logged only once.
         self._log_lock = asyncio.Lock()
@@ -74,22 +80,68 @@ class PlanReader:
             if (item := await self._fetch_item(ref)) is None:
                 raise UserMistake(f"GitHub shows no {ref}: check the number, and that the token may read issues there")
             plans.append(item)
-        visited = set[IssueId]()
-        pending = {*plans}
-        while pending:
-            await scanner.run_import_jobs(
-                *(partial(self._read_thread, issue, issue in plans) for issue in sorted(pending))
-            )
-            visited |= pending
-            view = trust_unknown_writers(scanner.state)
-            view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
-            work = build_work_for_readers(view, None)
-            pending = {issue for plan in plans for issue in find_remaining_items(plan, work)} - visited
+        await self._read_open_work(plans)
+        if await self._read_reverts(plans):
+            for entries in [*self._entries_by_repo.values()]:
+                await PullImporter(entries).run()
+            # The thread of a reverted issue shows whether another pull request has done it again.
+            await self._read_open_work(plans)
         for repo, entries in self._entries_by_repo.items():
             await PullImporter(entries).run()
             await scanner.record_scan_end(entries, Instant(0), (issue.number for issue in plans if issue.repo == repo))
         await log_part_matches_of_all_plans(scanner.context)
         return plans
+
+    async def _read_open_work(self, plans: Sequence[IssueId]) -> None:
+        """Read the threads of ``plans``, and of all open items that they wait for."""
+        while True:
+            work = self._build_work(plans)
+            remaining = (
+                issue for plan in plans if plan in self._read_threads for issue in find_remaining_items(plan, work)
+            )
+            if not (pending := {*plans, *remaining} - self._read_threads):
+                return
+            await self._scanner.run_import_jobs(
+                *(partial(self._read_thread, issue, issue in plans) for issue in sorted(pending))
+            )
+            self._read_threads |= pending
+
+    def _build_work(self, plans: Sequence[IssueId]) -> WorkModel:
+        view = trust_unknown_writers(self._scanner.state)
+        view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
+        return build_work_for_readers(view, None)
+
+    async def _read_reverts(self, plans: Sequence[IssueId]) -> bool:
+        """Read the reverts in the repositories where work of ``plans`` is done, and return whether there is one.
+
+        A revert seldom names the plan, and to read the thread of each finished item would take too many requests.
+        """
+        work = self._build_work(plans)
+        items = {item for plan in plans for item in find_contained_work(plan, work)}
+        items.update(pull for plan in plans for pull in work.get_neighbours(plan).implemented_by)
+        done = [work.state.items[item] for item in items if is_done(item, work.state)]
+        has_reverts = False
+        for repo in sorted({item.id.repo for item in done} & self._entries_by_repo.keys()):
+            since = min(item.created_at for item in done if item.id.repo == repo)
+            has_reverts |= await self._read_reverts_in(self._entries_by_repo[repo], since)
+        return has_reverts
+
+    async def _read_reverts_in(self, entries: ImportEntryWriter, since: Instant) -> bool:
+        """Read one repository's reverts since ``since`` and what they take back, and return whether there is one."""
+        scanner = self._scanner
+        repository = entries.work.repository.snapshot
+        assert scanner.dependencies.app is not None
+        grammar = name_lookup.get_thread_grammar(scanner.state, scanner.dependencies.app, repository)
+        closed = await _fetch_recently_closed(entries.work, since)
+        numbers = set[int]()
+        for pull in (item for item in closed.values() if item.state is ItemState.MERGED):
+            mentions = find_reverted_pulls(pull.title, pull.body or "", 0, grammar)
+            if mentions or has_revert_title(pull.title):
+                numbers.update((pull.number, *(mention.number for mention in mentions)))
+        for number in sorted(numbers):
+            await self._fetch_item(IssueRef(repository.name, number), closed.get(number))
+        await entries.log_bodies(numbers)
+        return bool(numbers)
 
     async def _send_cached(self, call: Call) -> Outcome:
         if (key := (call.path, call.query)) not in self._response_cache:
@@ -221,6 +273,21 @@ class PlanReader:
                     await entries.log_items([fetched])
                     self._fetched_items[item] = fetched
         return item if item in self._fetched_items else None
+
+
+async def _fetch_recently_closed(work: RepositoryImport, since: Instant) -> dict[int, FetchedItem]:
+    """Fetch the closed items of a repository that changed last, but not before ``since``, by their numbers."""
+    first = listing.build_recently_closed_call(work.installation, work.repository.snapshot.name, ITEMS_PER_PAGE)
+    call: Call | None = listing.add_since_filter(first, since)
+    items: dict[int, FetchedItem] = {}
+    with suppress(NotOffered):
+        for _ in range(MAX_PAGES_WITH_REVERTS):
+            if call is None:
+                break
+            outcome = await work.send_request(call)
+            items |= {item.number: item for item in listing.read_items(outcome)}
+            call = reader.build_next_page_call(call, outcome)
+    return items
 
 
 async def _fetch_neighbours(work: RepositoryImport, item: FetchedItem) -> list[FetchedItem]:
