@@ -135,12 +135,12 @@ def forecast_completion(
     own_items = count.items
     inner_plans = (item for item in contained_items if has_own_work_items(item, work))
     items = own_items.union(*(compute_progress(plan, work).items for plan in inner_plans)) - {master}
-    open_items = {*filter(work.is_open, items), *count.open_pulls}
+    open_items = {*filter(work.counts_as_open, items), *count.open_pulls}
     items |= find_closed_parts_of_dropped_items(items, work)
     unticked = [task for tasks in list_unticked_tasks_by_plan(master, work).values() for task in tasks]
     required = {work.resolve_duplicate(item) for task in unticked for item in task.requires}
     required.update(blocker.item for blocker in work.find_blockers(master))
-    waits = _build_wait_graph({*open_items, *filter(work.is_open, required)}, audience)
+    waits = _build_wait_graph({*open_items, *filter(work.counts_as_open, required)}, audience)
     required.update(blocker.item for item in waits for blocker in work.find_blockers(item))
     if dropped := [item for item in required if work.get_final_status(item) is WorkStatus.DROPPED]:
         placeholders = {"item": audience.render_short_name(min(dropped))}
@@ -230,7 +230,7 @@ def _build_history(pieces: Iterable[tuple[IssueId, ...]], audience: Audience) ->
             snapshot = state.items[item]
             began = min(began, snapshot.created_at)
             ended = max(ended, state.in_state_since.get(item, snapshot.updated_at))
-            is_open |= snapshot.state is ItemState.OPEN
+            is_open |= snapshot.state is ItemState.OPEN or work.counts_as_open(item)
         opened.append(began // DAY)
         if combine_final_statuses(items, work) is WorkStatus.DROPPED:
             dropped.append(ended // DAY)

@@ -89,6 +89,23 @@ def hide_the_only_sub_issue(harness: PlanHarness) -> None:
     harness.comment_and_settle("anna", "Vault#7", f"Part of gerivdb/{PLAN}")
 
 
+def revert_an_issue_and_a_pull(harness: PlanHarness) -> None:
+    harness.edit_body("anna", PLAN, "- [x] #32")
+    pulls = merge_pull(harness, "Store the cards", "Closes #32"), merge_pull(harness, "Move the orders", "Part of #29")
+    merge_pull(harness, "Go back", f"Reverts gerivdb/{pulls[0]} and gerivdb/{pulls[1]}\nPart of #29")
+    page = Visitor(harness).html(PAGE)
+    assert page.count("counts as open, since") >= 2
+    assert "No work is open" not in page
+    assert "Store" in ask(harness, "/ecos docs --summary").partition("**Open")[2]
+
+
+def revert_a_pull_that_names_the_plan_beside_finished_work(harness: PlanHarness) -> None:
+    pull = name_the_plan_in_an_open_pull_beside_finished_work(harness)
+    harness.merge(pull)
+    merge_pull(harness, "Go back", f"Reverts gerivdb/{pull}")
+    assert "reverted it" in harness.read_rollup()
+
+
 def parse_count(text: str) -> Count:
     found = re.search(r"(\d+)(?: of |/)(\d+)(?: done)?(?:, plus (\d+) open task)?", text)
     assert found, text
@@ -145,6 +162,8 @@ def read_last_event(harness: PlanHarness, login: str) -> str:
         (leave_a_pull_that_closes_the_plan, (1, 1, 1)),
         (name_the_plan_in_titles, (2, 3, 0)),
         (hide_the_only_sub_issue, (1, 1, 0)),
+        (revert_an_issue_and_a_pull, (0, 2, 0)),
+        (revert_a_pull_that_names_the_plan_beside_finished_work, (1, 1, 1)),
     ],
 )
 def test_all_views_give_the_same_count_and_fill_their_bars_only_if_nothing_is_open(

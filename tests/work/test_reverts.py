@@ -15,6 +15,8 @@ from bot.work.count import count_plan
 from bot.work.plan import can_be_closed
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
+from tests.features.plans.drafts.unlinked_work_harness import TASKS
+from tests.features.plans.suggestions.watching_harness import plant_suggestion, read_suggestions
 from tests.features.pulls.branches.harness import (
     ISSUE,
     MAIN_REPO,
@@ -257,6 +259,27 @@ def test_reverted_pull_request_that_only_its_title_ties_to_the_plan_is_listed_as
     replica = start_plan("Sweep the floor.")
     press_revert(replica, merge_new_pull(replica, "", "Sweep (#29)"))
     assert "0 of 1 done · 1 on hold" in read_roll_up(replica)
+
+
+def test_revert_is_not_suggested_as_new_work():
+    replica = start_plan(TASKS)
+    pull = merge_new_pull(replica, "", "Send invoices by mail as PDF")
+    revert = open_pull(replica, 'Revert "Send invoices by mail as PDF"', f"Reverts gerivdb/{pull}")
+    assert list(read_suggestions(replica, PLAN)) == [pull]
+
+    plant_suggestion(replica, PLAN, revert)
+    assert list(read_suggestions(replica, PLAN)) == [pull]
+
+
+def test_changelog_names_neither_the_reverted_work_nor_its_revert():
+    replica = start_plan()
+    merge_new_pull(replica, "Part of #29", "Dust")
+    press_revert(replica, merge_new_pull(replica, "Part of #29"), "Part of #29")
+
+    replica.comment("anna", PLAN, "/ecos docs --changelog")
+    changelog = replica.wait(HOUR).list_reply_texts(PLAN)[-1]
+    assert "Dust" in changelog
+    assert "Sweep" not in changelog
 
 
 @pytest.mark.parametrize("seed", range(6))

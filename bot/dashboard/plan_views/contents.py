@@ -103,7 +103,7 @@ class PlanContents:
         }
         """The parts of the plan and of each item that has work, in the order of its text. Parents come first."""
         self._task_texts: dict[PlanTask, str] = {}
-        ended = (item for item in self.parent if not work.is_open(item))
+        ended = (item for item in self.parent if not work.counts_as_open(item))
         self.listed_parts: list[PlanPart] = [
             *plan.rollup.open,
             *sorted(ended, key=lambda item: (-plan.audience.get_state_change_time(item), item)),

@@ -8,7 +8,7 @@ from bot.state.feature_tables.drops import DROPS, is_reverted
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.model import State
-from bot.work.endings import is_done, is_open
+from bot.work.endings import is_done, is_open, is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.plan import has_own_work_items, is_pull_request
 from bot.work.status import WorkModel
@@ -30,6 +30,8 @@ def is_merged(pull: IssueId, state: State) -> bool:
 def is_work_reverted(item: IssueId, work: WorkModel) -> bool:
     """Return whether merged reverts have taken all merged work of ``item``, and none of its work is open."""
     state = work.state
+    if is_pull_request(item, work) and is_open_by_revert(item, state):
+        return True
     if not DROPS.of(state) or (is_open(item, state) and not has_own_work_items(item, work)):
         return False
     parts = find_work(item, work)

@@ -127,7 +127,7 @@ def describe_review(
     missing = [
         item
         for item in find_contained_work(plan, work)
-        if work.is_open(item) and item not in covered and not work.find_open_child_work_items(item)
+        if work.counts_as_open(item) and item not in covered and not work.find_open_child_work_items(item)
     ]
     finder = TurnFinder(work, live)
     unchanged = {

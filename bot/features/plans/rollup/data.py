@@ -69,7 +69,7 @@ class PlanSummary:
         self.open_tasks = list_unticked_tasks_by_plan(item, work)
         self.open_goals = list_open_goals_by_plan(item, work)
         open_items = find_remaining_items(item, work).union(
-            filter(work.is_open, self.count.items), self.count.open_pulls
+            filter(work.counts_as_open, self.count.items), self.count.open_pulls
         )
         by_status = group_by_status(open_items, work)
         blocked = [

@@ -20,7 +20,9 @@ from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import is_work_removed, list_removed_issues
 from bot.state.model import State
+from bot.work.endings import is_open_by_revert
 from bot.work.manual_steps import is_manual_step
+from bot.work.plan import find_pulls_that_solve_issues
 
 OBSERVED_KINDS = (
     FindingKind.UNANSWERED,
@@ -124,9 +126,11 @@ def list_missing_issues(
         for issue in audience.work.get_neighbours(pull).implements
         if not is_work_removed(issue, pull, state)
     )
+    reverted = {part for part in parts if is_open_by_revert(part, state)}
+    reverted -= find_pulls_that_solve_issues(reverted, reverted | included, audience.work)
     return [
         ObservedFinding(part, FindingKind.MANUAL_STEP if is_manual_step(part, state) else FindingKind.MISSING)
         for part in sorted(set(parts) - included)
-        if audience.is_open(part) and not is_pull(part, audience)
+        if part in reverted or (audience.is_open(part) and not is_pull(part, audience))
         if not audience.work.find_open_child_work_items(part)
     ]
