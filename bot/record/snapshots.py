@@ -106,8 +106,6 @@ class Marks:
 class Branches:
     """The branches of a pull request, as digests of their names, and where its change went after the merge."""
 
-    OMITS_DEFAULTS = True  # few branches are those of a revert
-
     base: str
     """The digest of the base branch; empty for the default branch."""
     head: str
