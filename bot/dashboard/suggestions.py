@@ -33,7 +33,9 @@ class SuggestionRow(TypedDict):
     """An item that may be a plan's work, with what it matches."""
 
     item: NamedItem
+    has_passage: bool
     passage: str | None
+    """The words that the item matches. They are missing once they are erased."""
     part: NamedItem | None
     implements_part: bool
     model_verdict: ModelVerdict | None
@@ -50,6 +52,7 @@ def list_suggestion_rows(plan: IssueId, viewer: Viewer) -> FirstRows[SuggestionR
 def _build_row(suggestion: Suggestion, plan: IssueId, viewer: Viewer) -> SuggestionRow:
     return {
         "item": viewer.describe_item(suggestion.item),
+        "has_passage": suggestion.passage is not None,
         "passage": read_matched_passage(suggestion, plan, viewer.audience),
         "part": viewer.describe_item(suggestion.part) if suggestion.part else None,
         "implements_part": suggestion.implements_part,
