@@ -79,7 +79,7 @@ def test_summary_lists_not_planned_work_and_changelog_omits_it(language: str, or
 @pytest.mark.parametrize("purpose", ["changelog", "summary"])
 def test_report_has_the_work_of_coordinated_plans_at_any_depth_and_each_item_once(purpose: str) -> None:
     harness = start_with_linked_plans(propose_updates=False)
-    inner = harness.create_issue("anna", "WAZAA", "Invoices", f"Part of {THERE}")
+    inner = harness.create_issue("anna", "WAZAA", "Invoices", f"Part of {THERE}\n\n- [ ] Tell the press")
     say(harness, "/ecos track", inner)
     say(harness, f"/ecos link {THERE} as coordinates")
     close(harness, open_part_issue(harness, "Render an invoice", inner))
@@ -92,4 +92,6 @@ def test_report_has_the_work_of_coordinated_plans_at_any_depth_and_each_item_onc
     section = approve_and_read_section(harness, purpose)
 
     assert section.count("Render an invoice") == section.count("Store the cards") == 1
-    assert section.count("A logo") == section.count("“Invoices”") == (purpose == "summary")
+    assert (
+        section.count("A logo") == section.count("“Invoices”") == section.count("the press") == (purpose == "summary")
+    )

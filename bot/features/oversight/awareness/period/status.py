@@ -7,9 +7,9 @@ from bot.basics.vocabulary import Instant, IssueId
 from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.orchestrator.say.audience import Audience
 from bot.work.activity import assess_plan_activity, sort_plans_by_activity
-from bot.work.count import PlanCount, count_plan
+from bot.work.count import PlanCount, count_plan, list_open_entries_by_plan
 from bot.work.period import find_counted_work, find_join_time, find_reverted_pulls_beside, list_finished_work
-from bot.work.plan import can_be_closed, list_unticked_tasks_by_plan
+from bot.work.plan import can_be_closed
 from bot.work.ranking import group_by_status
 from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
 from bot.work.status import WorkModel
@@ -38,7 +38,7 @@ class PlanStatus:
     ready: tuple[IssueId, ...]
     """The work that can start, the best first."""
     tasks: tuple[str, ...]
-    """The open tasks that have no issue."""
+    """The open tasks, gaps and goals that have no issue."""
     step: NextStep | None
     model_links: frozenset[IssueId]
     """The work that only a model has linked."""
@@ -166,8 +166,6 @@ def _leave_out_parts_that_wait_with_parent(items: Sequence[IssueId], work: WorkM
 
 def _list_open_tasks(plan: IssueId, parts: Iterable[IssueId], audience: Audience) -> list[str]:
     """List the words of the open tasks of ``plan`` and of its ``parts``."""
-    work = audience.work
-    tasks_by_plan = list_unticked_tasks_by_plan(plan, work)
-    tasks_by_plan[plan] += work.get_plan_entry_listing(plan).goals
+    tasks_by_plan = list_open_entries_by_plan(plan, audience.work)
     owners = (plan, *sorted(tasks_by_plan.keys() & parts))
     return [words for owner in owners for words in audience.get_entry_texts(owner, tasks_by_plan[owner])]

@@ -31,7 +31,7 @@ class MasterProgress:
     left: tuple[IssueId, ...]
     """The work that is still open."""
     tasks: tuple[str, ...]
-    """The open tasks, gaps and goals that stand for no item."""
+    """The open tasks, gaps and goals that stand for no item, including those of inner plans."""
     ended: tuple[IssueId, ...]
     """The finished and dropped work, and the dependencies that have ended."""
 
@@ -42,7 +42,10 @@ def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
     count = count_plan(item, audience.work)
     work = count.items
     left = tuple(sorted(filter(audience.work.counts_as_open, work)))
-    tasks = tuple(audience.get_entry_texts(item, list_open_entries_by_plan(item, audience.work)[item]))
+    entries_by_plan = list_open_entries_by_plan(item, audience.work)
+    tasks = tuple(
+        words for whole, entries in entries_by_plan.items() for words in audience.get_entry_texts(whole, entries)
+    )
     blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
         status = MasterStatus.CLOSED
