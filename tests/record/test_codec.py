@@ -117,7 +117,9 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
         RelationPresenceSeen(True),
         DraftEditedByPerson(TextId("words")),
         MissingAppPermissions(("words",), ("words",)),
-        frozen.replace(build_filled_value(ProposalSeen), listed_items=(), trimmed=None),
+        frozen.replace(
+            build_filled_value(ProposalSeen), listed_items=(), trimmed=None, engine=None, gaps=None, answers=()
+        ),
     )
 
 

@@ -124,8 +124,8 @@ class _PassageFinder:
             # The gap was approved in spite of what its passage had at that time, as in "✅ for #3, but not for mobile".
             earlier_items = set(self._read_own_items(before)) - set(gap.items)
             items = tuple(item for item in self._read_own_items(after) if item not in earlier_items)
-            had_mark = FINISHED_MARK.search(before.strip()) is not None and not gap.ticked
-            is_marked = FINISHED_MARK.search(after.strip()) is not None and not had_mark
+            earlier_marks, marks = (len(FINISHED_MARK.findall(words.strip())) for words in (before, after))
+            is_marked = marks > earlier_marks or (bool(gap.ticked) and marks == earlier_marks > 0)
             ticked = place.is_ticked or is_marked
             yield replace(gap, start=place.start, end=place.end, ticked=ticked, items=items, in_passing=bool(items))
 

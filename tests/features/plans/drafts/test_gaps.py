@@ -237,3 +237,27 @@ def test_passage_that_is_only_partly_covered_stays_open(plan):
     say(harness, "/ecos approve")
 
     assert "1 of 2 done · 1 open task" in read_roll_up(harness)
+
+
+def test_suggestion_settles_a_gap_only_once_a_person_confirms_it_also_after_an_edit():
+    harness = start_with_gap()
+    issue = harness.create_issue("anna", "WAZAA", "Let a customer hand a voucher on to a friend")
+    assert f"matches “{GAP}”" in read_roll_up(harness)
+    edit_plan(harness, DONE, f"We begin in spring.\n\n{DONE}")
+    assert GAP_ROW in read_roll_up(harness)
+
+    say(harness, f"/ecos confirm {issue}")
+
+    roll_up = read_roll_up(harness)
+    assert "1 of 2 done · 1 ready" in roll_up
+    assert GAP_ROW not in roll_up
+
+
+def test_mark_that_the_passage_had_at_the_approval_settles_nothing_but_a_further_one_does():
+    harness = start_with_gap(plan=f"{DONE}\n\n{GAP} Designed ✅\n")
+
+    edit_plan(harness, DONE, f"We begin in spring.\n\n{DONE}")
+    assert "1 of 2 done" in read_roll_up(harness)
+    edit_plan(harness, GAP, f"✅ {GAP}")
+    edit_plan(harness, "in spring", "in May")
+    assert "2 of 2 done" in read_roll_up(harness)

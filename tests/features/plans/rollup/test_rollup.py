@@ -16,7 +16,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
-from bot.record.fact import LinkEvidenceStated
+from bot.record.fact import LinkEvidenceStated, PlanEntriesParsed, PlanEntry
 from bot.record.link import Evidence, Link, Origin
 from bot.record.message import GraphShown, LinkOriginsShown, StatusShown
 from bot.record.payload import PolicyAdopted
@@ -217,6 +217,22 @@ def test_rollup_written_by_earlier_version_keeps_its_headline_until_the_plan_cha
 
     play.item(2, "Another title")
     assert play.shown(language, last_write) == play.shown(language)
+
+
+def test_rollup_that_only_counted_its_goals_lists_them_once_the_plan_changes() -> None:
+    play = build_scene_with_plan()
+    play.link(play.item(2), Relation.PART_OF, PLAN)
+    play.titles[TextId("body")] = "## Remaining work\n- Write the manual"
+    play.tell(PlanEntriesParsed(PLAN, TextId("body"), (PlanEntry(start=20),)))
+    goals = "\n\n**Open goals**\n\n- Write the manual"
+    earlier_text = play.shown().replace(goals, "")
+    last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
+
+    assert "1 open goal" in earlier_text
+    assert play.shown(Language.ENGLISH, last_write) == earlier_text
+
+    play.item(2, "Another title")
+    assert goals in play.shown(Language.ENGLISH, last_write)
 
 
 def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> None:
