@@ -1,6 +1,6 @@
 """Holds each new or changed item against the open plans, and logs the suggestions that follow."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from itertools import count
 from operator import attrgetter
@@ -33,6 +33,12 @@ COMPARISONS_PER_EDIT = 10
 """How often items are compared at most in the time between two edits of a roll-up."""
 RECHECKED_PERIOD = Duration(HOUR)
 """A new leader compares the items of the last hour of activity again, since the old one may not have got to them."""
+_INPUTS: tuple[Callable[[State], object], ...] = (
+    *map(attrgetter, ("items", "links", "policy", "config_files")),
+    TRACKED_MASTERS.of,
+    APPROVALS.of,
+)
+"""The parts of the state that say which items and plans there are, and which of them may be suggested."""
 
 
 class WorkWatcher(FeatureWorker):
@@ -51,8 +57,8 @@ class WorkWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        wake = context.watch_state(lambda state: state.items)
-        for select in (*map(attrgetter, ("links", "policy", "config_files")), TRACKED_MASTERS.of, APPROVALS.of):
+        wake = context.create_signal()
+        for select in _INPUTS:
             context.watch_state(select, wake)
         self._recent_items = _find_recent_items(self._compared_state)
         while True:

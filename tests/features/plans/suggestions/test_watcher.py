@@ -38,13 +38,14 @@ def count_comparisons(harness):
     return sum(isinstance(payload.inbound, WorkCompared) for payload in received)
 
 
-def test_new_item_in_another_repository_is_suggested_within_a_minute_and_gets_no_write():
+def test_new_item_in_another_repository_is_in_the_roll_up_within_a_minute_and_gets_no_write():
     harness = start_plan()
 
     pull = open_pull(harness, "anna", "FLUENCE", INVOICES, merged=True)
 
     (suggestion,) = read_suggestions(harness, PLAN).values()
     assert "Send invoices by mail" in read_span(suggestion.passage, harness.history.get_text)
+    assert pull in read_roll_up(harness)
     assert harness.list_own_comments(pull) == []
     assert harness.list_links(confirmed=False) == set()
 
