@@ -4,12 +4,12 @@ A draft depends on its text and on the items that it cites. When these change, i
 """
 
 from collections.abc import Iterator, Sequence
-from datetime import date
 from hashlib import sha256
 
-from bot.basics.vocabulary import DAY, FOREVER, DraftId, Duration, Instant, IssueId, Permission
+from bot.basics.vocabulary import FOREVER, DraftId, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import CommandText
+from bot.commands.times import find_start_of_day
 from bot.features.plans.drafts import needs, new_links, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.plans.drafts.facts import (
@@ -175,7 +175,7 @@ def handle_docs(
         provenance=by,
         at=speaker.at,
         auto=command.auto,
-        since=_resolve_since_option(command.since, speaker.at),
+        since=find_start_of_day(command.since, speaker.at) if command.since else Instant(0),
         domain=domain,
         wish=wish,
         revises=revised_id,
@@ -214,14 +214,6 @@ def _end_superseded_drafts(draft_ids: Sequence[DraftId], speaker: Speaker, situa
     older_ids = (draft_id for draft_id in draft_ids if not speaker.is_late_and_written_before(drafts[draft_id].at))
     ended = (DraftEnded(draft_id, DraftEndReason.REPLACED, speaker.provenance) for draft_id in older_ids)
     return CommandAnswer(None, tuple(ended))
-
-
-def _resolve_since_option(since: date | Duration | None, now: Instant) -> Instant:
-    """Return the start of the UTC day that ``since`` names as a date or as a time ago, or 0 for all time."""
-    if since is None:
-        return Instant(0)
-    days = (since - date(1970, 1, 1)).days if isinstance(since, date) else (now - since) // DAY
-    return Instant(max(0, days) * DAY)
 
 
 def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) -> CommandAnswer:
