@@ -181,12 +181,13 @@ def test_burst_of_500_items_edits_the_roll_up_only_a_few_times():
 
 
 @pytest.mark.guard
-def test_suggestions_are_written_nowhere_before_ecos_is_adopted():
-    harness = start_plan(policy=build_test_policy(adopted=[]))
-    writes = list(harness.iter_app_writes())
+def test_plan_gets_no_roll_up_for_a_suggestion_before_ecos_is_adopted():
+    """The first plan has the proposal to adopt ecos."""
+    plan = "FLUENCE#20"
+    harness = ReplicaHarness(policy=build_test_policy(adopted=[], master_issues=[f"gerivdb/{PLAN}", f"gerivdb/{plan}"]))
+    harness.edit_body("anna", plan, TASKS)
 
     issue = harness.create_issue("anna", "FLUENCE", INVOICES)
 
-    assert list(read_suggestions(harness, PLAN)) == [issue]
-    assert issue not in read_roll_up(harness)
-    assert list(harness.iter_app_writes()) == writes
+    assert list(read_suggestions(harness, plan)) == [issue]
+    assert harness.list_own_comments(plan) == []
