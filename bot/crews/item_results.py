@@ -17,6 +17,8 @@ class PlanItemStatus(StrEnum):
     """Some of the work is open."""
     MISSING = "missing"
     """No work was identified, whatever the box says."""
+    PERHAPS = "perhaps"
+    """The item has no linked work, but an unlinked item has similar words, and nobody has judged that."""
     PARTLY = "partly"
     """The item has work, but a model says that something is still missing."""
     CONTRADICTION = "contradiction"

@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
-from itertools import chain
+from itertools import chain, islice
 
 from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, is_withheld
@@ -25,6 +25,9 @@ It is high because most checkboxes are right.
 """
 MIN_GUESS_SCORE = 0.3
 """The lowest similarity of a line and an unlinked item. It is high, since a search has chosen them among thousands."""
+MAX_OFFERED_ITEMS = 20
+"""How many unlinked items a draft without a model offers to a person."""
+MIN_SHARED_WORDS = 2
 
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
@@ -105,12 +108,22 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
     """Return ``item_results`` with a guess for each line that has no work, where there is one.
 
     The guess is a pull request that the line cites and no other line names. Without one, it is the unlinked
-    candidate that is most similar to the line.
+    candidate that is most similar to the line. A line is no gap while it has an unlinked guess.
     """
     work_by_id = {work.id: work for work in brief.work}
     named_ids = {work_id for line in brief.theory for work_id in line.refers}
     candidates = [work_by_id[work_id] for work_id in brief.search.candidates] if brief.search else []
     index = TfidfIndex((work, count_terms(work.title, work.body)) for work in candidates)
+
+    likeliest = set(list_likeliest_candidates(brief))
+
+    def is_good_candidate(work: WorkFact, score: float, terms: TermCounts) -> bool:
+        title_terms = count_terms(work.title)
+        if score >= MIN_GUESS_SCORE and _shares_enough_words(terms, title_terms):
+            return True
+        # A long line and a long title may share no more than their key phrase.
+        shared_count = len(terms.keys() & title_terms.keys())
+        return work in likeliest and score >= MIN_PAIR_SCORE and shared_count >= MIN_SHARED_WORDS
 
     def guess_work(line: TheoryFact) -> WorkFact | None:
         terms = count_terms(line.words)
@@ -119,18 +132,41 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
         similar = (
             work
             for work, score in index.search(terms)
-            if score >= MIN_GUESS_SCORE
-            and _shares_enough_words(terms, count_terms(work.title))
-            and not _has_different_version(line, work)
+            if is_good_candidate(work, score, terms) and not _has_different_version(line, work)
         )
         return next(filter(counts_as_work, chain(cited_pulls, similar)), None)
 
-    return tuple(
-        replace(found, guess=guess_work(found.item))
-        if found.item and found.finding is PlanItemStatus.MISSING
-        else found
-        for found in item_results
+    def add_guess(found: Found) -> Found:
+        guess = guess_work(found.item) if found.item and found.finding is PlanItemStatus.MISSING else None
+        finding = PlanItemStatus.PERHAPS if guess and guess.is_unlinked else found.finding
+        return replace(found, finding=finding, guess=guess)
+
+    return tuple(map(add_guess, item_results))
+
+
+def list_likeliest_candidates(brief: Brief) -> list[WorkFact]:
+    """List the first candidates of the search that share some words with the plan, or with its linked work."""
+    work_by_id = {work.id: work for work in brief.work}
+    linked_titles = (work.title for work in brief.work if not work.is_unlinked)
+    plan_texts = (brief.title, *(line.text or line.words for line in brief.theory), *linked_titles)
+    plan_terms = {term for text in plan_texts for term in count_terms(text)}
+    candidates = map(work_by_id.__getitem__, brief.search.candidates if brief.search else ())
+    similar = (
+        work
+        for work in candidates
+        if len(plan_terms.intersection(count_terms(work.title, work.body))) >= MIN_SHARED_WORDS
     )
+    return [*islice(similar, MAX_OFFERED_ITEMS)]
+
+
+def list_offers(item_results: Iterable[Found], brief: Brief) -> dict[WorkFact, TheoryFact | None]:
+    """Return the unlinked items among which a person may pick, each with the line whose guess it is, if any."""
+    offers: dict[WorkFact, TheoryFact | None] = {}
+    for found in item_results:
+        if found.guess and found.guess.is_unlinked:
+            offers.setdefault(found.guess, found.item)
+    others = [work for work in list_likeliest_candidates(brief) if work not in offers]
+    return offers | dict.fromkeys(others[: max(0, MAX_OFFERED_ITEMS - len(offers))])
 
 
 def _shares_enough_words(line_terms: TermCounts, title_terms: TermCounts) -> bool:

@@ -1,10 +1,11 @@
 """Makes the links that an approved comparison lists, and takes them back with its section. Pure.
 
 The list in the approved text is the only record of what to link, so a line that a person deletes links nothing.
+Without a model, each line has a checkbox, and only a ticked one links its item.
 """
 
 import re
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from bot.basics.vocabulary import IssueId, RepoName
 from bot.features.plans.drafts.facts import DraftApproved
@@ -21,30 +22,32 @@ from bot.work.status import build_work_for_readers
 NEW_LINK_MARK = "🔗"
 """The sign that begins each line of the list of new links."""
 _NEW_LINK_LINE = re.compile(
-    rf"^[-*+] {NEW_LINK_MARK} \[[^\]\n]*\]"
+    rf"^[-*+] (?P<box>\[[ xX]\] )?{NEW_LINK_MARK} \[[^\]\n]*\]"
     r"\([^\s()]*/(?P<owner>[^\s/]+)/(?P<name>[^\s/]+)/issues/(?P<number>[0-9]{1,10})\)",
     re.MULTILINE,
 )
 
 
-def read_listed_items(text: str, draft: Draft, state: State) -> tuple[IssueId, ...]:
-    """Return the items in the list of new links in ``text``, as far as ``draft`` was made from them."""
+def read_listed_items(text: str, draft: Draft, state: State, *, with_unticked: bool = False) -> tuple[IssueId, ...]:
+    """Return the items that the list of new links in ``text`` links, as far as ``draft`` was made from them."""
     if draft.purpose is not DraftPurpose.LINK_THEORY:
         return ()
     cited_items = {cited.item for cited in draft.cites} - {draft.item}
     listed: dict[IssueId, None] = {}
     for line in _NEW_LINK_LINE.finditer(text):
+        if line["box"] == "[ ] " and not with_unticked:
+            continue
         if repository := state.resolve_repository_name(RepoName(line["owner"], line["name"])):
             listed[IssueId(repository.snapshot.id, int(line["number"]))] = None
     return tuple(item for item in listed if item in cited_items)
 
 
-def remove_link_list(text: str, heading: str) -> str:
-    """Return ``text`` without the list of new links and its ``heading``, which only ask for the approval."""
+def remove_link_list(text: str, headings: Container[str]) -> str:
+    """Return ``text`` without the list of new links and its heading, which only ask for the approval."""
     kept_lines: list[str] = []
     is_after_list = False
     for line in normalize_newlines(text).split("\n"):
-        if line.strip() == heading or _NEW_LINK_LINE.match(line):
+        if line.strip() in headings or _NEW_LINK_LINE.match(line):
             is_after_list = True
         elif line.strip() or not (is_after_list and kept_lines[-1:] == [""]):
             kept_lines.append(line)

@@ -7,6 +7,7 @@ from bot.crews.prompt_data import render_data_block
 from bot.features.plans.drafts.writers import theory_runner
 from bot.features.plans.suggestions import candidate_authors
 from bot.lab.sandbox import acts
+from tests.features.plans.drafts.approved_text_harness import find_proposal_comment
 from tests.features.plans.drafts.drafts_harness import DOCS, count_written_drafts, read_theory_section
 from tests.features.plans.drafts.sections import strip_markup
 from tests.features.plans.drafts.unlinked_work_harness import (
@@ -165,6 +166,65 @@ def test_without_a_model_a_line_gets_one_similar_item_whose_command_links_it():
     assert "- “Print a logo”\n\n" in proposal
     assert harness.list_links() == set()
     say(harness, command)
+    assert harness.list_links() == {(PULL, "implements", PLAN)}
+
+
+def tick(harness, proposal, title):
+    """Tick the box of the offered item that has ``title``."""
+    (row,) = (row for row in proposal.splitlines() if row.startswith("- [ ]") and title in row)
+    comment = find_proposal_comment(harness)
+    harness.edit_comment("anna", comment.id, comment.body.replace(row, row.replace("[ ]", "[x]")))
+    harness.run_until_idle().wait(2_000)
+
+
+def test_without_a_model_the_approval_links_only_the_ticked_items_and_keeps_no_list():
+    harness = start_with_unlinked_work(has_model=False)
+    other = harness.create_issue("anna", "WAZAA", "Mail the cards")
+    proposal = ask_for_draft(harness, f"{DOCS} --auto-update")
+    assert [row.split()[4] for row in strip_markup(proposal).splitlines() if row.startswith("- [ ] 🔗")] == [
+        PULL,
+        ISSUE,
+        other,
+    ]
+
+    tick(harness, proposal, "Store the gift cards")
+    say(harness, "/ecos approve")
+
+    assert harness.list_links() == {(ISSUE, "part-of", PLAN)}
+    section = strip_markup(read_theory_section(harness))
+    assert "Likely work" not in section
+    assert other not in section
+    assert f"Perhaps {ISSUE}" not in section
+
+
+def test_without_a_model_a_line_with_a_good_candidate_is_no_gap_in_the_draft_or_its_update():
+    harness = start_with_unlinked_work(has_model=False)
+    line = "Support finds a customer's order history without asking a developer"
+    harness.edit_body("anna", PLAN, f"## Tasks\n- [ ] {line}\n- [ ] Print a logo\n")
+    pull = open_pull(harness, "anna", "WAZAA", "feat(admin): searchable order history table with paging", merged=True)
+    gaps = "**No work identified**\n\n- “Print a logo”\n\n"
+
+    proposal = strip_markup(ask_for_draft(harness, f"{DOCS} --auto-update"))
+    assert gaps in proposal
+    assert f"Perhaps {pull}" in proposal
+
+    say(harness, "/ecos approve")
+    part = harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29")
+    harness.wait(HOUR // 6).run_until_idle()
+
+    section = strip_markup(read_theory_section(harness))
+    assert part in section
+    assert gaps in section
+    assert "**To check: unlinked work has similar words**\n\n- “Support finds" in section
+
+
+def test_without_a_model_a_plan_in_prose_gets_likely_work_to_tick():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, "Customers should get their invoices by mail, and nobody should print them.")
+
+    tick(harness, ask_for_draft(harness), "Send invoices by mail as PDF")
+    say(harness, "/ecos approve")
+
     assert harness.list_links() == {(PULL, "implements", PLAN)}
 
 

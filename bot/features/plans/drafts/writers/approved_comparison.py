@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.crews import strict_json
-from bot.crews.brief import Brief
+from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
 from bot.features.plans.drafts.new_links import read_listed_items, remove_link_list
@@ -14,6 +14,7 @@ from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.briefing import read_passages_of_item
 from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
 from bot.features.plans.drafts.writers.comparison_text import list_item_results, render_item_results
+from bot.features.plans.drafts.writers.plan_comparison import list_proposed_links
 from bot.features.plans.drafts.writers.result_rows import quote_passage
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind
@@ -62,20 +63,29 @@ def read_approved_comparison(
     if brief_text is None:
         return None
     brief = strict_json.parse_brief(brief_text)
-    heading = TEXTS[brief.language].new_links()
+    headings = TEXTS[brief.language].new_links(), TEXTS[brief.language].offered_links()
     finished = comparison.to_crew_result()
     results = list_item_results(brief, finished)
-    section = remove_link_list(shown_text, heading)
+    section = remove_link_list(shown_text, headings)
     engine = draft.engine
     new_items = set(read_listed_items(shown_text, draft, state))
     proposed_section = section
-    if all(work.item in state.items and audience.can_see_item(work.item) for work in comparison.work):
+    proposed_links = list_proposed_links(brief, results, finished)
+    shown_items = [work.item for work in (*comparison.work, *proposed_links)]
+    if all(item in state.items and audience.can_see_item(item) for item in shown_items):
         proposed_text = render_item_results(draft, brief, results, finished, audience)
-        proposed_section = remove_link_list(proposed_text, heading)
-        proposed_items = set(read_listed_items(proposed_text, draft, state))
+        proposed_section = remove_link_list(proposed_text, headings)
+        proposed_items = set(read_listed_items(proposed_text, draft, state, with_unticked=True))
         if new_items <= proposed_items and _list_lines(proposed_section) == _list_lines(section):
             # Otherwise an item whose line was deleted would stay the work of its passage, and hide a gap.
             finished = drop_work(comparison, proposed_items - new_items).to_crew_result()
+            if finished.engine is DraftAuthorKind.TEMPLATE:
+                picked = (
+                    PlanWorkPair(line.id, work.id)
+                    for work, line in proposed_links.items()
+                    if line and work.item in new_items
+                )
+                finished = replace(finished, pairs=(*finished.pairs, *picked))
             results = list_item_results(brief, finished)
             section = render_item_results(draft, brief, results, finished, audience, lists_links=False)
             proposed_section = section

@@ -46,6 +46,8 @@ class Comparison:
     """Why the model failed, if it did."""
     unjudged: tuple[FactId, ...] = ()
     """The passages and the work that are newer than the pairs."""
+    guessed_lines: tuple[FactId, ...] = ()
+    """The lines for which the search has found a good candidate. An update does not search, and calls them no gaps."""
 
     @property
     def pairs(self) -> tuple[PlanWorkPair, ...]:
@@ -126,6 +128,7 @@ def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audien
         work=tuple(replace(work, is_unlinked=False) if work.id in paired_ids else work for work in _list_work(brief)),
         matches=build_matches(brief, pairs, explanations),
         fault=None,
+        guessed_lines=tuple(new_ids[line_id] for line_id in approved.guessed_lines if line_id in new_ids),
         unjudged=tuple(fact_id for fact_id in fact_ids if fact_id not in judged_ids),
     )
 

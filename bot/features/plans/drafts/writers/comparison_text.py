@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 
 from bot.basics.vocabulary import FactId, Relation
-from bot.crews.brief import Brief
+from bot.crews.brief import Brief, PlanLineKind
 from bot.crews.item_results import Found, compute_item_results
 from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
@@ -11,7 +11,7 @@ from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.plan_comparison import (
     MAX_SECTION_CHARS,
-    find_new_links,
+    list_proposed_links,
     render_comparison_section,
 )
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
@@ -28,10 +28,17 @@ RESERVED_BODY_CHARS = 2_000
 def list_item_results(brief: Brief, finished: Finished) -> tuple[Found, ...]:
     """Return the results that a section shows for the result of a crew, or of matching by words."""
     is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
+    if is_guessed and is_all_prose(brief):
+        return ()
     item_results = compute_item_results(
         brief, finished.pairs, finished.explanations, guessed=is_guessed, names_gaps=finished.names_gaps
     )
     return add_guesses(item_results, brief) if is_guessed else item_results
+
+
+def is_all_prose(brief: Brief) -> bool:
+    """Return whether the plan has no heading and no task, so that only a model can compare it with work."""
+    return all(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
 
 
 def render_item_results(
@@ -52,7 +59,10 @@ def render_item_results(
     description = (audience.words(body) if body else None) or ""
     replaced_section = find_section(description, LINK_THEORY_ASPECT)
     body_chars = len(description) - len(replaced_section.content if replaced_section else "")
-    links = [choose_work_link(work.item, brief.target, audience.work) for work in find_new_links(brief, item_results)]
+    links = [
+        choose_work_link(work.item, brief.target, audience.work)
+        for work in list_proposed_links(brief, item_results, finished)
+    ]
     return render_comparison_section(
         brief,
         item_results,

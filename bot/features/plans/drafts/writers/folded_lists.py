@@ -9,7 +9,13 @@ from bot.text.templates import TemplateMacros
 
 RowsByStatus = Mapping[PlanItemStatus, Sequence[ResultRow]]
 
-_URGENT_STATUSES = (PlanItemStatus.CONTRADICTION, PlanItemStatus.DOUBT, PlanItemStatus.MISSING, PlanItemStatus.PARTLY)
+_URGENT_STATUSES = (
+    PlanItemStatus.CONTRADICTION,
+    PlanItemStatus.DOUBT,
+    PlanItemStatus.MISSING,
+    PlanItemStatus.PERHAPS,
+    PlanItemStatus.PARTLY,
+)
 
 
 def render_lists(rows_by_status: RowsByStatus, max_words: int, say: TemplateMacros) -> dict[PlanItemStatus, str]:

@@ -3,11 +3,12 @@
 What needs a person comes first. What is done is folded, and so is what would make the section long.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from bot.basics.vocabulary import FactId, IssueId, Relation
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.item_results import Found, PlanItemStatus
+from bot.crews.matching import list_offers
 from bot.crews.port import Finished
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.folded_lists import RowsByStatus, count_words, render_lists
@@ -20,6 +21,7 @@ STATUS_SEQUENCE = (
     PlanItemStatus.CONTRADICTION,
     PlanItemStatus.DOUBT,
     PlanItemStatus.MISSING,
+    PlanItemStatus.PERHAPS,
     PlanItemStatus.PARTLY,
     PlanItemStatus.UNDERWAY,
     PlanItemStatus.SKIPPED,
@@ -58,7 +60,7 @@ def render_comparison_section(
     # The list of new links is rendered first, since the other rows then need no titles.
     all_link_rows = [
         writer.render_new_link(work, Relation.PART_OF if work.item in sub_issues else Relation.IMPLEMENTS, line)
-        for work, line in find_new_links(brief, item_results).items()
+        for work, line in list_proposed_links(brief, item_results, finished).items()
         if lists_links
     ]
     news = [found for found in item_results if not found.is_known_to_readers]
@@ -70,7 +72,8 @@ def render_comparison_section(
 
     title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
     search_note = _describe_search(brief) if PlanItemStatus.MISSING in rows_by_status else ""
-    link_list = [f"{say.new_links()}\n", *link_rows] if link_rows else []
+    link_heading = say.offered_links() if finished.engine is DraftAuthorKind.TEMPLATE else say.new_links()
+    link_list = [f"{link_heading}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
     if known := [found.finding for found in item_results if found.is_known_to_readers]:
         last_paragraphs.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)))
@@ -105,6 +108,15 @@ def _keep_what_fits(
             if room >= 0:
                 kept_rows.setdefault(status, []).append(row)
     return kept_rows, kept_links
+
+
+def list_proposed_links(
+    brief: Brief, item_results: Sequence[Found], finished: Finished
+) -> Mapping[WorkFact, TheoryFact | None]:
+    """Return the new links with their passages: a model's pairs, or without one, what a person may pick."""
+    if finished.engine is DraftAuthorKind.TEMPLATE:
+        return list_offers(item_results, brief)
+    return find_new_links(brief, item_results)
 
 
 def find_new_links(brief: Brief, item_results: Sequence[Found]) -> dict[WorkFact, TheoryFact]:

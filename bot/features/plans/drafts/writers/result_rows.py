@@ -141,12 +141,16 @@ class ResultRenderer:
             self._render_sentence(item_result), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
         )
 
-    def render_new_link(self, work: WorkFact, relation: Relation, line: TheoryFact) -> str:
-        """Render the entry for ``work`` in the list of new links: its ``relation``, and the ``line`` it realises."""
+    def render_new_link(self, work: WorkFact, relation: Relation, line: TheoryFact | None) -> str:
+        """Render the entry for ``work`` in the list of new links: its ``relation``, and the ``line`` it realises.
+
+        Without a model, it has a checkbox for a person to tick.
+        """
         self.titled_ids.add(work.id)
-        passage = _trust_as_markdown(_quote_without_names(line.words, (), ()))
+        passage = _trust_as_markdown(_quote_without_names(line.words, (), ())) if line else ""
         entry = self.say.new_link(work=self._render_titled_work(work), relation=relation.value, passage=passage)
-        return f"- {NEW_LINK_MARK} {entry}"
+        box = "[ ] " if self.engine is DraftAuthorKind.TEMPLATE else ""
+        return f"- {box}{NEW_LINK_MARK} {entry}"
 
     def _render_titled_work(self, work: WorkFact) -> Markdown:
         title = _trust_as_markdown(_quote_without_names(work.title, (), ()))

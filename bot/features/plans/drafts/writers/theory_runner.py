@@ -5,9 +5,10 @@ from functools import partial
 from itertools import count
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import CommentId, DraftId, IssueId
+from bot.basics.vocabulary import CommentId, DraftId, FactId, IssueId
 from bot.crews import strict_json
-from bot.crews.brief import Brief, PlanLineKind, drop_unpaired_finds
+from bot.crews.brief import Brief, drop_unpaired_finds
+from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
@@ -20,12 +21,10 @@ from bot.features.plans.drafts.writers.comparison import (
     carry_over_approved,
     load_comparison,
 )
-from bot.features.plans.drafts.writers.comparison_text import list_item_results, render_item_results
+from bot.features.plans.drafts.writers.comparison_text import is_all_prose, list_item_results, render_item_results
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
-from bot.features.plans.drafts.writers.plan_comparison import (
-    list_cited_items,
-)
+from bot.features.plans.drafts.writers.plan_comparison import list_cited_items, list_proposed_links
 from bot.features.plans.drafts.writers.unlinked_work import MAX_CANDIDATES, UnlinkedWork, search_unlinked_work
 from bot.features.plans.suggestions.candidate_authors import AuthorScreen
 from bot.orchestrator.say.audience import Audience
@@ -74,7 +73,9 @@ class TheoryRunner(DraftRunner):
         section = LINK_THEORY_SECTIONS.of(self._context.state).get(draft.item) if draft.anew else None
         if section is None:
             finished = await self._run_crew(name)
-            return build_comparison(finished, brief), finished.trouble
+            comparison = build_comparison(finished, brief)
+            guessed_lines = await self._context.run_in_thread(partial(_list_guessed_lines, brief, comparison))
+            return replace(comparison, guessed_lines=guessed_lines), finished.trouble
         approved = carry_over_approved(section, brief, self._build_audience(draft.item))
         if approved.engine is not DraftAuthorKind.CREW or not approved.unjudged:
             return approved, None
@@ -82,18 +83,20 @@ class TheoryRunner(DraftRunner):
         return add_what_is_new(approved, finished, brief), finished.trouble
 
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
-        is_guessed = finished.engine is DraftAuthorKind.TEMPLATE
-        if is_guessed and all(line.kind is PlanLineKind.PASSAGE for line in crew_brief.theory):
-            raise NoDraft(finished.fault or CrewFault.NO_PLAN, finished.trouble)
         item_results = list_item_results(crew_brief, finished)
-        if not item_results:
+        proposed_items = [work.item for work in list_proposed_links(crew_brief, item_results, finished)]
+        if finished.fault and finished.engine is DraftAuthorKind.TEMPLATE and is_all_prose(crew_brief):
+            raise NoDraft(finished.fault, finished.trouble)
+        if not item_results and not proposed_items:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)
         comparison = load_comparison(draft.steps, audience.words)
+        if comparison:
+            item_results = tuple(_keep_guess(found, comparison) for found in item_results)
         text = render_item_results(
             draft, crew_brief, item_results, finished, audience, unjudged=comparison.unjudged if comparison else ()
         )
-        return text, list_cited_items(crew_brief, item_results)
+        return text, tuple(sorted({*list_cited_items(crew_brief, item_results), *proposed_items}))
 
 
 def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen) -> UnlinkedWork:
@@ -101,9 +104,21 @@ def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen)
     return search_unlinked_work(plan, [passage.text or passage.words for passage in passages], audience)
 
 
+def _list_guessed_lines(brief: Brief, comparison: Comparison) -> tuple[FactId, ...]:
+    item_results = list_item_results(brief, comparison.to_crew_result())
+    return tuple(found.item.id for found in item_results if found.item and found.finding is PlanItemStatus.PERHAPS)
+
+
+def _keep_guess(found: Found, comparison: Comparison) -> Found:
+    """Return ``found`` as no gap if the approved draft had a good candidate for its line."""
+    if found.finding is PlanItemStatus.MISSING and found.item and found.item.id in comparison.guessed_lines:
+        return replace(found, finding=PlanItemStatus.PERHAPS)
+    return found
+
+
 def _keep_stamps_of_shown_items(draft: Draft, brief: Brief, comparison: Comparison) -> tuple[Cited, ...]:
     """Return the draft's stamps without those of what the search has found in vain, whose changes do not matter."""
-    item_results = list_item_results(brief, comparison.to_crew_result())
-    guessed_work = (found.guess for found in item_results if found.guess)
-    kept_items = {work.item for work in (*drop_unpaired_finds(brief, comparison.pairs).work, *guessed_work)}
+    finished = comparison.to_crew_result()
+    proposed_work = list_proposed_links(brief, list_item_results(brief, finished), finished)
+    kept_items = {work.item for work in (*drop_unpaired_finds(brief, comparison.pairs).work, *proposed_work)}
     return tuple(cited for cited in draft.stands if cited.item in kept_items or cited.item == draft.item)
