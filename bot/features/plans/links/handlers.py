@@ -142,6 +142,8 @@ def _handle_unlink_command(command: syntax.Unlink, speaker: Speaker, situation: 
         return answer
     # The item may also mention the plan. Its link then goes together with the suggestion.
     removed = answer.message.links if isinstance(answer.message, UnlinkConfirmed) else ()
+    if any(link.relation is Relation.DEPENDS_ON for link in removed):
+        return answer  # The person means the dependency, and a former blocker may still be work.
     links = tuple(row.link for row in rejected)
     declined = build_decline_facts(tuple(link for row in rejected for link in row.list_links_to_reject()), speaker)
     recorded = LinksRemoved(_get_thread(ends[0], speaker), links, speaker.provenance, speaker.at)
