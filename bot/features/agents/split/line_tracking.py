@@ -130,7 +130,12 @@ def decide_lines_moved(inbound: Inbound, situation: Situation) -> Decision:
     for detail in situation.observed.details.get_all(LinesFound):
         served = FILED_LINES.of(situation.known).get(detail.item)
         entries = PLAN_ENTRIES.of(situation.known).get(detail.item)
-        if served and entries and (served.text, entries.text) == (detail.before, detail.text):
+        if served is None or entries is None:
+            continue
+        # The entries of a plan that has only gaps get their new text from a later rule of this decision.
+        has_gaps = bool(list_gaps(detail.item, situation.known))
+        current_text = situation.known.items[detail.item].body if has_gaps else entries.text
+        if (served.text, current_text) == (detail.before, detail.text):
             facts.append(LinesMoved(detail.item, detail.text, detail.moves))
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 

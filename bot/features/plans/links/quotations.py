@@ -56,9 +56,11 @@ async def _find_quotations(asked: GatherRequest, asking: GatherSources) -> Gathe
         return (), ()
     places = list_passage_places(contents.get(entries.text, ""))
     quotations = []
+    # One more quotation is kept without a passage, so that no later command takes that of an earlier one.
     for position, quote in enumerate(quotes[: MAX_QUOTATIONS + 1]):
         place = find_quoted_place(places, quote[0]) if position < MAX_QUOTATIONS else None
-        quotations.append(Quotation(quote.start(), place and Span(entries.text, place.start, place.end)))
+        passage = Span(entries.text, place.start, place.end) if place else None
+        quotations.append(Quotation(quote.start(), passage))
     return (PassagesQuoted(comment, tuple(quotations)),), ()
 
 

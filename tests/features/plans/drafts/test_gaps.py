@@ -1,9 +1,15 @@
 """A gap that a person has approved is an open task of the plan, until a person gives it work or settles it."""
 
+from dataclasses import replace
+
 import pytest
 
 from bot.basics.vocabulary import HOUR, RepoName
+from bot.crews.port import Finished
+from bot.crews.proposal import Passage, Proposal
 from bot.lab.sandbox import acts
+from bot.record.draft import DraftAuthorKind
+from tests.features.agents.split.split_harness import FIRST
 from tests.features.plans.drafts.approved_text_harness import find_proposal_comment
 from tests.features.plans.drafts.drafts_harness import DOCS
 from tests.features.plans.drafts.sections import strip_markup
@@ -149,6 +155,21 @@ def test_sub_issue_with_the_words_of_a_gap_is_its_work():
     harness.create_issue("anna", "WAZAA", "Hand a voucher on to a friend", f"Part of {PLAN}")
 
     assert "1 of 2 done · 1 ready · changed" in read_roll_up(harness)
+
+
+def test_issue_that_a_split_files_for_a_gap_is_its_work_also_after_an_edit():
+    harness = start_with_gap()
+    issue = replace(FIRST, repository="WAZAA", lines=(), quote=GAP, passages=(Passage(3, 3),))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((issue,), ()))
+    harness.course = replace(harness.course, crew=lambda job: ((), finished))
+    say(harness, "/ecos split")
+    say(harness, "/ecos approve")
+
+    edit_plan(harness, DONE, f"We begin in spring.\n\n{DONE}")
+
+    roll_up = read_roll_up(harness)
+    assert "1 of 2 done · 1 ready" in roll_up
+    assert GAP_ROW not in roll_up
 
 
 def test_gap_opens_again_when_its_work_is_closed_as_not_planned():
