@@ -218,6 +218,22 @@ def test_without_a_model_a_line_with_a_good_candidate_is_no_gap_in_the_draft_or_
     assert "**To check: unlinked work has similar words**\n\n- “Support finds" in section
 
 
+def test_without_a_model_a_deleted_candidate_leaves_a_gap():
+    harness = start_with_unlinked_work(has_model=False)
+    ask_for_draft(harness)
+    comment = find_proposal_comment(harness)
+    kept_lines = [line for line in comment.body.splitlines() if not line.startswith("- [ ] 🔗 [FLUENCE")]
+    harness.edit_comment("anna", comment.id, "\n".join(kept_lines))
+    harness.run_until_idle().wait(2_000)
+
+    say(harness, "/ecos approve")
+
+    section = strip_markup(read_theory_section(harness))
+    assert "**No work identified**\n\n- “Store gift cards”\n- “Print a logo”" in section
+    assert f"Perhaps {PULL}" in section
+    assert harness.list_links() == set()
+
+
 def test_without_a_model_a_plan_in_prose_gets_likely_work_to_tick():
     harness = start_with_unlinked_work(has_model=False)
     harness.edit_body("anna", PLAN, "Customers should get their invoices by mail, and nobody should print them.")

@@ -71,7 +71,7 @@ def read_approved_comparison(
     new_items = set(read_listed_items(shown_text, draft, state))
     proposed_section = section
     proposed_links = list_proposed_links(brief, results, finished)
-    shown_items = [work.item for work in (*comparison.work, *proposed_links)]
+    shown_items = {work.item for work in comparison.work} | {work.item for work in proposed_links}
     if all(item in state.items and audience.can_see_item(item) for item in shown_items):
         proposed_text = render_item_results(draft, brief, results, finished, audience)
         proposed_section = remove_link_list(proposed_text, headings)
@@ -86,6 +86,10 @@ def read_approved_comparison(
                     if line and work.item in new_items
                 )
                 finished = replace(finished, pairs=(*finished.pairs, *picked))
+                listed_items = read_listed_items(shown_text, draft, state, with_unticked=True)
+                if len(listed_items) < len(proposed_items):
+                    # A person who deletes the line of a passage's candidate has judged it, which leaves a gap.
+                    brief = _keep_candidates(brief, listed_items)
             results = list_item_results(brief, finished)
             section = render_item_results(draft, brief, results, finished, audience, lists_links=False)
             proposed_section = section
@@ -99,6 +103,13 @@ def read_approved_comparison(
         gaps=_merge_gaps(list_gaps(draft.item, state), placed_results, name),
         answers=tuple(_list_answers(placed_results, new_items, name, is_judged=is_judged)),
     )
+
+
+def _keep_candidates(brief: Brief, items: Collection[IssueId]) -> Brief:
+    assert brief.search is not None, "only a search offers items"
+    kept_ids = {work.id for work in brief.work if work.item in items}
+    candidates = tuple(work_id for work_id in brief.search.candidates if work_id in kept_ids)
+    return replace(brief, search=replace(brief.search, candidates=candidates))
 
 
 def _list_lines(text: str) -> list[str]:
