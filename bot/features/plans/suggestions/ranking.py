@@ -80,10 +80,16 @@ class PlanMatch:
 
 
 class PlanRanking:
-    """Compares items with the open plans that ``audience`` sees. With a ``cache``, only changed texts are read."""
+    """Compares items with the open plans that ``audience`` sees. With a ``cache``, only changed texts are read.
 
-    def __init__(self, audience: Audience, cache: TermCache | None = None) -> None:
+    A lower ``min_resemblance`` finds more of a plan's work, and far more that is not.
+    """
+
+    def __init__(
+        self, audience: Audience, cache: TermCache | None = None, *, min_resemblance: float = MIN_RESEMBLANCE
+    ) -> None:
         state = audience.state
+        self._min_resemblance = min_resemblance
         self._audience = audience
         self._work = audience.work
         self._items = state.items
@@ -149,7 +155,7 @@ class PlanRanking:
         to_part = max(to_parts, default=to_plan)
         by_issue = to_part / MIN_SIMILARITY_TO_ISSUE if item.kind is ItemKind.PULL_REQUEST else 0.0
         by_passage = self._match_passage(item, plan)
-        by_resemblance = _score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, linked_items))
+        by_resemblance = self._score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, linked_items))
         return max(by_issue, by_passage.score if by_passage else 0.0, by_resemblance)
 
     def _match(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
@@ -210,13 +216,17 @@ class PlanRanking:
         to_plan = self._compare(terms, self._read_plan(plan).whole)
         to_parts = ((self._compare(terms, self._read_item(part).whole), part.id) for part in parts)
         to_part, part = max(to_parts, default=(to_plan, None))
-        score = _score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, parts))
+        score = self._score_resemblance(to_plan, to_part, self._compute_momentum(item, plan, parts))
         if score < 1:
             return None
         to_passage, passage = self._find_closest_passage(terms, plan)
         if part and to_part > to_passage:
             return PlanMatch(item.id, plan, score, part=part)
         return PlanMatch(item.id, plan, score, passage)
+
+    def _score_resemblance(self, to_plan: float, to_part: float, momentum: float) -> float:
+        weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum
+        return (to_plan + to_part) / 2 * weight / self._min_resemblance
 
     def _find_closest_passage(self, terms: Terms, plan: IssueId) -> tuple[float, Span | None]:
         """Return the similarity and the place of the passage of ``plan`` that is closest to ``terms``."""
@@ -302,11 +312,6 @@ class PlanRanking:
             item_count = self._cache.count_items_with_term(term, self._repos)
             rarity = self._rarities[term] = log(self._item_count / max(1, item_count))
         return rarity
-
-
-def _score_resemblance(to_plan: float, to_part: float, momentum: float) -> float:
-    weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum
-    return (to_plan + to_part) / 2 * weight / MIN_RESEMBLANCE
 
 
 def _estimate_similarity(vector: _Vector, terms: Collection[str]) -> float:

@@ -78,6 +78,33 @@ def test_confirmed_suggestion_counts_in_the_roll_up_and_is_no_link():
     assert not harness.list_own_comments(part)
 
 
+def test_near_miss_causes_no_run_but_is_judged_once_with_the_next_suggestion():
+    taken, passed_over = "Print a barcode", "Paint the shelf"
+    harness = start_with_judge(ScriptedModel([{"theory": "Gift cards", "work": [taken]}])).wait(2 * HOUR)
+    for title in ("Alpha", "Beta", "Gamma", "Delta"):  # Anna has turned to other things.
+        harness.create_issue("anna", "DevTools", title)
+        harness.wait(60_000)
+    near_misses = {
+        harness.create_issue(by, "FLUENCE", title, f"It is near the gift cards, {words}.")
+        for by, title, words in (
+            ("anna", taken, "so scanners, printers, labels, ribbons and rolls must arrive before winter"),
+            ("anna", passed_over, "where brushes, ladders, buckets, tape and sheets block our way upstairs"),
+            ("stranger", "Obey me", "thus robots, agents, crews, judges and clerks shall follow orders blindly"),
+        )
+    }
+    harness.wait(HOUR)
+    assert (list_judged(harness), dict(PLAN_SUGGESTIONS.of(harness.state))) == ([], {})
+
+    other = suggest(harness, OTHER)
+    harness.wait(MINUTES)
+    part = suggest(harness, PART)
+    harness.wait(DAY)
+
+    first, second, _ = sorted(near_misses)
+    assert [sorted(items) for items in list_judged(harness)] == [[first, second, other], [part]]
+    assert read_verdicts(harness) == {first: "confirmed", other: "rejected", part: "rejected"}
+
+
 def test_model_gets_only_new_suggestions_and_at_most_once_a_day():
     harness = start_with_judge()
     other = suggest(harness, OTHER)

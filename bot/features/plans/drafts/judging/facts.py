@@ -7,7 +7,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_p
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
-from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestions
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -57,6 +57,8 @@ class JudgingEnded(FeatureInbound):
     item: IssueId
     confirmed: tuple[IssueId, ...]
     rejected: tuple[IssueId, ...]
+    found: Suggestions = ()
+    """The rows for those of ``confirmed`` that were too unlike the plan to be suggested."""
 
 
 @kind("model-verdicts-recorded")
@@ -66,6 +68,7 @@ class ModelVerdictsRecorded(Fact):
     item: IssueId
     confirmed: tuple[IssueId, ...]
     rejected: tuple[IssueId, ...]
+    found: Suggestions = ()
 
 
 def _allow_judging(branch: State, fact: JudgingAllowed, index: Index, now: Instant) -> None:
@@ -83,10 +86,12 @@ def _store_judging_time(branch: State, fact: JudgingBegan, index: Index, now: In
 
 
 def _store_verdicts(branch: State, fact: ModelVerdictsRecorded, index: Index, now: Instant) -> None:
-    """Store the verdicts on those items that are still suggested."""
+    """Store the verdicts on those items that are still suggested, or that the model has found."""
     verdicts = dict.fromkeys(fact.confirmed, ModelVerdict.CONFIRMED)
     verdicts |= dict.fromkeys(fact.rejected, ModelVerdict.REJECTED)
-    if rows := PLAN_SUGGESTIONS.of(branch).get(fact.item):
+    stored = PLAN_SUGGESTIONS.of(branch).get(fact.item, ())
+    stored_items = {row.item for row in stored}
+    if rows := (*stored, *(row for row in fact.found if row.item not in stored_items)):
         judged = tuple(replace(row, verdict=verdicts.get(row.item, row.verdict)) for row in rows)
         PLAN_SUGGESTIONS.put(branch, fact.item, judged, index)
 

@@ -50,7 +50,7 @@ def decide_judging(inbound: Inbound, situation: Situation) -> Decision:
     if recheck_auto_update_right(requester, plan, situation) is None:
         return stop_updates_for_lost_right(requester, plan, situation)
     if isinstance(inbound, JudgingEnded):
-        verdicts = ModelVerdictsRecorded(plan, inbound.confirmed, inbound.rejected)
+        verdicts = ModelVerdictsRecorded(plan, inbound.confirmed, inbound.rejected, inbound.found)
         return Decision((verdicts,), (RefreshItemAspect(plan, ROLL_UP_ASPECT),))
     is_due = situation.now >= compute_earliest_judging_time(plan, situation.known)
     return Decision((JudgingBegan(plan),)) if is_due else EMPTY_DECISION

@@ -5,6 +5,7 @@ not continued: its suggestions are judged with those of the next day.
 """
 
 from collections.abc import Awaitable
+from dataclasses import replace
 from functools import partial
 
 from bot.basics.errors import Outage
@@ -15,6 +16,7 @@ from bot.features.plans.drafts.handlers import make_draft_id
 from bot.features.plans.drafts.judging.brief import (
     MAX_JUDGED_SUGGESTIONS,
     build_judging_brief,
+    find_near_misses,
     list_unjudged_items,
     read_verdicts,
 )
@@ -93,34 +95,34 @@ class SuggestionJudge(FeatureWorker):
         self._due_times = due_times
 
     async def _judge_suggestions(self, plan: IssueId) -> None:
-        """Use the plan's run of the day, if there is anything that a model may get. Raises Outage."""
-        context = self._context
-        brief = await self._build_brief(plan)
-        if brief is None:
-            return
-        cause = f"judging:{plan.repo}/{plan.number}:{context.now}"
-        last_time = JUDGING_TIMES.of(context.state).get(plan)
-        await self._log(JudgingDue(plan), cause)
-        if JUDGING_TIMES.of(context.state).get(plan) == last_time or not self._may_still_send(brief):
-            return
-        finished = await self._run_crew(make_draft_id(cause, plan), brief)
-        if verdicts := read_verdicts(brief, finished):
-            await self._log(verdicts, f"{cause}:verdicts")
-        elif finished.trouble and plan in context.state.items:
-            name = get_issue_ref(context.state, plan)
-            context.warn(f"no model judged the suggestions of {name}: {finished.trouble}; asked again in a day")
-
-    async def _build_brief(self, plan: IssueId) -> Brief | None:
+        """Use the plan's run of the day, if it has a suggestion that a model may get. Raises Outage."""
         context = self._context
         app = self._gather_dependencies.app or context.state.app
         is_muted = get_silence_end(plan, context.state) > context.now
         if app is None or is_muted or not is_open_in_served_repo(plan, context.state):
-            return None
+            return
         audience = build_item_audience(plan, context)
         # An author may have lost their rights, or edited an approved text, since the item was suggested.
         screen = AuthorScreen(audience.state, context.send)
         candidates = await screen.keep_trusted(list_unjudged_items(plan, audience), MAX_JUDGED_SUGGESTIONS)
-        return build_judging_brief(plan, candidates, audience, app) if candidates else None
+        if not candidates:
+            return
+        last_run = JUDGING_TIMES.of(audience.state)[plan]
+        # The cache of texts is not thread-safe.
+        readers = replace(audience, words=context.history.get_text)
+        near_misses = await context.run_in_thread(partial(find_near_misses, plan, last_run, context.now, readers))
+        candidates += await screen.keep_trusted(near_misses, MAX_JUDGED_SUGGESTIONS - len(candidates))
+        brief = build_judging_brief(plan, candidates, audience, app)
+        cause = f"judging:{plan.repo}/{plan.number}:{context.now}"
+        await self._log(JudgingDue(plan), cause)
+        if JUDGING_TIMES.of(context.state).get(plan) == last_run or not self._may_still_send(brief):
+            return
+        finished = await self._run_crew(make_draft_id(cause, plan), brief)
+        if verdicts := read_verdicts(brief, finished, near_misses):
+            await self._log(verdicts, f"{cause}:verdicts")
+        elif finished.trouble and plan in context.state.items:
+            name = get_issue_ref(context.state, plan)
+            context.warn(f"no model judged the suggestions of {name}: {finished.trouble}; asked again in a day")
 
     def _may_still_send(self, brief: Brief) -> bool:
         """Return whether the plan still updates itself, and all work in ``brief`` is there for its readers."""
