@@ -20,7 +20,7 @@ from bot.work.plan import compute_progress, find_remaining_items, list_unticked_
 from bot.work.ranking import group_by_status
 from bot.work.reasons import TAKEN_STATUSES, WorkStatus
 from bot.work.references import get_text_edit_time
-from bot.work.suggestions import list_suggestions, list_waiting_suggestions
+from bot.work.suggestions import list_model_links, list_suggestions, list_waiting_suggestions
 
 Pieces = tuple[tuple[IssueId, ...], ...]
 """Pieces of work, each as the items that it stands for."""
@@ -158,6 +158,8 @@ class RollupData(PlanSummary):
         mentions = {get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)}
         listed_items = counted_items.union(self.open, self.count.uncounted_pulls)
         relation_counts = _count_mirrorable_links(item, links)
+        self.model_links = {link.item for link in list_model_links(item, audience.work)}
+        """The items that count only because a model has linked them."""
         self.related = {
             linked_item: link for linked_item, link in links_by_item.items() if linked_item not in listed_items
         }

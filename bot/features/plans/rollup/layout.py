@@ -83,9 +83,9 @@ def render_roll_up(
         heading,
         _render_master_status(item, audience, texts),
         _render_suggestions_reminder(data, audience, texts),
-        _render_items_with_remarks(texts.in_progress(), data.in_progress, audience, texts),
+        _render_items_with_remarks(texts.in_progress(), data.in_progress, data, audience, texts),
         _render_blocked_table(data, audience, texts),
-        _render_items_with_remarks(texts.on_hold(), data.on_hold, audience, texts),
+        _render_items_with_remarks(texts.on_hold(), data.on_hold, data, audience, texts),
         _render_failing_workflows(data, audience, texts),
         _render_cycles(data, audience, texts),
         _render_ready_items(data, audience, texts),
@@ -109,7 +109,10 @@ def render_roll_up(
         ),
         _render_collapsed_section(
             texts.uncounted_pulls(count=len(pulls)),
-            (f"- {_render_item(pull, audience)}{_render_state(pull, audience)}" for pull in pulls),
+            (
+                f"- {_render_item(pull, audience)}{_render_state(pull, audience)}{_render_origin(pull, data, texts)}"
+                for pull in pulls
+            ),
             len(pulls),
             texts,
         ),
@@ -215,14 +218,14 @@ def _render_suggestions_reminder(data: RollupData, audience: Audience, texts: Te
 def _render_blocked_table(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     table_header = f"{texts.waits_head()}\n|---|---|---|"
     return _render_rows_with_overflow(
-        (_render_blocked_row(blocked_item, audience, texts) for blocked_item in data.waits),
+        (_render_blocked_row(blocked_item, data, audience, texts) for blocked_item in data.waits),
         len(data.waits),
         texts,
         table_header,
     )
 
 
-def _render_blocked_row(blocked_item: BlockedItem, audience: Audience, texts: TemplateMacros) -> str:
+def _render_blocked_row(blocked_item: BlockedItem, data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     names = [
         texts.blocker(name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state))
         for blocker in blocked_item.blockers[:MAX_NAMES_PER_ROW]
@@ -231,6 +234,7 @@ def _render_blocked_row(blocked_item: BlockedItem, audience: Audience, texts: Te
     item = _render_item(blocked_item.item, audience, MAX_TABLE_TITLE_LENGTH) + _render_remarks(
         blocked_item.item, audience, texts
     )
+    item += _render_origin(blocked_item.item, data, texts)
     return f"| {item} | {causes or '?'} | {format_day(blocked_item.since)} |"
 
 
@@ -299,8 +303,13 @@ def _list_successors_within(
     return (successor for successor in sorted(successors(item)) if successor in allowed_items)
 
 
-def _render_items_with_remarks(title: str, items: Sequence[IssueId], audience: Audience, texts: TemplateMacros) -> str:
-    rows = (f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}" for item in items)
+def _render_items_with_remarks(
+    title: str, items: Sequence[IssueId], data: RollupData, audience: Audience, texts: TemplateMacros
+) -> str:
+    rows = (
+        f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}{_render_origin(item, data, texts)}"
+        for item in items
+    )
     return _render_titled_list(title, rows, len(items), texts)
 
 
@@ -329,11 +338,17 @@ def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) ->
     return Markdown("").join(Markdown(" · ") + remark for remark in remarks)
 
 
+def _render_origin(item: IssueId, data: RollupData, texts: TemplateMacros) -> Markdown:
+    """Render the end of a row that says that only a model has linked ``item``, or nothing."""
+    return Markdown(" · ") + texts.linked_by_model() if item in data.model_links else Markdown()
+
+
 def _render_ready_items(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     def render_rows() -> Iterator[str]:
         for item in data.ready:
             awaited = texts.awaited(count=data.awaited[item])
-            yield f"- {_render_item(item, audience)}{' · ' if awaited else ''}{awaited}"
+            origin = _render_origin(item, data, texts)
+            yield f"- {_render_item(item, audience)}{' · ' if awaited else ''}{awaited}{origin}"
 
     return _render_titled_list(texts.ready(), render_rows(), len(data.ready), texts)
 
@@ -346,6 +361,7 @@ def _render_done_rows(data: RollupData, audience: Audience, texts: TemplateMacro
         yield (
             f"- {_render_piece(items, audience, texts)} · "
             f"{texts.ended(merged=merged, at=format_day(ended_at) if ended_at else '')}"
+            f"{_render_origin(last, data, texts)}"
         )
 
 

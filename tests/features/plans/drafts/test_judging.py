@@ -47,7 +47,7 @@ def start_with_judge(judge=None, *, command=AUTO_UPDATE, **settings):
 
 def suggest(harness, title, *, by="anna", repo="FLUENCE", body=""):
     item = harness.create_issue(by, repo, title, body)
-    harness.run_until_idle().wait(MINUTES)
+    harness.wait(MINUTES)
     suggestion = Suggestion(harness.get_item_id(item), harness.now)
     harness.propose(Received(WorkCompared(harness.get_item_id(PLAN), (suggestion,))), f"suggested:{item}")
     harness.wait(1_000)
@@ -248,3 +248,50 @@ def test_auto_update_of_a_section_that_a_person_has_deleted_says_so_and_then_dra
 
     assert "somebody edited it" in harness.list_reply_texts(PLAN)[-1]
     assert "ecos:section draft" in say(harness, AUTO_UPDATE)
+
+
+def test_roll_up_follows_a_model_link_and_offers_closing_only_after_its_confirmation():
+    title = "Gift cards for schools"
+    harness = start_with_judge(ScriptedModel([{"theory": "Gift cards", "work": [title]}]))
+    item = harness.create_issue("anna", "WAZAA", title)
+    harness.wait(MINUTES).run_until_idle()
+    assert "linked by a model" in harness.list_roll_up_texts(PLAN)[0]
+
+    for number in (32, 33):
+        harness.act(acts.CloseIssue("anna", WAZAA, number))
+        harness.wait(MINUTES).run_until_idle()
+    roll_up = harness.list_roll_up_texts(PLAN)[0]
+    assert "2 of 2 done" in roll_up
+    assert "linked by a model" in roll_up.partition("Done: 2")[2]
+    assert "can be closed" not in roll_up
+
+    say(harness, f"/ecos confirm {item}")
+    assert "can be closed" in harness.wait(MINUTES).list_roll_up_texts(PLAN)[0]
+
+
+def test_model_is_not_called_for_a_section_that_a_person_has_edited():
+    harness = start_with_judge()
+    harness.edit_body("anna", PLAN, harness.get_body(PLAN).replace("Plan and progress", "My own words"))
+    job_count = len(harness.jobs)
+
+    harness.create_issue("anna", "WAZAA", OTHER, f"Part of {PLAN}")
+    harness.wait(MINUTES)
+
+    assert len(harness.jobs) == job_count
+    assert "somebody edited it" in harness.list_reply_texts(PLAN)[-1]
+
+
+def test_model_is_not_called_for_a_muted_plan_until_it_is_unmuted():
+    harness = start_with_judge()
+    say(harness, "/ecos mute")
+    job_count = len(harness.jobs)
+
+    harness.create_issue("anna", "WAZAA", OTHER, f"Part of {PLAN}")
+    part = suggest(harness, PART)
+    harness.wait(MINUTES)
+    assert len(harness.jobs) == job_count
+
+    say(harness, "/ecos unmute")
+    harness.wait(HOUR)
+    assert OTHER in read_theory_section(harness)
+    assert list_judged(harness) == [[part]]

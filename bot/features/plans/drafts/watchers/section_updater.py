@@ -25,6 +25,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, ItemObserved, ItemRemoved, RepositoryObserved, RepositoryRemoved
 from bot.record.payload import Decided, Received
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.keys import make_item_key
 from bot.state.table import Table
 
@@ -52,7 +53,9 @@ class SectionUpdater(FeatureWorker):
     @property
     def busy(self) -> bool:
         """Whether a section is due and has no open draft."""
-        return any(not any(list_open_drafts(item, self._context.state, _PURPOSE)) for item in self._due_times)
+        soon = self._context.now + self._context.limits.redraft
+        due_items = (item for item, due_at in self._due_times.items() if due_at <= soon)
+        return any(not any(list_open_drafts(item, self._context.state, _PURPOSE)) for item in due_items)
 
     async def run(self) -> None:
         """Request a new draft for each section that is due."""
@@ -122,7 +125,9 @@ class SectionUpdater(FeatureWorker):
         if section is None or section.auto is None:
             return
         if is_section_edited_by_person(item, _PURPOSE, state) or self._stamp_sources(item, section) != section.stands:
-            self._due_times.setdefault(item, Instant(self._context.now + self._context.limits.redraft))
+            soon = Instant(self._context.now + self._context.limits.redraft)
+            # In a muted thread, an update would cost a model's calls and not be written.
+            self._due_times[item] = max(min(self._due_times.get(item, soon), soon), get_silence_end(item, state))
         else:
             self._due_times.pop(item, None)
 

@@ -12,7 +12,8 @@ from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
-from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, Draft
+from bot.features.plans.drafts.proposal_check import fetch_current_section_text
+from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, ApprovedSection, Draft
 from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, read_passages_of_item
 from bot.features.plans.drafts.writers.comparison import (
     Comparison,
@@ -79,8 +80,18 @@ class TheoryRunner(DraftRunner):
         approved = carry_over_approved(section, brief, self._build_audience(draft.item))
         if approved.engine is not DraftAuthorKind.CREW or not approved.unjudged:
             return approved, None
+        if await self._has_person_changed_section(draft.item, section):
+            return approved, None  # The write will find that too, and end the updates.
         finished = await self._run_crew(name)
         return add_what_is_new(approved, finished, brief), finished.trouble
+
+    async def _has_person_changed_section(self, plan: IssueId, section: ApprovedSection) -> bool:
+        """Return whether GitHub shows that ``section`` was edited or removed. The log learns that only from a write."""
+        try:
+            current_text = await fetch_current_section_text(plan, self.purpose, section, self._context)
+        except Outage:
+            return False
+        return current_text.split() != (self._context.words(section.body) or "").split()
 
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         item_results = list_item_results(crew_brief, finished)
