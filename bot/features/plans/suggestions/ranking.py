@@ -162,12 +162,18 @@ class PlanRanking:
         """Return how ``item`` matches ``plan``, or None if it does not, or may not be suggested for it."""
         ways = (self._match_open_issue, self._match_passage, self._match_resemblance)
         matches = [match for way in ways if (match := way(item, plan)) and match.score >= 1]
-        if not matches or item.id in find_reachable(plan, self._list_wholes):
+        if not matches or self._has_other_place(item.id, plan):
             return None
         # The most specific match says best what the item is for.
         best = replace(matches[0], score=max(match.score for match in matches))
         targets = (plan, best.part) if best.part and best.implements_part else (plan,)
         return None if any(self._refused_pairs.has_pair(item.id, target) for target in targets) else best
+
+    def _has_other_place(self, item: IssueId, plan: IssueId) -> bool:
+        """Return whether somebody has said that ``item`` contains, blocks, waits for or duplicates ``plan``."""
+        neighbours = self._work.get_neighbours(plan)
+        related = (*neighbours.needs, *neighbours.needed_by, *neighbours.originals, *neighbours.duplicates)
+        return item in related or item in find_reachable(plan, self._list_wholes)
 
     def _match_open_issue(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         if item.kind is not ItemKind.PULL_REQUEST:

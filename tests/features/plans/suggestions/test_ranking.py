@@ -166,6 +166,7 @@ def test_plans_their_work_and_dropped_hidden_or_rejected_items_get_no_plan():
     shop.close_item(dropped, ItemState.CLOSED, at=MUCH_LATER + 1)
     above = shop.file(title)
     shop.link(shop.plan, Relation.PART_OF, above)
+    shop.link(shop.file(title), Relation.DEPENDS_ON, shop.plan)
     rejected = shop.file(title)
     record_unlinking(shop.state, Link(rejected, Relation.PART_OF, shop.plan), Index(1))
     shop.file(title, repo=shop.vault)
