@@ -193,6 +193,22 @@ class DraftEnded(Fact):
     """The person who ended the draft, or None if no person did."""
 
 
+@kind("judging-allowed")
+class JudgingAllowed(Fact):
+    """Records that a model may get the suggestions of ``item`` for as long as its section updates itself."""
+
+    item: IssueId
+    provenance: Provenance
+
+
+@kind("auto-update-started")
+class AutoUpdateStarted(Fact):
+    """Records that the approved comparison of ``item`` is kept up to date from now on."""
+
+    item: IssueId
+    provenance: Provenance
+
+
 @kind("auto-update-stopped")
 class AutoUpdateStopped(Fact):
     """Records that ecos no longer updates the section of ``item`` automatically."""

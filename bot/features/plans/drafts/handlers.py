@@ -14,15 +14,16 @@ from bot.features.plans.drafts import needs, new_links, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
 from bot.features.plans.drafts.facts import (
     LINK_THEORY_ASPECT,
+    AutoUpdateStarted,
     AutoUpdateStopped,
     DraftApproved,
     DraftAsked,
     DraftEnded,
     DraftEndReason,
+    JudgingAllowed,
     ProposalSeen,
     QuotationErased,
 )
-from bot.features.plans.drafts.judging.facts import AutoUpdateStarted, JudgingAllowed
 from bot.features.plans.drafts.messages import (
     AutoUpdateConfirmed,
     AutoUpdateEnded,

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import DAY, HOUR, Permission, RepoName, Visibility
 from bot.crews.due_steps import build_crew_result
 from bot.features.plans.drafts import handlers
 from bot.features.plans.drafts.draft_history import list_item_draft_events
-from bot.features.plans.drafts.judging.facts import JudgingAllowed
+from bot.features.plans.drafts.facts import JudgingAllowed
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.lab.sandbox import acts

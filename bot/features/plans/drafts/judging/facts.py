@@ -2,11 +2,11 @@
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.features.plans.drafts.facts import AutoUpdateStarted, JudgingAllowed
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Provenance
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestions
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -18,22 +18,6 @@ JUDGING_TIMES = FeatureTable("judging-times", IssueId, Instant)
 Only ``--auto-update`` adds a row, so a section that an earlier version has set to update itself has none. A row
 outlives ``--stop``, so that starting again allows no second run on the same day.
 """
-
-
-@kind("judging-allowed")
-class JudgingAllowed(Fact):
-    """Records that a model may get the suggestions of ``item`` for as long as its section updates itself."""
-
-    item: IssueId
-    provenance: Provenance
-
-
-@kind("auto-update-started")
-class AutoUpdateStarted(Fact):
-    """Records that the approved comparison of ``item`` is kept up to date from now on."""
-
-    item: IssueId
-    provenance: Provenance
 
 
 @kind("judging-due")
