@@ -20,7 +20,7 @@ class ModelVerdict(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Suggestion:
-    """An item that may be work of a plan, with what it matches. Without ``passage`` and ``part``, that is the title."""
+    """An item that may be work of a plan, with what it matches. That may be the whole plan."""
 
     item: IssueId
     listed_at: Instant

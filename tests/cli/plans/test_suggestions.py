@@ -38,11 +38,11 @@ def test_status_says_what_each_suggestion_matches_and_how_to_answer(run, harness
     assert "2 suggestions to check" in output
     assert output.partition("\nSuggested  3\n")[2].splitlines()[:9] == [
         "  FLUENCE#90  Tidy up",
-        "    open · matches the plan's title · linked by a model",
+        "    open · resembles the plan · linked by a model",
         "  ECOYSTEM#236  Practical orchestration",
         "    open · matches “We mail *invoices* to @tom.”",
         "  DevTools#162  CI/CD automation",
-        "    open · matches the plan's title",
+        "    open · resembles the plan",
         "  Confirm: ecos confirm 'gerivdb/FLUENCE#90' from 'gerivdb/WAZAA#29'",
         "  Confirm all 3: ecos confirm all from 'gerivdb/WAZAA#29'",
         "  Reject: ecos unlink 'gerivdb/FLUENCE#90' from 'gerivdb/WAZAA#29'",

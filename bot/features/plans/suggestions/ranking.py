@@ -65,7 +65,7 @@ _Vector = Mapping[str, float]
 
 @dataclass(frozen=True, slots=True)
 class PlanMatch:
-    """An item that is likely a plan's work, with what it matches. With neither passage nor part, that is the title."""
+    """An item that is likely a plan's work, with what it matches. That may be the whole plan."""
 
     item: IssueId
     plan: IssueId

@@ -43,7 +43,7 @@ def test_each_row_says_what_its_item_matches(scene):
 
     link = r"[WAZAA\#2](https://redirect.github.com/gerivdb/WAZAA/issues/2)"
     assert [line.split(" · ")[-1] for line in text.splitlines() if " · open · " in line] == [
-        "matches the plan's title",
+        "resembles the plan",
         f"seems to implement {link}",
         f"resembles {link}",
         r"matches “Mail \@<!-- -->tom the invoices”",
