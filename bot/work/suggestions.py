@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.approvals import APPROVALS
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.visibility import may_readers_know
@@ -49,10 +50,12 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
         return False
     if is_dropped(item, state) or is_revert(item, state) or was_unlinked(item, plan, state):
         return False
+    if suggestion.has_approved_text and item not in APPROVALS.of(state):
+        return False
     issue = suggestion.solved_issue
     if issue and (was_unlinked(item, issue, state) or not is_work_of(issue, plan, work)):
         return False
-    return not is_work_of(item, plan, work)
+    return work.masters.isdisjoint(find_wholes(item, work))
 
 
 def is_work_of(item: IssueId, plan: IssueId, work: WorkModel) -> bool:

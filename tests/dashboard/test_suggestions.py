@@ -12,6 +12,8 @@ from bot.record.link import Link
 from bot.record.payload import Received
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.runs.batch_harness import BatchHarness
+from tests.features.oversight.awareness.needs_harness import read_stage
 from tests.features.plans.suggestions.harness import (
     PLAN,
     PULL,
@@ -22,6 +24,7 @@ from tests.features.plans.suggestions.harness import (
     start_with_plan,
     suggest,
 )
+from tests.features.plans.suggestions.watching_harness import plant_suggestion
 
 pytestmark = pytest.mark.slow
 
@@ -109,3 +112,14 @@ def test_rejection_on_the_page_of_related_issues_ends_the_suggestion(harness):
 
     assert list_suggested(harness) == {OTHER}
     assert "#236" not in read_roll_up(harness)
+
+
+def test_stage_of_a_plan_says_how_many_suggestions_wait():
+    harness = BatchHarness(1)
+    harness.approve()
+    item = harness.create_issue("anna", "FLUENCE", "Tidy the attic")
+    harness.run_until_idle().wait(60_000)
+
+    plant_suggestion(harness, harness.plan, item)
+
+    assert "1 suggestion to check" in read_stage(harness).details

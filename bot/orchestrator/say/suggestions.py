@@ -1,12 +1,13 @@
 """Says what a suggested item matches, in the same words for every view. Pure."""
 
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS
 from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
+from bot.work.suggestions import list_waiting_suggestions
 
 MAX_PASSAGE_LENGTH = 80
 _LINE_MARKER = compile_lazily(r"^\s*(?:#+ |(?:[-*+]|[0-9]+[.)]) +)?(?:\[[ xX]\] )?")
@@ -35,3 +36,9 @@ def render_suggestion_match(suggestion: Suggestion, plan: IssueId, audience: Aud
         is_linked=suggestion.verdict is ModelVerdict.CONFIRMED,
         is_doubted=suggestion.verdict is ModelVerdict.REJECTED,
     )
+
+
+def render_waiting_count(plan: IssueId, audience: Audience, language: Language) -> Markdown:
+    """Render how many suggestions of ``plan`` wait, or nothing if none does."""
+    count = len(list_waiting_suggestions(plan, audience.work))
+    return TEXTS[language].suggestions_to_check(count=count) if count else Markdown("")

@@ -5,15 +5,17 @@ upgrade, the worker reads only pull requests that have become master issues: the
 requests have no entries.
 """
 
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState, TextId
-from bot.log.history import HistoryReader
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, ItemState, TextId
+from bot.log.history import START_INDEX, HistoryReader
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.entries import resolve_outline
 from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
+from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans, match_parts_to_entries
 from bot.record import codec
@@ -38,11 +40,23 @@ UPGRADE_MARKER_CAUSE = f"entries-{ENTRIES_RULES_VERSION}:all"
 """The cause that marks an older log as upgraded."""
 
 
-def is_log_older_than_rules(rules_version: int, history: HistoryReader) -> bool:
-    """Return whether the first decision in ``history`` was made by rules older than ``rules_version``."""
-    decisions = (committed for committed in history.read() if committed.entry.kind == codec.get_kind_name(Decided))
+def is_log_older_than_rules(rules_version: int, history: HistoryReader, after: Index = START_INDEX) -> bool:
+    """Return whether the first decision ``after`` an index was made by rules older than ``rules_version``."""
+    kind = codec.get_kind_name(Decided)
+    decisions = (committed for committed in history.read(after) if committed.entry.kind == kind)
     first = next((codec.decode(committed.entry) for committed in decisions), None)
     return isinstance(first, Decided) and first.rules < rules_version
+
+
+def find_last_decision_time_before_rules(rules_version: int, history: HistoryReader) -> Instant:
+    """Return the time of the last decision by rules older than ``rules_version``, or 0 if there is none."""
+    if not is_log_older_than_rules(rules_version, history):
+        return Instant(0)
+    indexes = range(history.get_head().index)
+    last = bisect_left(
+        indexes, True, key=lambda after: not is_log_older_than_rules(rules_version, history, Index(after))
+    )
+    return get_entry_time(history, Index(last))
 
 
 def build_reimport_request(history: HistoryReader, state: State) -> Proposal | None:

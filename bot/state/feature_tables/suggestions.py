@@ -31,6 +31,8 @@ class Suggestion:
     implements_part: bool = False
     """Whether the item is a pull request that is suggested for the open issue ``part``, and not for the plan itself."""
     verdict: ModelVerdict | None = None
+    has_approved_text: bool = False
+    """Whether the item's text was approved when it was compared. An outsider may have written it, and may edit it."""
 
     @property
     def solved_issue(self) -> IssueId | None:
@@ -42,6 +44,8 @@ Suggestions = tuple[Suggestion, ...]
 
 
 def _update_after_transfer(suggestions: Suggestions, old: IssueId, new: IssueId) -> Suggestions:
+    # The new item may have been suggested before the news of its transfer came.
+    has_old_row = any(suggestion.item == old for suggestion in suggestions)
     moved = tuple(
         replace(
             suggestion,
@@ -49,6 +53,7 @@ def _update_after_transfer(suggestions: Suggestions, old: IssueId, new: IssueId)
             part=new if suggestion.part == old else suggestion.part,
         )
         for suggestion in suggestions
+        if not (has_old_row and suggestion.item == new)
     )
     return suggestions if moved == suggestions else moved
 

@@ -72,8 +72,19 @@ def _list_items_of_last_confirmations(item: IssueId, state: State) -> Iterator[I
 def _take_back_confirmations(confirmations: Sequence[Confirmation], speaker: Speaker, state: State) -> CommandAnswer:
     sees = build_work_for_readers(state, speaker.repository.id if speaker.repository else None).sees
     visible = [row for row in confirmations if sees(row.link.source.repo) and sees(row.link.target.repo)]
-    links = tuple(dict.fromkeys(row.link for row in visible))
-    return CommandAnswer(UnlinkConfirmed(links), tuple(build_withdrawal_facts(visible, speaker.provenance)))
+    withdrawn = [row for row in visible if _may_take_back(row.link, speaker, state)]
+    links = tuple(dict.fromkeys(row.link for row in withdrawn))
+    kept = tuple(dict.fromkeys(row.link for row in visible if row not in withdrawn))
+    facts = tuple(build_withdrawal_facts(withdrawn, speaker.provenance))
+    return CommandAnswer(UnlinkConfirmed(links, stated_elsewhere=kept), facts, failed=not withdrawn)
+
+
+def _may_take_back(link: Link, speaker: Speaker, state: State) -> bool:
+    """Return whether the speaker's right is for one end of ``link``, or they have made the link themselves."""
+    if speaker.repository is None or speaker.repository.id in (link.source.repo, link.target.repo):
+        return True
+    declaration = state.links[link].declaration
+    return declaration is not None and declaration.provenance.by == speaker.provenance.by
 
 
 def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:

@@ -3,40 +3,40 @@
 Each plan is ranked as its own readers would rank it, so that nothing hidden from them has any effect.
 """
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
+from itertools import batched
 
-from bot.basics.frozen import dataclass
+from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.features.plans.suggestions.ranking import PlanMatch, PlanRanking, TermCache
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import APPROVALS
-from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, Suggestion
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.state.imports import is_scan_installation
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.work.status import WorkModel, is_open_in_served_repo
-from bot.work.suggestions import find_wholes, list_suggestions, list_waiting_suggestions
+from bot.work.suggestions import list_suggestions
 
 MAX_WAITING_SUGGESTIONS = 100
 """With more suggestions than this waiting for one plan, the oldest are withdrawn."""
+ITEMS_PER_PORTION = 100
+PLANS_PER_PORTION = 2
 
 
 @dataclass(frozen=True, slots=True)
 class Changes:
     """What has happened since the last comparison."""
 
-    items: frozenset[IssueId]
+    items: frozenset[IssueId] = frozenset()
     """The items that are new, edited, merged, closed, reopened or approved."""
     new_plans: frozenset[IssueId] = frozenset()
     """The issues that have become plans. They are compared with all items."""
-    has_new_links: bool = False
-    """Whether the links of a suggested item have changed, so that it may be another plan's work now."""
 
     def __bool__(self) -> bool:
-        return bool(self.items or self.new_plans or self.has_new_links)
+        return bool(self.items or self.new_plans)
 
 
 def find_watched_plans(state: State) -> frozenset[IssueId]:
@@ -51,9 +51,7 @@ def find_changes(before: State, after: State) -> Changes:
     earlier_approvals = APPROVALS.of(before)
     items.update(item for item, approval in APPROVALS.of(after).items() if earlier_approvals.get(item) != approval)
     known_plans = {plan for plan in find_master_issues(before) if plan in earlier_items}
-    suggested_items = (row.item for rows in PLAN_SUGGESTIONS.of(after).values() for row in rows)
-    has_new_links = any(before.links_of.get(item) != after.links_of.get(item) for item in suggested_items)
-    return Changes(frozenset(items), find_watched_plans(after) - known_plans, has_new_links)
+    return Changes(frozenset(items), find_watched_plans(after) - known_plans)
 
 
 def _differs_for_ranking(old: ItemSnapshot | None, new: ItemSnapshot) -> bool:
@@ -62,21 +60,31 @@ def _differs_for_ranking(old: ItemSnapshot | None, new: ItemSnapshot) -> bool:
     return old is None or (old.title, old.body, old.state) != (new.title, new.body, new.state)
 
 
-def find_matches(changes: Changes, audience: Audience, cache: TermCache) -> dict[IssueId, list[PlanMatch]]:
-    """Return for each plan the items that match it. This is slow, and does not check who wrote an item."""
-    matches = defaultdict[IssueId, list[PlanMatch]](list)
+def split_changes(changes: Changes) -> Iterator[Changes]:
+    """Yield ``changes`` in portions that are each quick to compare."""
+    for plans in batched(sorted(changes.new_plans), PLANS_PER_PORTION, strict=False):
+        yield Changes(new_plans=frozenset(plans))
+    for items in batched(sorted(changes.items), ITEMS_PER_PORTION, strict=False):
+        yield Changes(frozenset(items))
+
+
+def find_matches(changes: Changes, audience: Audience, cache: TermCache) -> Iterator[PlanMatch]:
+    """Yield the matches of the changed items and of the new plans. This is slow, and does not check authors."""
     for readers, plans in _group_plans_by_readers(audience):
         new_plans = plans & changes.new_plans
-        items = [] if plans == new_plans else sorted(filter(readers.can_see_item, changes.items))
+        items = sorted(filter(readers.can_see_item, changes.items))
         if not (items or new_plans):
             continue
         ranking = PlanRanking(readers, cache)
         for plan in sorted(new_plans):
-            matches[plan] = ranking.find_existing_work(plan)
-        for match in filter(None, map(ranking.find_plan, items)):
-            if match.plan in plans and match.plan not in new_plans:
-                matches[match.plan].append(match)
-    return matches
+            yield from ranking.find_existing_work(plan)
+        yield from (match for match in map(ranking.find_plan, items) if match and match.plan in plans)
+
+
+def build_suggestion(match: PlanMatch, state: State, now: Instant) -> Suggestion:
+    """Return the suggestion for a ``match`` that was found in ``state``."""
+    is_approved = match.item in APPROVALS.of(state)
+    return Suggestion(match.item, now, match.passage, match.part, match.implements_part, has_approved_text=is_approved)
 
 
 def _group_plans_by_readers(audience: Audience) -> Iterator[tuple[Audience, set[IssueId]]]:
@@ -89,36 +97,30 @@ def _group_plans_by_readers(audience: Audience) -> Iterator[tuple[Audience, set[
 
 
 def build_comparison(
-    plan: IssueId, matches: Iterable[PlanMatch], changed_items: Collection[IssueId], work: WorkModel, now: Instant
+    plan: IssueId, suggestions: Iterable[Suggestion], changed_items: Collection[IssueId], work: WorkModel
 ) -> WorkCompared | None:
-    """Return what ``matches`` change in the suggestions of ``plan``, or None if its roll-up would stay the same.
+    """Return what ``suggestions`` change in the rows of ``plan``, or None if its roll-up would stay the same.
 
-    A changed item that matches no more is withdrawn, unless a model has confirmed it. So is each item that somebody
-    has linked to another plan.
+    A changed item that matches no more is withdrawn, unless a model has confirmed it.
     """
     stored = {row.item: row for row in PLAN_SUGGESTIONS.of(work.state).get(plan, ())}
-    matched = {match.item: _build_suggestion(match, stored.get(match.item), now) for match in matches}
-    found = tuple(row for item, row in matched.items() if row != stored.get(item))
+    matched = {row.item: _prefer_earlier(row, stored.get(row.item)) for row in suggestions}
+    found = {item: row for item, row in matched.items() if row != stored.get(item)}
     changed_rows = {item for item in stored if item in changed_items and work.sees(item.repo)}
-    standing = {row.item for row in list_suggestions(plan, work)}
-    taken = {item for item in standing if not work.masters.isdisjoint(find_wholes(item, work))}
-    if not (found or changed_rows or taken):
+    if not (found or changed_rows):
         return None
-    standing -= taken
-    waiting = [row.item for row in list_waiting_suggestions(plan, work) if row.item in standing]
-    unmatched = {item for item in waiting if item in changed_rows and item not in matched}
-    kept = list(dict.fromkeys((*(item for item in waiting if item not in unmatched), *(row.item for row in found))))
-    surplus = set(kept[:-MAX_WAITING_SUGGESTIONS])
-    withdrawn = (item for item in stored if item not in standing or item in unmatched or item in surplus)
-    return WorkCompared(plan, tuple(row for row in found if row.item not in surplus), tuple(withdrawn))
+    rows = {row.item: row for row in list_suggestions(plan, work)} | found
+    model_links = [item for item, row in rows.items() if row.verdict is ModelVerdict.CONFIRMED]
+    unmatched = changed_rows - matched.keys()
+    waiting = [item for item in rows if item not in model_links and item not in unmatched]
+    kept = {*model_links, *waiting[-MAX_WAITING_SUGGESTIONS:]}
+    # A hidden repository may only be out of reach for a while.
+    withdrawn = tuple(item for item in stored if item not in kept and work.sees(item.repo))
+    return WorkCompared(plan, tuple(row for row in found.values() if row.item in kept), withdrawn)
 
 
-def _build_suggestion(match: PlanMatch, earlier: Suggestion | None, now: Instant) -> Suggestion:
+def _prefer_earlier(suggestion: Suggestion, earlier: Suggestion | None) -> Suggestion:
     """Keep the ``earlier`` suggestion if it would make the same link, since a person may be confirming it."""
-    if earlier and _find_solved_issue(earlier) == _find_solved_issue(match):
-        return earlier
-    return Suggestion(match.item, now, match.passage, match.part, match.implements_part)
-
-
-def _find_solved_issue(row: Suggestion | PlanMatch) -> IssueId | None:
-    return row.part if row.implements_part else None
+    if earlier and earlier.solved_issue == suggestion.solved_issue:
+        return replace(earlier, has_approved_text=suggestion.has_approved_text)
+    return suggestion

@@ -90,5 +90,5 @@ def test_long_list_is_folded_and_bounded(scene, title):
     assert listed[0] == IssueId(REPO.id, 101)
     assert text.partition("<details>")[0].count("\n- ") == 5
     assert text.count("\n- ") == len(listed)
-    assert f"{100 - len(listed)} more." in text
+    assert f"{100 - len(listed)} more, listed once" in text
     assert len(text) < MAX_LIST_LENGTH + 1_000

@@ -117,14 +117,33 @@ def test_pull_request_that_is_suggested_for_an_issue_implements_it_until_that_is
     assert "1 suggestion to check" in read_roll_up(harness)
 
 
-def test_triage_access_to_the_plan_does_not_link_two_items_of_other_repositories():
+def test_triage_rights_to_the_plan_do_not_link_two_items_of_other_repositories():
     harness = start_with_pull_for_part()
     suggest(harness, OTHER)
 
     reply = command(harness, "/ecos confirm all", by="tom")
 
     assert list_suggested(harness) == {PULL}
-    assert "needs triage access" in reply
+    assert "needs triage rights" in reply
+
+
+def test_triage_rights_for_the_plan_do_not_undo_a_link_between_two_other_repositories():
+    harness = start_with_pull_for_part()
+    command(harness, "/ecos confirm all")
+
+    reply = command(harness, "/ecos undo", by="tom")
+
+    assert (PULL, "implements", "FLUENCE#20") in harness.list_links()
+    assert "Not removed" in reply
+
+
+def test_status_says_how_many_suggestions_wait():
+    harness = start_with_plan()
+    assert "suggestion" not in command(harness, "/ecos status")
+    suggest(harness, ISSUE)
+    suggest(harness, OTHER)
+
+    assert "2 suggestions to check." in command(harness, "/ecos status")
 
 
 @pytest.mark.parametrize("text", ["/ecos confirm", f"/ecos confirm {ISSUE}", f"/ecos unlink {ISSUE}"])

@@ -2,12 +2,15 @@
 
 import pytest
 
-from bot.basics.vocabulary import DAY, HOUR
-from bot.features.plans.suggestions import comparison
+from bot.basics.frozen import replace
+from bot.basics.vocabulary import DAY, HOUR, IssueId, RepoName, Visibility
+from bot.features.plans.suggestions import comparison, watcher
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.lab.sandbox import acts
+from bot.orchestrator.decide import decision_worker
 from bot.record.payload import Received
 from bot.record.text import read_span
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from tests.features.plans.drafts.sections import strip_markup
 from tests.features.plans.drafts.unlinked_work_harness import PLAN, TASKS, open_pull, say
 from tests.features.plans.suggestions.watching_harness import PAUSE, read_suggestions
@@ -104,6 +107,89 @@ def test_outsiders_item_is_suggested_only_once_it_is_merged_or_approved():
     assert list(read_suggestions(harness, PLAN)) == [pull]
 
 
+@pytest.mark.guard
+@pytest.mark.parametrize("verdict", [None, ModelVerdict.CONFIRMED])
+def test_title_that_an_outsider_writes_after_the_approval_never_reaches_the_roll_up(verdict):
+    harness = start_plan()
+    issue = harness.create_issue("stranger", "WAZAA", "Store gift cards")
+    harness.wait(HOUR)
+    say(harness, "/ecos approve-text", issue)
+    judged = replace(read_suggestions(harness, PLAN)[issue], verdict=verdict)
+    harness.propose(Received(WorkCompared(harness.get_item_id(PLAN), (judged,), (judged.item,))), "judged")
+    harness.wait(HOUR)
+    assert issue in read_roll_up(harness)
+
+    name = parse_issue_name(issue)
+    harness.act(acts.EditIssue("stranger", name.repo, name.number, title="Store gift cards at my shop"))
+
+    for _ in range(60):
+        assert "my shop" not in read_roll_up(harness.wait(1_000))
+    assert issue not in read_roll_up(harness)
+
+
+def test_suggestion_and_rejection_follow_a_transferred_item():
+    harness = start_plan()
+    issues = [harness.create_issue("anna", "FLUENCE", title) for title in (INVOICES, "Store gift cards")]
+    assert list(read_suggestions(harness, PLAN)) == issues
+    say(harness, f"/ecos unlink {issues[1]}")
+
+    for issue in issues:
+        act_on(harness, acts.TransferIssue, issue, RepoName("gerivdb", "DevTools"))
+
+    (moved,) = read_suggestions(harness, PLAN)
+    assert moved.startswith("DevTools#")
+    assert "1 suggestion to check" in read_roll_up(harness)
+    assert moved in read_roll_up(harness)
+
+
+def test_item_that_was_suggested_before_the_news_of_its_transfer_is_listed_once():
+    old, new = IssueId(1, 7), IssueId(2, 9)
+    rows = (Suggestion(old, 1, verdict=ModelVerdict.CONFIRMED), Suggestion(new, 2))
+
+    assert PLAN_SUGGESTIONS.moved(rows, old, new) == (replace(rows[0], item=new),)
+
+
+def test_suggestion_outlasts_the_time_in_which_its_repository_is_hidden():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+    repo = parse_issue_name(issue).repo
+
+    harness.act(acts.ChangeVisibility("anna", repo, Visibility.PRIVATE))
+    other = harness.create_issue("anna", "WAZAA", "Store gift cards")
+    assert list(read_suggestions(harness, PLAN)) == [other]
+    harness.act(acts.ChangeVisibility("anna", repo, Visibility.PUBLIC))
+
+    assert list(read_suggestions(harness, PLAN)) == [issue, other]
+    assert issue in read_roll_up(harness)
+
+
+def test_deleted_item_leaves_the_roll_up():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+
+    act_on(harness, acts.DeleteIssue, issue)
+
+    assert read_suggestions(harness, PLAN) == {}
+    assert INVOICES not in read_roll_up(harness)
+
+
+def test_issue_that_became_a_plan_just_before_a_crash_gets_suggestions_after_it():
+    harness = ReplicaHarness()
+    pull = open_pull(harness, "anna", "FLUENCE", INVOICES, merged=True)
+    harness.wait(2 * DAY)
+    plan = harness.create_issue("anna", "WAZAA", "Winter release", TASKS)
+    harness.run_until_idle().wait(PAUSE)
+    harness.comment("anna", plan, "/ecos track")
+    while harness.get_item_id(plan) not in comparison.find_watched_plans(harness.state):
+        harness.step()
+
+    harness.crash_and_restart()
+
+    assert list(read_suggestions(harness, plan)) == [pull]
+
+
 def test_issue_that_becomes_a_plan_gets_suggestions_among_the_existing_items():
     harness = ReplicaHarness()
     pull = open_pull(harness, "anna", "FLUENCE", INVOICES, merged=True)
@@ -142,6 +228,25 @@ def test_restart_suggests_nothing_for_items_that_an_earlier_version_has_seen(mon
 
     assert read_suggestions(harness, PLAN) == {}
     assert list(harness.iter_app_writes()) == writes
+
+
+def test_upgrade_suggests_nothing_for_the_last_items_that_the_earlier_version_has_seen(monkeypatch):
+    with monkeypatch.context() as earlier_version:
+        earlier_version.setattr(watcher, "find_matches", lambda *_: ())
+        earlier_version.setattr(decision_worker, "RULES_VERSION", watcher.SUGGESTIONS_RULES_VERSION - 1)
+        harness = start_plan()
+        harness.create_issue("anna", "FLUENCE", INVOICES)
+        harness.run_until_idle().wait(PAUSE)
+
+    for _ in range(2):
+        harness.crash_and_restart()
+        assert read_suggestions(harness, PLAN) == {}
+
+    issue = harness.create_issue("anna", "FLUENCE", "Store gift cards")
+    while not any(harness.format_issue_name(item) == issue for item in harness.state.items):
+        harness.step()
+    harness.crash_and_restart()
+    assert list(read_suggestions(harness, PLAN)) == [issue]
 
 
 def test_restart_logs_nothing_for_a_suggestion_that_stands():

@@ -5,6 +5,7 @@ from bot.basics.vocabulary import IssueId, Language
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.wording import describe_step
 from bot.features.oversight.awareness.stage.description import StageDescription, describe_position
+from bot.orchestrator.say.suggestions import render_waiting_count
 
 
 def describe_plan_stage(plan: IssueId, finder: StepFinder, language: Language) -> StageDescription | None:
@@ -14,4 +15,6 @@ def describe_plan_stage(plan: IssueId, finder: StepFinder, language: Language) -
         return None
     step = describe_step(finder.find_step(plan), finder.audience, language)
     stage = describe_position(plan, position, finder.audience, language)
-    return replace(stage, next_text=step.button, next_path=step.path)
+    waiting = str(render_waiting_count(plan, finder.audience, language))
+    details = (*stage.details, waiting) if waiting else stage.details
+    return replace(stage, details=details, next_text=step.button, next_path=step.path)

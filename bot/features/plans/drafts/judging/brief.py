@@ -14,6 +14,7 @@ from bot.features.plans.drafts.judging.facts import JudgingEnded
 from bot.features.plans.drafts.stamps import list_linked_work
 from bot.features.plans.drafts.writers.briefing import build_brief
 from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork, find_tied_items
+from bot.features.plans.suggestions.comparison import build_suggestion
 from bot.features.plans.suggestions.ranking import MIN_RESEMBLANCE, PlanRanking
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import list_searched_items
@@ -57,9 +58,7 @@ def find_near_misses(plan: IssueId, last_run: Instant, now: Instant, audience: A
     ranking = PlanRanking(audience, min_resemblance=MIN_RESEMBLANCE_OF_NEAR_MISS)
     matches = [match for match in map(ranking.find_plan, items) if match and match.plan == plan]
     matches.sort(key=attrgetter("score"), reverse=True)
-    return {
-        match.item: Suggestion(match.item, now, match.passage, match.part, match.implements_part) for match in matches
-    }
+    return {match.item: build_suggestion(match, audience.state, now) for match in matches}
 
 
 def build_judging_brief(
