@@ -16,6 +16,7 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import DependencyEntry, build_dependency_report, list_dependencies
 from bot.state.cycles import ItemPath, find_cycles
+from bot.work.endings import is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
 
@@ -122,11 +123,16 @@ def _collect_steps(starts: Iterable[IssueId], audience: Audience) -> dict[IssueI
     pending = [*starts]
     while pending:
         item = pending.pop()
-        if item not in steps and audience.is_open(item):
+        if item not in steps and _can_be_finished(item, audience):
             step = _build_step(item, audience)
             steps[item] = step
             pending += (*step.first, *(wait.item for wait in step.waits))
     return steps
+
+
+def _can_be_finished(item: IssueId, audience: Audience) -> bool:
+    """Return whether ``item`` is open, or a reverted issue, which the merge of another pull request finishes."""
+    return audience.is_open(item) or (not is_pull(item, audience) and is_open_by_revert(item, audience.state))
 
 
 def _build_step(item: IssueId, audience: Audience) -> MergeStep:
