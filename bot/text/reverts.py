@@ -16,7 +16,7 @@ MAX_REVERTED_PULLS = 50
 MAX_SENTENCE_CHARS = 300
 """How far before and after a mention its sentence is read."""
 
-_ANY_REVERT_WORD = compile_lazily(r"(?i)revert|annul|undo|rolls? ?back|backs? out")
+_ANY_REVERT_WORD = compile_lazily(r"(?i)revert|reapply|annul|undo|rolls? ?back|backs? out")
 _SENTENCE_END = compile_lazily(r"[.!;]\s|\x00")
 _OBJECT = r"""
     (?: (?:the\s)? changes\s (?:made\s|introduced\s)? (?:from|in|of|by)\s
@@ -62,6 +62,8 @@ _TITLE_BY_GIT = compile_lazily(
     rf'(?i){_TITLE_TAG}revert "(?:Merge pull request #([1-9][0-9]{{0,8}}) .*|.* \(#([1-9][0-9]{{0,8}})\))"\s*$'
 )
 """Matches the subject that ``git revert`` gives to the revert of GitHub's merge commit, or of its squash."""
+_RESTORING_TITLE_BY_GIT = compile_lazily(rf'(?i){_TITLE_TAG}reapply ".*" \(#([1-9][0-9]{{0,8}})\)\s*$')
+"""Matches the subject that ``git revert`` gives to the revert of a squashed revert, whose number comes last."""
 _BRANCH_BY_BUTTON = compile_lazily(r"revert-([1-9][0-9]{0,8})-")
 
 
@@ -96,7 +98,11 @@ def find_reverted_pulls(
         return ()
     if stated := (*_read_statements(description, grammar),) or (*_read_statements(own_title, grammar),):
         return tuple(dict.fromkeys(stated))[:MAX_REVERTED_PULLS]
-    if not has_revert_title(title) or _NO_WHOLE_REVERT.search(description):
+    if _NO_WHOLE_REVERT.search(description):
+        return ()
+    if restoring := _RESTORING_TITLE_BY_GIT.match(title):
+        return (ItemMention(None, None, int(restoring[1]), 0, 0),)
+    if not has_revert_title(title):
         return ()
     by_git = _TITLE_BY_GIT.match(title)
     number = branch_number or (int(by_git[1] or by_git[2]) if by_git else 0)

@@ -48,11 +48,15 @@ def list_reverts_in_effect(pull: IssueId, state: State) -> list[IssueId]:
 def list_reverted_solutions(issue: IssueId, state: State) -> list[IssueId]:
     """List the reverted pull requests for which ``issue`` is to be done again, although nobody has reopened it.
 
-    There are none if another merged pull request for it stands, or if it was closed or reopened since.
+    There are none if another merged pull request for it stands, or if it was closed or reopened since. One that
+    was merged before the first that closes it has only prepared the work.
     """
     if not STATED_REVERTS.of(state):
         return []
     pulls = _list_merged_solutions(issue, state)
+    closing_pulls = (pull for pull in pulls if Link(pull, Relation.CLOSES, issue) in state.links)
+    solved_at = min((_get_merge_time(pull, state) for pull in closing_pulls), default=0)
+    pulls = [pull for pull in pulls if _get_merge_time(pull, state) >= solved_at]
     if state.items[issue].state is ItemState.OPEN:
         opened_at = state.in_state_since.get(issue, 0)
         pulls = [pull for pull in pulls if _get_merge_time(pull, state) >= opened_at]
@@ -63,15 +67,26 @@ def list_reverted_solutions(issue: IssueId, state: State) -> list[IssueId]:
 
 
 def is_revert_settled(pull: IssueId, state: State) -> bool:
-    """Return whether nothing is left to do about the reverted ``pull``: its issues were done again or given up."""
+    """Return whether nothing is left to do about the reverted ``pull``: its issues were done again or given up.
+
+    If it has solved no issue, the issues that it is part of must have been closed since the revert.
+    """
     if is_revert(pull, state):
         return True  # The work that it had taken back is restored.
-    issues = [
-        issue
-        for issue in _list_solved_issues(pull, state)
-        if may_readers_know_if_reachable(state, issue.repo, pull.repo)
-    ]
-    return bool(issues) and all(_is_issue_settled(issue, pull, state) for issue in issues)
+
+    def is_visible(issue: IssueId) -> bool:
+        return may_readers_know_if_reachable(state, issue.repo, pull.repo)
+
+    if issues := [*filter(is_visible, _list_solved_issues(pull, state))]:
+        return all(_is_issue_settled(issue, pull, state) for issue in issues)
+    parents = [*filter(is_visible, list_parents_of_pull(pull, state))]
+    return bool(parents) and all(_is_closed_since_revert(parent, pull, state) for parent in parents)
+
+
+def list_parents_of_pull(pull: IssueId, state: State) -> list[IssueId]:
+    """List the items of which ``pull`` is confirmed to be a part."""
+    links = (link for link in state.links_of.get(pull, ()) if link.relation is Relation.PART_OF and link.source == pull)
+    return [link.target for link in links if state.links[link].is_confirmed]
 
 
 def _is_issue_settled(issue: IssueId, pull: IssueId, state: State) -> bool:

@@ -9,7 +9,7 @@ from bot.state.model import State
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.pulls import has_pull_as_parent
-from bot.work.reverts import list_solving_links
+from bot.work.reverts import list_parents_of_pull, list_solving_links
 from bot.work.status import WorkModel, build_work_for_readers
 from bot.work.stops import find_stopped_plan
 
@@ -68,6 +68,8 @@ def find_items_tied_by_reverts(item: IssueId, state: State) -> Iterator[IssueId]
     def list_next_items(current: IssueId) -> Iterator[IssueId]:
         yield from list_stated_reverts(current, state)
         yield from list_revert_targets(current, state)
+        if list_stated_reverts(current, state):
+            yield from list_parents_of_pull(current, state)
         yield from list_pulls_if_one_is_reverted(current)
         issues = (link.target for link in list_solving_links(current, state) if link.source == current)
         yield from filter(list_pulls_if_one_is_reverted, issues)

@@ -148,13 +148,50 @@ def test_closed_issue_is_open_after_the_revert_of_its_only_pull_request_until_th
 
 def test_issue_with_another_pull_request_stays_done_while_the_reverted_one_keeps_the_plan_open():
     replica = start_plan()
-    merge_new_pull(replica, "", "Dust (#31)")
+    merge_new_pull(replica, "Fixes #31")
     pull = merge_new_pull(replica, "Fixes #31\nPart of #29")
     press_revert(replica, pull)
 
     assert get_work_status(replica) is WorkStatus.DONE
     assert get_progress(replica) == (1, 1, 1, False)
     assert "reverted it" in read_roll_up(replica)
+
+
+def test_pull_request_that_only_prepared_the_reverted_fix_does_not_keep_the_issue_done():
+    replica = start_plan()
+    merge_new_pull(replica, "", "Dust (#31)")
+
+    press_revert(replica, merge_new_pull(replica, "Fixes #31"))
+    assert get_progress(replica) == (0, 1, 0, False)
+
+    merge_new_pull(replica, "", "Sweep better (#31)")
+    assert get_progress(replica) == (1, 1, 0, True)
+
+
+def test_reverted_part_of_an_issue_is_settled_once_a_person_closes_that_issue():
+    replica = start_plan()
+    pull = merge_new_pull(replica, "Part of #31")
+    press_revert(replica, pull)
+    assert "1 on hold" in read_roll_up(replica)
+
+    act(replica, acts.CloseIssue, ISSUE)
+
+    assert get_progress(replica) == (1, 1, 0, True)
+    assert "can be closed" in read_roll_up(replica)
+
+    act(replica, acts.ReopenIssue, ISSUE)
+    assert "1 on hold" in read_roll_up(replica)
+
+
+def test_restoring_with_the_subject_that_git_gives_it_counts():
+    replica = start_plan()
+    pull = merge_new_pull(replica, "Fixes #31")
+    revert = press_revert(replica, pull)
+    numbers = [parse_issue_name(name).number for name in (pull, revert)]
+
+    merge_new_pull(replica, "This reverts commit 3adde72.", 'Reapply "Sweep (#{})" (#{})'.format(*numbers))
+
+    assert get_progress(replica) == (1, 1, 0, True)
 
 
 @pytest.mark.parametrize(("title", "body"), [("Sweep (#31)", ""), ("Sweep", "Implements #31")])

@@ -68,7 +68,7 @@ def test_reverted_work_is_on_hold_and_neither_it_nor_the_revert_is_finished(week
 
 
 def test_reverted_pull_request_is_listed_if_its_issue_stays_done(week):
-    week.merge(week.pull("Implements #36"))
+    week.merge(week.pull("Fixes #36"))
     pull = week.pull("Fixes #36\nPart of #32")
     week.merge(pull)
     revert(week, pull)
