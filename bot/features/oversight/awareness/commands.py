@@ -181,7 +181,8 @@ def _handle_digest(command: Digest, speaker: Speaker, situation: Situation) -> C
     if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
         return CommandAnswer(target)
     due = None if command.stop else compute_next_digest_time(situation.now)
-    return CommandAnswer(DigestConfirmed(target, due), (DigestPlanned(target, due),))
+    planned = DigestPlanned(target, due, is_for_changed_plans=not command.stop)
+    return CommandAnswer(DigestConfirmed(target, due), (planned,))
 
 
 def _find_other_repository(

@@ -8,7 +8,7 @@ from functools import partial
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 from bot.features.oversight.awareness.concerns import WEEK
-from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned
+from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, DigestDue, DigestPlanned
 from bot.features.oversight.awareness.period.status import build_period_status
 from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS, list_signals, select_brief_lines
 from bot.features.oversight.awareness.signal import BriefLine
@@ -69,6 +69,8 @@ def _build_digest(item: IssueId, due: Instant, audience: Audience) -> DigestDue:
         BriefLine(replace(line.signal, evidence=line.signal.evidence[: MAX_NAMED_ITEMS + 1]), line.more)
         for line in select_brief_lines(list_signals(audience))
     )
+    if item not in DIGESTS_FOR_CHANGED_PLANS.of(audience.state):
+        return DigestDue(item, due, lines)
     period = build_period_status(Instant(due - WEEK), audience, find_step=lambda _: None)
     return DigestDue(item, due, lines, has_changed_plans=period.has_changes)
 

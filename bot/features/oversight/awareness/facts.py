@@ -10,6 +10,10 @@ from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
+from bot.state.tables import FeatureTable, prefer_new_item_row
+
+DIGESTS_FOR_CHANGED_PLANS = FeatureTable("digests-for-changed-plans", IssueId, bool, carried=prefer_new_item_row)
+"""The threads in which a changed plan is reason enough for a digest. An upgrade adds none, so it writes no more."""
 
 
 @kind("rule-silenced")
@@ -30,6 +34,8 @@ class DigestPlanned(Fact):
     item: IssueId
     due: Instant | None
     """When the next digest is due, or ``None`` if the thread gets no more digests."""
+    is_for_changed_plans: bool = False
+    """Whether somebody has just asked for digests, which now also come in a week in which only plans have changed."""
 
 
 @kind("digest-due")
@@ -41,7 +47,7 @@ class DigestDue(FeatureInbound):
     lines: tuple[BriefLine, ...]
     """The lines that the leading replica has computed for the readers of ``item``."""
     has_changed_plans: bool = False
-    """Whether a plan that these readers see has changed in the week."""
+    """Whether a plan that these readers see has changed in the week, and that is a reason for a digest there."""
 
 
 def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
@@ -57,8 +63,11 @@ def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: In
 def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
     if fact.due is None:
         DIGEST_DUE_TIMES.drop(branch, fact.item, index)
+        DIGESTS_FOR_CHANGED_PLANS.drop(branch, fact.item, index)
     else:
         DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
+        if fact.is_for_changed_plans:
+            DIGESTS_FOR_CHANGED_PLANS.put(branch, fact.item, True, index)
 
 
 def _fold_idle_observed(branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant) -> None:

@@ -2,7 +2,7 @@
 
 from bot.features.oversight.awareness.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.oversight.awareness.digest import DigestWriter, decide_digest
-from bot.features.oversight.awareness.facts import FOLDS
+from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, FOLDS
 from bot.features.oversight.awareness.news import facts as news_facts
 from bot.features.oversight.awareness.news import texts as news_texts
 from bot.features.oversight.awareness.news.worker import TurnAnnouncer
@@ -23,6 +23,7 @@ AWARENESS = Feature(
     tables=(
         SILENCED_RULES,
         DIGEST_DUE_TIMES,
+        DIGESTS_FOR_CHANGED_PLANS,
         IDLE_PERIODS,
         FREEING_TIMES,
         pin_facts.PINS_MOVED_LATER,

@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import FOREVER, Instant, IssueId
 from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
-from bot.features.oversight.awareness.period.thread import render_status_in_thread
+from bot.features.oversight.awareness.period.thread import PreparedStatus, prepare_status, render_status_in_thread
 from bot.features.oversight.awareness.ranking import format_silence_command, list_silences, render_signal
 from bot.features.oversight.awareness.signal import AwarenessRuleId, BriefLine
 from bot.orchestrator.inputs.adoption import is_adopted
@@ -91,9 +91,14 @@ def _render_digest_confirmation(message: DigestConfirmed, audience: Audience) ->
     )
 
 
+def _prepare_digest(message: DigestShown, audience: Audience) -> PreparedStatus | None:
+    return None if message.since is None else prepare_status(message.since, audience)
+
+
 def _render_digest(message: DigestShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    status = "" if message.since is None else render_status_in_thread(message.since, audience)
+    prepared = audience.prepared.get(message)
+    status = "" if message.since is None else render_status_in_thread(message.since, audience, prepared)
     rows = [
         say.digest_row(
             text=Markdown(render_signal(line.signal, audience, line.more)),
@@ -110,7 +115,7 @@ MESSAGE_RENDERERS = (
     MessageRenderer(SilenceConfirmed, _render_silence_confirmation),
     MessageRenderer(SilencesShown, _render_silence_list),
     MessageRenderer(DigestConfirmed, _render_digest_confirmation),
-    MessageRenderer(DigestShown, _render_digest),
+    MessageRenderer(DigestShown, _render_digest, search=_prepare_digest),
 )
 
 

@@ -6,7 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.vocabulary import HOUR
-from bot.features.oversight.awareness.facts import DigestDue
+from bot.features.oversight.awareness import commands, texts
+from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal, BriefLine
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
@@ -158,3 +159,39 @@ def test_digest_begins_with_the_visible_plans_even_if_nothing_needs_a_person(
     assert not re.search("Secret|Vault|silence", digest)
     assert not re.search("@|evil|<b>", re.sub("<code>.*?</code>", "", page))
     assert (linked_items, team.list_links(confirmed=False)) == ([], links)
+
+
+def finish_work_in_the_week(team: Team) -> None:
+    team.skip(6)
+    team.do("close", team.add("Sweep"))
+    team.do("close", PLAN)
+    team.skip(1)
+
+
+def test_digest_that_an_earlier_version_began_comes_no_more_often_until_it_is_asked_for_again(monkeypatch) -> None:
+    team = Team()
+    with monkeypatch.context() as earlier:
+        earlier.setattr(commands, "DigestPlanned", lambda item, due, **_: DigestPlanned(item, due))
+        team.ask("digest")
+    finish_work_in_the_week(team)
+    assert not list_digests(team)
+
+    team.ask("digest")
+    team.do("reopen", PLAN)
+    finish_work_in_the_week(team)
+    assert len(list_digests(team)) == 1
+
+
+def test_status_is_built_before_the_digest_is_rendered_on_the_event_loop(monkeypatch) -> None:
+    prepared_statuses = []
+
+    def render_status(since, audience, prepared=None):
+        prepared_statuses.append(prepared)
+        return "**Plans**"
+
+    monkeypatch.setattr(texts, "render_status_in_thread", render_status)
+    team = Team()
+    team.ask("digest")
+    finish_work_in_the_week(team)
+
+    assert [prepared.period.has_changes for prepared in prepared_statuses] == [True]

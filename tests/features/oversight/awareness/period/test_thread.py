@@ -1,11 +1,13 @@
 """The status with which the weekly digest begins."""
 
+import re
+
 import pytest
 
-from bot.basics.vocabulary import DAY, Instant
+from bot.basics.vocabulary import DAY, Instant, RepoName, Visibility
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.oversight.awareness.period import texts
-from bot.features.oversight.awareness.period.thread import render_status_in_thread
+from bot.features.oversight.awareness.period.thread import prepare_status, render_status_in_thread
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from tests.features.oversight.awareness.period.harness import BOARD, CARDS, SELL, Week
@@ -13,10 +15,13 @@ from tests.features.oversight.awareness.period.harness import BOARD, CARDS, SELL
 pytestmark = pytest.mark.slow
 
 
-def render(week):
+def build_audience(week):
     where = week.state.repositories[week.get_item_id(BOARD).repo].snapshot
-    audience = Audience(week.state, week.history.get_text, "https://github.com", where, week.now)
-    return render_status_in_thread(Instant(week.now - 7 * DAY), audience)
+    return Audience(week.state, week.history.get_text, "https://github.com", where, week.now)
+
+
+def render(week, prepared=None):
+    return render_status_in_thread(Instant(week.now - 7 * DAY), build_audience(week), prepared)
 
 
 def test_status_has_the_next_step_but_does_not_claim_that_a_runner_is_missing():
@@ -38,3 +43,16 @@ def test_plans_that_do_not_fit_into_the_comment_are_counted(monkeypatch):
 
     assert "1 more plan does not fit here" in text
     assert "No change in 2 plans" in text
+
+
+def test_prepared_status_is_shown_unless_a_repository_was_hidden_since():
+    week = Week()
+    prepared = prepare_status(Instant(week.now - 7 * DAY), build_audience(week))
+    week.add("Print gift cards", f"Part of {CARDS}")
+    assert "Print gift cards" not in render(week, prepared)
+    assert "Send an invoice" in render(week, prepared)
+
+    week.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
+    week.settle()
+
+    assert not re.search("(?i)invoice", render(week, prepared))
