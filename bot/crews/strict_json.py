@@ -55,6 +55,7 @@ _OPTIONAL_KEYS = (
     "refused_count",
     "follows_plan_language",
     "judges_suggestions",
+    "guessed_lines",
     "title",
     *WISH_FIELDS,
 )
