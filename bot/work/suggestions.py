@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 
+from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.approvals import APPROVALS
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
@@ -36,7 +37,15 @@ def list_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
     stored = PLAN_SUGGESTIONS.of(work.state).get(plan, ())
     if not stored or plan not in work.masters or not work.is_open(plan):
         return []
-    return [suggestion for suggestion in stored if _is_standing(suggestion, plan, work)]
+    rows = (_drop_deleted_part(suggestion, work) for suggestion in stored)
+    return [suggestion for suggestion in rows if _is_standing(suggestion, plan, work)]
+
+
+def _drop_deleted_part(suggestion: Suggestion, work: WorkModel) -> Suggestion:
+    """An item that only resembled a part is still suggested for the plan once that part is deleted."""
+    if suggestion.part is None or suggestion.implements_part or suggestion.part in work.state.items:
+        return suggestion
+    return replace(suggestion, part=None)
 
 
 def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool:
@@ -66,8 +75,8 @@ def is_work_of(item: IssueId, plan: IssueId, work: WorkModel) -> bool:
 def find_wholes(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
     """Yield the items that ``item`` is work of or a pull request for, at any depth."""
 
-    def list_wholes(part: IssueId) -> tuple[IssueId, ...]:
+    def list_wholes(part: IssueId) -> list[IssueId]:
         neighbours = work.get_neighbours(part)
-        return (*work.find_containing_items(part), *neighbours.closes, *neighbours.implements)
+        return sorted({*work.find_containing_items(part), *neighbours.closes, *neighbours.implements})
 
     return find_reachable(item, list_wholes)

@@ -30,6 +30,7 @@ from bot.record.text import Span
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.reverts import is_revert
+from bot.work.suggestions import find_wholes
 
 __all__ = ["PlanMatch", "PlanRanking", "TermCache"]
 
@@ -128,11 +129,7 @@ class PlanRanking:
 
     def find_current_plan(self, item: IssueId) -> IssueId | None:
         """Return the nearest open plan whose work ``item`` is, or for whose work it is a pull request."""
-        return next(filter(self._open_plans.__contains__, find_reachable(item, self._list_wholes)), None)
-
-    def _list_wholes(self, item: IssueId) -> list[IssueId]:
-        neighbours = self._work.get_neighbours(item)
-        return sorted({*self._work.find_containing_items(item), *neighbours.closes, *neighbours.implements})
+        return next(filter(self._open_plans.__contains__, find_wholes(item, self._work)), None)
 
     def _is_free(self, item: IssueId) -> bool:
         """Return whether ``item`` may be suggested for any plan."""
@@ -141,9 +138,7 @@ class PlanRanking:
             return False
         if is_revert(item, self._audience.state):
             return False
-        return not is_dropped(item, self._audience.state) and masters.isdisjoint(
-            find_reachable(item, self._list_wholes)
-        )
+        return not is_dropped(item, self._audience.state) and masters.isdisjoint(find_wholes(item, self._work))
 
     def _estimate(self, item: ItemSnapshot, plan: IssueId) -> float:
         """Estimate the score of ``item`` for ``plan``, without weighing the words of other items or judging links."""
@@ -173,7 +168,7 @@ class PlanRanking:
         """Return whether somebody has said that ``item`` contains, blocks, waits for or duplicates ``plan``."""
         neighbours = self._work.get_neighbours(plan)
         related = (*neighbours.needs, *neighbours.needed_by, *neighbours.originals, *neighbours.duplicates)
-        return item in related or item in find_reachable(plan, self._list_wholes)
+        return item in related or item in find_wholes(plan, self._work)
 
     def _match_open_issue(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         if item.kind is not ItemKind.PULL_REQUEST:

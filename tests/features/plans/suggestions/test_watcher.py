@@ -13,7 +13,7 @@ from bot.record.text import read_span
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from tests.features.plans.drafts.sections import strip_markup
 from tests.features.plans.drafts.unlinked_work_harness import PLAN, TASKS, open_pull, say
-from tests.features.plans.suggestions.watching_harness import PAUSE, read_suggestions
+from tests.features.plans.suggestions.watching_harness import PAUSE, plant_suggestion, read_suggestions
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
 
 pytestmark = pytest.mark.slow
@@ -75,6 +75,18 @@ def test_pull_request_that_is_closed_unmerged_leaves_the_roll_up():
 
     assert read_suggestions(harness, PLAN) == {}
     assert pull not in read_roll_up(harness)
+
+
+def test_suggestion_stays_when_the_part_that_it_resembles_is_deleted():
+    harness = start_plan()
+    part = harness.create_issue("anna", "WAZAA", "Paint the fence", "Part of #29")
+    issue = harness.create_issue("anna", "FLUENCE", "Feed the yak")
+    read_suggestions(harness, PLAN)
+    plant_suggestion(harness, PLAN, issue, part=harness.get_item_id(part))
+
+    act_on(harness, acts.DeleteIssue, part)
+
+    assert read_suggestions(harness, PLAN)[issue].part is None
 
 
 def test_item_that_somebody_links_to_another_plan_leaves_the_roll_up():
