@@ -82,9 +82,9 @@ def test_large_plan_is_truncated_to_screen_height_with_rows_of_each_open_status(
     sizes = {"in_progress": 1, "waiting": 200, "ready": 200, "on_hold": 1, "done": 50}
     work = {
         key: [item | {"status": key, "reasons": ["why " * 30]}] * sizes.get(key, 0)
-        for key in (*sizes, "tasks", "uncounted_ticked", "uncounted_pulls", "dropped")
+        for key in (*sizes, "tasks", "goals", "uncounted_ticked", "uncounted_pulls", "dropped")
     }
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
     item |= {"status": "in progress", "can_be_closed": False}
 
     plan = {"total": 452, "activity": "live", "state": "open", "work": work, "indirect": True}
@@ -110,13 +110,14 @@ def test_plan_without_open_work_shows_its_finished_work(
             "ready",
             "on_hold",
             "tasks",
+            "goals",
             "uncounted_ticked",
             "uncounted_pulls",
             "dropped",
         )
     }
     work["done"] = [item | {"title": "Store harvests", "status": "done", "reasons": []}] * 3
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
     item |= {"status": "in progress", "can_be_closed": True}
     plan = {"total": 3, "activity": "live", "state": "open", "work": work, "indirect": False}
 
@@ -193,11 +194,20 @@ def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     work: dict[str, list[dict[str, str]]] = {"tasks": [{"title": "Test"}], "done": [{"title": "Test"}]}
     work |= {
         key: []
-        for key in ("in_progress", "waiting", "ready", "on_hold", "uncounted_ticked", "uncounted_pulls", "dropped")
+        for key in (
+            "in_progress",
+            "waiting",
+            "ready",
+            "on_hold",
+            "goals",
+            "uncounted_ticked",
+            "uncounted_pulls",
+            "dropped",
+        )
     }
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
     plan |= {"status": "in progress", "can_be_closed": False}
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
 
     screen.show_roll_up({**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False})
 

@@ -45,7 +45,7 @@ def test_terminal_error_message_quotes_the_invalid_input(line: str, said: str) -
     [
         ("link FLUENCE#1", "`from <item>`. Write it as `ecos link <item> [as"),
         ("unlink FLUENCE#1", "`from <item>`. Write it as `ecos unlink <item>"),
-        ("confirm FLUENCE#1", "`from <item>`. Write it as `ecos confirm <item>"),
+        ("confirm FLUENCE#1", "`from <item>`. Write it as `ecos confirm [<item>]"),
         ("link", "`<item>`. Write it as `ecos link <item>"),
         ("status", "`<item>`. Write it as `ecos status [<item>]`."),
         ("graph", "`<item>`. Write it as `ecos graph"),

@@ -1,59 +1,17 @@
 """What counts towards the progress of a plan, and what is only shown beside it."""
 
+import re
+
 import pytest
 
-from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, ItemState, Language, Relation, TextId
+from bot.basics.vocabulary import Index, Instant, ItemKind, Language, Relation, TextId
 from bot.github.writes.marker import hash_text
 from bot.record.fact import PlanEntriesParsed, PlanEntry
-from bot.record.link import InferredLink, InferredLinkClue, Link, LinksInferred
-from bot.record.text import Span
-from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.pending import WrittenAspect
 from bot.work.count import count_filled_cells, count_plan
 from bot.work.plan import can_be_closed, find_contained_work, find_remaining_items
-from bot.work.status import WorkModel, build_work_for_readers
-from tests.features.plans.rollup.harness import ANNA, DAY, PLAN, REPO, RollUpScene
-
-OPEN, CLOSED, MERGED = ItemState.OPEN, ItemState.CLOSED, ItemState.MERGED
-
-
-class PlanScene(RollUpScene):
-    """A state with the plan ``PLAN``, to which a test adds work."""
-
-    def __init__(self, *, is_master: bool = True) -> None:
-        super().__init__()
-        self.item(PLAN.number)
-        if is_master:
-            TRACKED_MASTERS.put(self.state, PLAN, True, Index(1))
-
-    @property
-    def work(self) -> WorkModel:
-        return build_work_for_readers(self.state, None)
-
-    def add_part(self, number: int, state: ItemState, kind: ItemKind = ItemKind.ISSUE, of: IssueId = PLAN) -> IssueId:
-        part = self.item(number, state=state, kind=kind)
-        self.link(part, Relation.PART_OF, of)
-        return part
-
-    def add_pull_with_plan_in_title(self, number: int, state: ItemState) -> IssueId:
-        pull = self.item(number, state=state, kind=ItemKind.PULL_REQUEST)
-        inference = InferredLink(
-            Link(pull, Relation.IMPLEMENTS, PLAN), Span(TextId("title"), 0, 2), InferredLinkClue.TITLE
-        )
-        self.tell(LinksInferred(pull, ANNA, Instant(DAY), (inference,)))
-        return pull
-
-    def write_lines(self, *lines: tuple[int, ...]) -> None:
-        """Give the plan an unticked entry for each of ``lines``, which names the items with these numbers."""
-        entries = (
-            PlanEntry(start, ticked=False, items=tuple(IssueId(REPO.id, number) for number in numbers))
-            for start, numbers in enumerate(lines)
-        )
-        self.tell(PlanEntriesParsed(PLAN, TextId("body"), tuple(entries)))
-
-    def count(self) -> tuple[int, int, int]:
-        count = count_plan(PLAN, self.work)
-        return count.done, count.total, count.also_open
+from tests.features.plans.rollup.harness import PLAN
+from tests.work.count_harness import CLOSED, MERGED, OPEN, PlanScene
 
 
 @pytest.mark.parametrize(("kind", "state"), [(ItemKind.ISSUE, CLOSED), (ItemKind.PULL_REQUEST, MERGED)])
@@ -176,6 +134,7 @@ def test_earlier_rollup_with_an_open_goal_is_edited_only_if_its_bar_was_full(
     scene.tell(PlanEntriesParsed(PLAN, TextId("body"), (PlanEntry(0, ticked=None),)))
     text = scene.shown()
     earlier_text = text.replace(f"{headline} · 1 open goal without an issue", earlier_headline)
+    earlier_text = re.sub(r"\n\n\*\*Open goals\*\*\n\n- .*", "", earlier_text)
     assert earlier_text != text
     last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
 

@@ -7,7 +7,7 @@ from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict,
 from bot.work.count import count_plan
 from bot.work.plan import can_be_closed, compute_progress, find_contained_work, is_plan_open_with_all_work_done
 from tests.features.plans.rollup.harness import PLAN
-from tests.work.test_count import CLOSED, MERGED, OPEN, PlanScene
+from tests.work.count_harness import CLOSED, MERGED, OPEN, PlanScene
 
 
 def suggest(scene, item, verdict=ModelVerdict.CONFIRMED, *, solves=None):

@@ -45,6 +45,8 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "approved.outdated_sections": ((), ("link-theory", "summary")),
     "agreeing_lines.count": (1, 3),
     "agreeing_lines.done": (1,),
+    **{f"heading.{count}": (1, 2) for count in ("finished", "new", "blocked")},
+    "plan.done": (1, 2),
     "out_of_reach.count": (1, 2),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),
