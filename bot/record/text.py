@@ -85,6 +85,10 @@ class Span:
     start: int
     end: int
 
+    def overlaps(self, other: Span) -> bool:
+        """Return whether the two spans share a character of the same text."""
+        return self.text == other.text and self.start < other.end and other.start < self.end
+
 
 TextLookup = Callable[[TextId], str | None]
 """A function that returns a text of the side table by its id, or ``None`` once the text is erased."""

@@ -141,6 +141,14 @@ STATUS_BY_REASON = {
 """The status that each kind of reason leads to, in order of precedence."""
 
 
+class RedoTarget(StrEnum):
+    """What a reverted pull request was for."""
+
+    ISSUE = "issue"
+    TASK = "task"
+    """A task or another passage of a plan."""
+
+
 @dataclass(frozen=True, slots=True)
 class StatusReason:
     """One reason for an item's status, with the details that are needed to explain it."""
@@ -162,6 +170,8 @@ class StatusReason:
     """The item itself, as a command in the threads of ``items`` names it."""
     quotes: tuple[Span, ...] = ()
     """The passages in people's texts that the reason is about."""
+    redo_target: RedoTarget | None = None
+    """What another pull request must be for to take the place of the reverted item."""
 
 
 @dataclass(frozen=True, slots=True)

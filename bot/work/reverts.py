@@ -4,12 +4,16 @@ Nothing of that is stored, so the order in which ecos learns of merges does not 
 takes back is dropped on purpose instead: see ``is_reverted``.
 """
 
+from collections.abc import Iterator
+
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, Relation
 from bot.record.link import Link
+from bot.record.text import Span
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import CLOSED_BY_MERGE_WINDOW, get_stored_marks, list_issues_closed_by
 from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
@@ -17,8 +21,10 @@ from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.state.visibility import may_readers_know_if_reachable
 from bot.work.pulls import is_valid_implementation_link
+from bot.work.reasons import RedoTarget
 
 _SOLVING_RELATIONS = (Relation.CLOSES, Relation.IMPLEMENTS)
+_WORK_RELATIONS = (Relation.PART_OF, Relation.IMPLEMENTS)
 
 
 def is_revert(item: IssueId, state: State) -> bool:
@@ -69,7 +75,8 @@ def list_reverted_solutions(issue: IssueId, state: State) -> list[IssueId]:
 def is_revert_settled(pull: IssueId, state: State) -> bool:
     """Return whether nothing is left to do about the reverted ``pull``: its issues were done again or given up.
 
-    If it has solved no issue, the issues that it is part of must have been closed since the revert.
+    If it has solved no issue, the issues that it is part of must have been closed since the revert, or have
+    later work for its passages.
     """
     if is_revert(pull, state):
         return True  # The work that it had taken back is restored.
@@ -80,7 +87,56 @@ def is_revert_settled(pull: IssueId, state: State) -> bool:
     if issues := [*filter(is_visible, _list_solved_issues(pull, state))]:
         return all(_is_issue_settled(issue, pull, state) for issue in issues)
     parents = [*filter(is_visible, list_parents_of_pull(pull, state))]
-    return bool(parents) and all(_is_closed_since_revert(parent, pull, state) for parent in parents)
+    return bool(parents) and all(
+        _is_closed_since_revert(parent, pull, state) or _are_passages_done_again(pull, parent, state)
+        for parent in parents
+    )
+
+
+def find_redo_target(pull: IssueId, state: State) -> RedoTarget | None:
+    """Return what another pull request must be for to do the reverted ``pull`` again, or None if none can."""
+
+    def is_visible(issue: IssueId) -> bool:
+        return may_readers_know_if_reachable(state, issue.repo, pull.repo)
+
+    issues = [*filter(is_visible, _list_solved_issues(pull, state))]
+    if not find_master_issues(state).issuperset(issues):
+        return RedoTarget.ISSUE
+    plans = issues or filter(is_visible, list_parents_of_pull(pull, state))
+    return RedoTarget.TASK if any(_list_passages_of(pull, plan, state) for plan in plans) else None
+
+
+def _list_passages_of(pull: IssueId, plan: IssueId, state: State) -> list[Span]:
+    """List the passages of ``plan`` that name ``pull``, or for which a person has linked it."""
+    passages = [row.passage for row in PASSAGE_WORK.of(state).get(plan, ()) if row.item == pull]
+    if stored := PLAN_ENTRIES.of(state).get(plan):
+        passages += (Span(stored.text, entry.start, entry.end) for entry in stored.entries if pull in entry.items)
+    return passages
+
+
+def _are_passages_done_again(pull: IssueId, plan: IssueId, state: State) -> bool:
+    """Return whether each passage of ``pull`` in ``plan`` has other work that was finished since the revert."""
+    passages = _list_passages_of(pull, plan, state)
+    redone = [*_find_passages_done_since_revert(pull, plan, state)]
+    return bool(passages) and all(any(map(passage.overlaps, redone)) for passage in passages)
+
+
+def _find_passages_done_since_revert(pull: IssueId, plan: IssueId, state: State) -> Iterator[Span]:
+    for row in PASSAGE_WORK.of(state).get(plan, ()):
+        records = (state.links.get(Link(row.item, relation, plan)) for relation in _WORK_RELATIONS)
+        is_linked = any(record is not None and record.is_confirmed for record in records)
+        is_visible = all(may_readers_know_if_reachable(state, row.item.repo, end.repo) for end in (pull, plan))
+        if is_linked and is_visible and not row.is_partial and _is_done_since_revert(row.item, pull, state):
+            yield row.passage
+
+
+def _is_done_since_revert(item: IssueId, pull: IssueId, state: State) -> bool:
+    if _has_landed(item, state):
+        is_later = _get_merge_time(item, state) >= _get_revert_time(pull, state)
+        return is_later and not (is_revert(item, state) or _is_taken_back(item, state))
+    if not _is_closed_since_revert(item, pull, state) or state.items[item].kind is not ItemKind.ISSUE:
+        return False
+    return not (get_stored_marks(item, state).marks.not_planned or list_reverted_solutions(item, state))
 
 
 def list_parents_of_pull(pull: IssueId, state: State) -> list[IssueId]:
@@ -95,7 +151,8 @@ def _is_issue_settled(issue: IssueId, pull: IssueId, state: State) -> bool:
     if is_given_up or _is_closed_since_revert(issue, pull, state):
         return True
     if issue in find_master_issues(state):
-        return False  # The next pull request for a plan is most likely another piece of it.
+        # Any other pull request for a plan is most likely another piece of it.
+        return _are_passages_done_again(pull, issue, state)
     reverted_at = _get_revert_time(pull, state)
     return any(
         _get_merge_time(other, state) >= reverted_at and not _is_taken_back(other, state)

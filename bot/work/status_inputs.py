@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator
 from itertools import chain, islice
 
 from bot.basics.vocabulary import IssueId, Relation
+from bot.state.feature_tables.plans import PASSAGE_WORK
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
 from bot.state.model import State
 from bot.work.endings import is_dropped
@@ -65,6 +66,12 @@ def find_items_tied_by_reverts(item: IssueId, state: State) -> Iterator[IssueId]
         pulls = [link.source for link in list_solving_links(issue, state) if link.target == issue]
         return pulls if any(list_stated_reverts(pull, state) for pull in pulls) else []
 
+    def list_work_of_passages_if_any_is_reverted(plan: IssueId) -> list[IssueId]:
+        work = [row.item for row in PASSAGE_WORK.of(state).get(plan, ())]
+        sources = (link.source for link in state.links_of.get(plan, ()) if link.target == plan) if work else ()
+        reverted = [source for source in sources if list_stated_reverts(source, state)]
+        return [*work, *reverted] if reverted else []
+
     def list_next_items(current: IssueId) -> Iterator[IssueId]:
         yield from list_stated_reverts(current, state)
         yield from list_revert_targets(current, state)
@@ -73,6 +80,9 @@ def find_items_tied_by_reverts(item: IssueId, state: State) -> Iterator[IssueId]
         yield from list_pulls_if_one_is_reverted(current)
         issues = (link.target for link in list_solving_links(current, state) if link.source == current)
         yield from filter(list_pulls_if_one_is_reverted, issues)
+        yield from list_work_of_passages_if_any_is_reverted(current)
+        plans = (link.target for link in state.links_of.get(current, ()) if link.source == current)
+        yield from (plan for plan in plans if current in list_work_of_passages_if_any_is_reverted(plan))
 
     if STATED_REVERTS.of(state):
         yield from find_reachable(item, list_next_items)

@@ -12,7 +12,7 @@ from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import is_dropped
 from bot.work.neighbours import NO_LINKED_ITEMS
 from bot.work.reasons import ReasonKind, StatusReason
-from bot.work.reverts import list_reverted_solutions, list_reverts_in_effect
+from bot.work.reverts import find_redo_target, list_reverted_solutions, list_reverts_in_effect
 
 OUTSIDER_PULL_IDLE_DAYS = 14
 """An outsider's pull request counts as work on an issue until it has been idle for this many days."""
@@ -41,7 +41,7 @@ def explain_revert(item: IssueId, work: DependencyGraph) -> StatusReason:
     snapshot = state.items[item]
     if snapshot.kind is ItemKind.PULL_REQUEST:
         reverts = tuple(list_reverts_in_effect(item, state))
-        return StatusReason(ReasonKind.PULL_REVERTED, reverts)
+        return StatusReason(ReasonKind.PULL_REVERTED, reverts, redo_target=find_redo_target(item, state))
     pulls = tuple(pull for pull in list_reverted_solutions(item, state) if work.sees(pull.repo))
     if snapshot.state is ItemState.OPEN:
         return StatusReason(ReasonKind.IMPLEMENTATION_REVERTED, pulls, reference=_name_issue_at(pulls, item, work))

@@ -61,11 +61,13 @@ def render_reason(
     words: TextLookup | None = None,
     *,
     in_thread: bool = True,
+    advises: bool = True,
 ) -> Markdown:
     """Render ``reason`` as a phrase that follows the name of the item, such as "waits for gear#1".
 
     If ``words`` is given, it is used to look up people's texts, which the phrase may then quote. Without ``in_thread``,
-    a stop names no comment that ends it, since the next step has the reader's own command.
+    a stop names no comment that ends it, since the next step has the reader's own command. Unless it ``advises``, it
+    does not say how to free the item.
     """
     templates = TEXTS[language]
     names = Markdown(", ").join(map(name, reason.items[:MAX_NAMED_ITEMS]))
@@ -82,6 +84,8 @@ def render_reason(
         reference=reason.reference,
         plan=name(reason.plan) if reason.plan else "",
         in_thread=in_thread,
+        redo_target=reason.redo_target.value if reason.redo_target else "",
+        advises=advises,
     )
 
 
@@ -100,10 +104,11 @@ def render_reasons(
     words: TextLookup | None = None,
     *,
     in_thread: bool = True,
+    advises: bool = True,
 ) -> Markdown:
     """Render all ``reasons`` as one phrase that follows the name of the item."""
     return Markdown(TEXTS[language].joint() + " ").join(
-        render_reason(reason, name, language, words, in_thread=in_thread) for reason in reasons
+        render_reason(reason, name, language, words, in_thread=in_thread, advises=advises) for reason in reasons
     )
 
 

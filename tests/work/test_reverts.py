@@ -15,7 +15,7 @@ from bot.work.count import count_plan
 from bot.work.plan import can_be_closed
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
-from tests.features.plans.drafts.unlinked_work_harness import TASKS
+from tests.features.plans.drafts.unlinked_work_harness import TASKS, say
 from tests.features.plans.suggestions.watching_harness import plant_suggestion, read_suggestions
 from tests.features.pulls.branches.harness import (
     ISSUE,
@@ -351,3 +351,52 @@ def merge_unheard(replica, title, body, head=None):
     replica.act(acts.MergePull("anna", MAIN_REPO, number))
     replica.wait(2_000)
     return number
+
+
+def merge_and_confirm(replica, title="Send invoices by mail as PDF"):
+    pull = merge_new_pull(replica, "", title)
+    assert list(read_suggestions(replica, PLAN)) == [pull]
+    say(replica, f"/ecos confirm {pull}")
+    return pull
+
+
+@pytest.mark.parametrize(
+    ("plan", "expected"), [(TASKS, "1 of 3 done"), ("We send invoices by mail as PDF.", "1 of 1 done")]
+)
+def test_later_work_for_the_same_passage_does_a_reverted_pull_request_again(plan, expected):
+    replica = start_plan(plan)
+    pull = merge_and_confirm(replica)
+    press_revert(replica, pull)
+    assert "merge and link another pull request for its task" in read_roll_up(replica)
+
+    again = merge_and_confirm(replica)
+
+    assert expected in read_roll_up(replica)
+    assert "on hold" not in read_roll_up(replica)
+    assert get_work_status(replica, pull) is WorkStatus.DROPPED
+
+    press_revert(replica, again)
+    assert get_work_status(replica, pull) is WorkStatus.ON_HOLD
+
+
+def test_work_for_another_task_does_not_do_a_reverted_pull_request_again():
+    replica = start_plan(TASKS)
+    pull = merge_and_confirm(replica)
+    press_revert(replica, pull)
+
+    merge_and_confirm(replica, "Store gift cards")
+
+    assert get_work_status(replica, pull) is WorkStatus.ON_HOLD
+
+
+@pytest.mark.parametrize("words", ["Part of #29", "Implements #29"])
+def test_reverted_work_without_issue_or_task_is_unlinked_in_the_plan_as_advised(words):
+    replica = start_plan("Sweep the floor.")
+    merge_new_pull(replica, "Part of #29", "Dust")
+    pull = merge_new_pull(replica, words)
+    press_revert(replica, pull)
+    assert "revert that, or take it out of its plan with `/ecos unlink`" in read_roll_up(replica)
+
+    assert "Link removed" in say(replica, f"/ecos unlink {pull}")
+
+    assert get_progress(replica) == (1, 1, 0, True)

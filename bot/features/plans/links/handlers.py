@@ -47,6 +47,7 @@ from bot.record.observed import Change, LateCommandSkipReason
 from bot.record.text import Span
 from bot.state.keys import make_item_key
 from bot.state.model import Proof, State
+from bot.state.repo_settings import find_master_issues
 from bot.state.visibility import may_link_items
 from bot.text.mentions import ItemMention
 from bot.work.pulls import has_pull_as_parent
@@ -177,6 +178,9 @@ def _remove_links_between(
         for link in existing_links
         if (link.source == source or link.relation is Relation.RELATES) and command.relation in (None, link.relation)
     )
+    # Whoever names a dependency's item means the dependency, and a former blocker may still be work.
+    if command.relation is None and all(link.relation is not Relation.DEPENDS_ON for link in matching_links):
+        matching_links += tuple(link for link in existing_links if _is_work_link(link, source, situation.known))
     if speaker.has_run:  # It ran before a restore, so only what a newer text states again stays.
         matching_links = tuple(
             link for link in matching_links if not _is_stated_by_newer_text((link,), speaker, situation.known)
@@ -196,6 +200,12 @@ def _remove_links_between(
         # Otherwise the order of a plan would take the place of the dependency.
         facts += (SequenceOverruled(sequence_link, speaker.provenance),)
     return CommandAnswer(confirmed, facts)
+
+
+def _is_work_link(link: Link, plan: IssueId, state: State) -> bool:
+    """Return whether ``link`` makes its source work of ``plan``. A pull request for a plain issue is no such work."""
+    is_for_master = link.relation in (Relation.IMPLEMENTS, Relation.CLOSES) and plan in find_master_issues(state)
+    return link.target == plan and (link.relation is Relation.PART_OF or is_for_master)
 
 
 def _handle_confirm_command(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
