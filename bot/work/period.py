@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from bot.basics.vocabulary import Instant, IssueId
 from bot.state.imports import get_link_times_known_since
 from bot.state.model import State
-from bot.work.count import count_plan
+from bot.work.count import PlanCount, count_plan
 from bot.work.endings import is_open_by_revert
 from bot.work.plan import find_contained_work, find_pulls_that_solve_issues, has_own_work_items, is_pull_request
 from bot.work.reasons import WorkStatus
@@ -43,6 +43,23 @@ def find_reverted_pulls_beside(counted: Collection[IssueId], plan: IssueId, work
     reverted = {item for item in contained if item not in counted and is_open_by_revert(item, work.state)}
     reverted -= find_pulls_that_solve_issues(reverted, set(filter(work.counts_as_open, counted)), work)
     return {pull: contained[pull] for pull in sorted(reverted)}
+
+
+def find_pulls_beside_issues(count: PlanCount, work: WorkModel) -> set[IssueId]:
+    """Return the pull requests that share a piece with an issue that stands for them, as it ends no earlier."""
+
+    def stands_for(issue: IssueId, pull: IssueId) -> bool:
+        if is_pull_request(issue, work) or work.get_final_status(issue) is WorkStatus.DROPPED:
+            return False
+        changed_at = work.state.in_state_since
+        return work.is_open(issue) or (not work.is_open(pull) and changed_at.get(issue, 0) >= changed_at.get(pull, 0))
+
+    return {
+        item
+        for piece in count.pieces
+        for item in piece.items
+        if is_pull_request(item, work) and any(stands_for(other, item) for other in piece.items)
+    }
 
 
 def _may_have_pieces(item: IssueId, work: WorkModel) -> bool:

@@ -8,8 +8,14 @@ from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.orchestrator.say.audience import Audience
 from bot.work.activity import assess_plan_activity, sort_plans_by_activity
 from bot.work.count import PlanCount, count_plan, list_open_entries_by_plan
-from bot.work.period import find_counted_work, find_join_time, find_reverted_pulls_beside, list_finished_work
-from bot.work.plan import can_be_closed
+from bot.work.period import (
+    find_counted_work,
+    find_join_time,
+    find_pulls_beside_issues,
+    find_reverted_pulls_beside,
+    list_finished_work,
+)
+from bot.work.plan import Piece, can_be_closed
 from bot.work.ranking import group_by_status
 from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
 from bot.work.status import WorkModel
@@ -28,7 +34,9 @@ class PlanStatus:
     can_be_closed: bool
     inner_plans: tuple[IssueId, ...]
     finished: tuple[IssueId, ...]
-    """The work that was finished in the period, the newest first."""
+    """The work that was finished in the period, the newest first, at any depth."""
+    finished_pieces: tuple[tuple[IssueId, ...], ...]
+    """The pieces of ``count`` that were finished in the period, each as its items among ``finished``."""
     new: tuple[IssueId, ...]
     """The open work that joined the plan in the period."""
     blocked: tuple[IssueId, ...]
@@ -45,6 +53,12 @@ class PlanStatus:
     suggestion_count: int
     has_changed: bool
     """Whether the plan was opened or closed in the period, or work of it was added, started or finished."""
+
+    @property
+    def finished_parts(self) -> list[IssueId]:
+        """The finished work that is only a part of a piece."""
+        whole_items = {item for piece in self.finished_pieces for item in piece}
+        return [item for item in self.finished if item not in whole_items]
 
     @property
     def is_quiet(self) -> bool:
@@ -114,12 +128,17 @@ def _build_plan_status(
     counted = find_counted_work(plan, work)
     parents = _leave_out_work_of_inner_plans(plan, counted | find_reverted_pulls_beside(counted, plan, work), work)
     unfinished = [item for item in parents if work.get_final_status(item) is None]
-    finished = list_finished_work(parents, work, since)
+    listed = parents.keys() - find_pulls_beside_issues(count, work)
+    finished = list_finished_work(listed, work, since)
+    done_pieces = {item: piece for piece in count.list_pieces_with_status(WorkStatus.DONE) for item in piece.items}
+    finished_pieces: dict[Piece, list[IssueId]] = {}
+    for item in filter(done_pieces.__contains__, finished):
+        finished_pieces.setdefault(done_pieces[item], []).append(item)
     model_links = {link.item: link.listed_at for link in list_model_links(plan, work)}
     new = [
         item
         for item in filter(work.is_open, unfinished)
-        if (model_links.get(item) or find_join_time(item, parents[item], work.state)) >= since
+        if item in listed and (model_links.get(item) or find_join_time(item, parents[item], work.state)) >= since
     ]
     by_status = group_by_status((item for item in (*unfinished, *count.open_pulls) if item not in work.masters), work)
     stuck = _leave_out_parts_that_wait_with_parent([plan, *by_status.others], work)
@@ -130,6 +149,7 @@ def _build_plan_status(
         can_be_closed=can_be_closed(plan, work),
         inner_plans=tuple(item for item in parents if item in work.masters),
         finished=tuple(finished),
+        finished_pieces=tuple(map(tuple, finished_pieces.values())),
         new=tuple(new),
         blocked=tuple(item for item in stuck if work.get_status(item) is WorkStatus.BLOCKED),
         on_hold=tuple(item for item in stuck if work.get_status(item) is WorkStatus.ON_HOLD),

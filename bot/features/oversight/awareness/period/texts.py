@@ -28,7 +28,7 @@ def render_period_status(
     texts = TEXTS[audience.language]
     heading = texts.heading(
         since=format_minute(period.since) if period.since % DAY else format_day(period.since),
-        finished=len({item for status in period.plans for item in status.finished}),
+        finished=len({piece for status in period.plans for piece in status.finished_pieces}),
         new=len({item for status in period.plans for item in status.new}),
         blocked=len({item for status in period.plans for item in status.blocked}),
         in_thread=audience.where is not None,
@@ -51,7 +51,7 @@ def render_obstacles(item: IssueId, audience: Audience, language: Language) -> M
     """Say why ``item`` is blocked or on hold, with the titles of what it waits for."""
     reasons = list_obstacles(item, audience.work)
     name = partial(_render_name_and_title, audience=audience)
-    return render_reasons(reasons, name, language, audience.words, in_thread=False)
+    return render_reasons(reasons, name, language, audience.words, in_thread=False, advises=False)
 
 
 def _render_plan(
@@ -64,6 +64,9 @@ def _render_plan(
 
     def render_item(item: IssueId) -> Markdown:
         return texts.item(name=_render_name_and_title(item, audience), is_by_model=item in status.model_links)
+
+    def render_piece(items: Sequence[IssueId]) -> Markdown:
+        return Markdown(", ").join(map(render_item, items))
 
     def render_stuck_item(item: IssueId) -> Markdown:
         name = texts.this_plan() if item == plan else render_item(item)
@@ -90,7 +93,8 @@ def _render_plan(
     )
     if status.inner_plans:
         yield f"- {texts.inner_plans(names=_join_names(status.inner_plans, audience, is_short))}"
-    yield from render_list(texts.finished(), status.finished, render_item)
+    yield from render_list(texts.finished(), status.finished_pieces, render_piece)
+    yield from render_list(texts.finished_parts(), status.finished_parts, render_item)
     yield from render_list(texts.new(), status.new, render_item)
     yield from render_list(texts.blocked(), status.blocked, render_stuck_item)
     yield from render_list(texts.on_hold(), status.on_hold, render_stuck_item)

@@ -2,8 +2,10 @@
 
 import pytest
 
+from bot.features.oversight.awareness.period.texts import render_period_status
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.lab.sandbox import acts
+from bot.orchestrator.say.audience import Audience
 from bot.record.payload import Received
 from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
 from tests.features.oversight.awareness.period.harness import (
@@ -152,3 +154,33 @@ def test_hidden_work_changes_nothing_for_the_readers_of_a_public_thread(week):
     after = week.build_status(thread=BOARD)
     assert (after.plans, after.quiet) == (before.plans, before.quiet)
     assert week.name(week.get_plan_status(INVOICES).finished) == [secret]
+
+
+def render(week):
+    audience = Audience(week.state, week.history.get_text, "", None, week.now)
+    return render_period_status(week.build_status(), audience, is_short=False)
+
+
+def test_heading_counts_the_pieces_that_the_plans_count(week):
+    issue = week.add("Write chapter one")
+    pull = week.pull("The first draft.")
+    week.comment_and_settle("anna", MANUAL, f"> Write it\n\n/ecos link {issue} as contains")
+    week.comment_and_settle("anna", MANUAL, f"> Write it\n\n/ecos link {pull} as implemented-by")
+    week.merge(pull)
+    week.close(issue)
+    week.close(week.add("Print a receipt", f"Part of {SELL}"))
+
+    text = render(week)
+
+    assert ": 2 finished," in text
+    assert text.count("- Finished: ") == 2
+    assert "- Parts finished: " in text
+    assert week.name(week.get_plan_status(MANUAL).finished) == [issue]
+
+
+def test_text_says_why_work_is_on_hold_but_not_how_to_repair_it(week):
+    pull = week.pull("Part of #32")
+    week.merge(pull)
+    revert(week, pull)
+
+    assert "reverted it\n" in render(week)
