@@ -3,8 +3,9 @@
 from collections.abc import Iterator
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, ItemKind
 from bot.state.feature_tables.approvals import APPROVALS
+from bot.state.feature_tables.plans import PASSAGE_WORK
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.visibility import may_readers_know
@@ -65,6 +66,29 @@ def _is_standing(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> bool
     if issue and (was_unlinked(item, issue, state) or not is_work_of(issue, plan, work)):
         return False
     return work.masters.isdisjoint(find_wholes(item, work))
+
+
+def find_issue_of_same_passage(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> IssueId | None:
+    """Return the one open issue that is linked or suggested for the passage which a suggested pull request matches.
+
+    The pull request is then suggested for that issue too, unless it was merged before the issue was filed.
+    """
+    state = work.state
+    pull, passage = state.items[suggestion.item], suggestion.passage
+    if passage is None or suggestion.implements_part or pull.kind is not ItemKind.PULL_REQUEST:
+        return None
+    entries = work.list_plan_work_entries(plan) if passage.text == state.items[plan].body else ()
+    linked = {item for entry in entries if entry.start <= passage.start < entry.end for item in entry.items}
+    linked.update(row.item for row in PASSAGE_WORK.of(state).get(plan, ()) if row.passage.overlaps(passage))
+    rivals = (row for row in PLAN_SUGGESTIONS.of(state).get(plan, ()) if row.passage and row.passage.overlaps(passage))
+    suggested = {row.item for row in rivals if _is_standing(row, plan, work)}
+    readable = (item for item in linked if work.sees(item.repo) and may_readers_know(state, item.repo, plan.repo))
+    items = suggested.union(item for item in readable if is_work_of(item, plan, work))
+    issues = [item for item in items if work.is_open(item) and state.items[item].kind is ItemKind.ISSUE]
+    if len(issues) != 1 or was_unlinked(pull.id, issues[0], state):
+        return None
+    merged_at = state.in_state_since.get(pull.id, 0)
+    return issues[0] if work.is_open(pull.id) or merged_at >= state.items[issues[0]].created_at else None
 
 
 def is_work_of(item: IssueId, plan: IssueId, work: WorkModel) -> bool:

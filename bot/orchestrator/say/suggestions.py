@@ -3,11 +3,11 @@
 from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS
-from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
+from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
-from bot.work.suggestions import list_waiting_suggestions
+from bot.work.suggestions import find_issue_of_same_passage, list_suggestions, list_waiting_suggestions
 
 MAX_PASSAGE_LENGTH = 80
 _LINE_MARKER = compile_lazily(r"^\s*(?:#+ |(?:[-*+]|[0-9]+[.)]) +)?(?:\[[ xX]\] )?")
@@ -28,13 +28,29 @@ def read_matched_passage(suggestion: Suggestion, plan: IssueId, audience: Audien
 
 def render_suggestion_match(suggestion: Suggestion, plan: IssueId, audience: Audience) -> Markdown:
     """Render what the suggested item matches, and what a model has said about it."""
+    issue = find_issue_of_same_passage(suggestion, plan, audience.work)
     return TEXTS[audience.language].suggestion_match(
+        issue_of_passage=audience.render_item_without_backlink(issue) if issue else "",
         part=audience.render_item_link(suggestion.part) if suggestion.part else "",
         implements=suggestion.implements_part,
         passage=read_matched_passage(suggestion, plan, audience) or "",
         has_passage=suggestion.passage is not None,
         is_linked=suggestion.verdict is ModelVerdict.CONFIRMED,
         is_doubted=suggestion.verdict is ModelVerdict.REJECTED,
+    )
+
+
+def render_suggested_plans(item: IssueId, audience: Audience) -> str:
+    """Render a sentence for each plan that ``audience`` sees, and for which ``item`` is suggested."""
+    stored = PLAN_SUGGESTIONS.of(audience.state)
+    plans = sorted(plan for plan, rows in stored.items() if any(row.item == item for row in rows))
+    return "\n\n".join(
+        TEXTS[audience.language].suggested_for(
+            plan=audience.render_item_without_backlink(plan), match=render_suggestion_match(row, plan, audience)
+        )
+        for plan in filter(audience.can_see_item, plans)
+        for row in list_suggestions(plan, audience.work)
+        if row.item == item
     )
 
 

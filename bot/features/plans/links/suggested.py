@@ -25,14 +25,14 @@ from bot.text.mentions import ItemMention
 from bot.work.graph import find_reachable
 from bot.work.linking import choose_work_link, drop_plans_above, list_items_to_read
 from bot.work.status import WorkModel, build_work_for_readers
-from bot.work.suggestions import list_suggestions
+from bot.work.suggestions import find_issue_of_same_passage, list_suggestions
 
 _SECOND = 1_000
 
 
 @dataclass(frozen=True, slots=True)
 class SuggestedLink:
-    """A suggestion of ``plan``, with the link that confirming it makes."""
+    """A suggestion of ``plan``, with a link that confirming it makes."""
 
     plan: IssueId
     suggestion: Suggestion
@@ -60,8 +60,9 @@ class SuggestedLinks:
         work = self._work_by_plan.setdefault(plan, build_work_for_readers(self._state, plan.repo))
         suggestions = {row.item: row for row in list_suggestions(plan, work)}
         suggested = (
-            SuggestedLink(plan, suggestions[item], _choose_link(suggestions[item], plan, work))
+            SuggestedLink(plan, suggestions[item], link)
             for item in drop_plans_above(suggestions, plan, self._state)
+            for link in _choose_links(suggestions[item], plan, work)
         )
         sees = self._speakers_work.sees
         return [row for row in suggested if sees(row.link.source.repo) and sees(row.link.target.repo)]
@@ -87,10 +88,12 @@ class SuggestedLinks:
                 yield row.part or plan
 
 
-def _choose_link(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> Link:
-    if suggestion.solved_issue:
-        return Link(suggestion.item, Relation.IMPLEMENTS, suggestion.solved_issue)
-    return choose_work_link(suggestion.item, plan, work)
+def _choose_links(suggestion: Suggestion, plan: IssueId, work: WorkModel) -> Iterator[Link]:
+    """Yield the links of ``suggestion``. The issue of its passage may never join the plan, so the plan gets one too."""
+    if suggestion.solved_issue is None:
+        yield choose_work_link(suggestion.item, plan, work)
+    if issue := suggestion.solved_issue or find_issue_of_same_passage(suggestion, plan, work):
+        yield Link(suggestion.item, Relation.IMPLEMENTS, issue)
 
 
 def _build_finder(speaker: Speaker, state: State) -> SuggestedLinks:
@@ -113,10 +116,11 @@ def confirm_listed_suggestions(plan: IssueId, speaker: Speaker, situation: Situa
     """Confirm all suggestions of ``plan`` that the speaker could read when they gave the command."""
     state = situation.known
     standing = _build_finder(speaker, state).list_of_plan(plan)
-    listed = [row for row in standing if _was_listed(row, speaker, state)]
+    unlisted = {row.link.source for row in standing if not _was_listed(row, speaker, state)}
+    listed = [row for row in standing if unlisted.isdisjoint((row.link.source, row.link.target))]
     if not listed:
-        return CommandAnswer(NoSuggestionListed(plan, waiting=len(standing)))
-    return confirm_suggestions(listed, plan, speaker, situation, waiting=len(standing) - len(listed))
+        return CommandAnswer(NoSuggestionListed(plan, waiting=len(unlisted)))
+    return confirm_suggestions(listed, plan, speaker, situation, waiting=len(unlisted))
 
 
 def _was_listed(row: SuggestedLink, speaker: Speaker, state: State) -> bool:
@@ -194,7 +198,8 @@ def list_repos_of_suggested_pulls(command: Confirm, where: RepositorySnapshot | 
     finder = SuggestedLinks(state, where.id)
     for plan, stored in PLAN_SUGGESTIONS.of(state).items():
         is_meant = plan.repo == where.id or plan == target
-        if not is_meant or not any(row.solved_issue and target in (None, plan, row.item) for row in stored):
+        meant = (row for row in stored if target in (None, plan, row.item))
+        if not is_meant or not any(row.solved_issue or row.passage for row in meant):
             continue
         for row in finder.list_of_plan(plan):
             repos = (row.link.source.repo, row.link.target.repo)

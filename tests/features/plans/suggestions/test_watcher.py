@@ -308,3 +308,55 @@ def test_plan_gets_no_roll_up_for_a_suggestion_before_ecos_is_adopted():
 
     assert list(read_suggestions(harness, plan)) == [issue]
     assert harness.list_own_comments(plan) == []
+
+
+def suggest_issue_and_pull_for_one_task(harness):
+    issue = harness.create_issue("anna", "WAZAA", "Send invoices by mail")
+    pull = open_pull(harness, "anna", "FLUENCE", INVOICES)
+    assert set(read_suggestions(harness, PLAN)) == {issue, pull}
+    return issue, pull
+
+
+@pytest.mark.parametrize("commands", [["all"], ["{issue}", "{pull}"], ["{pull}", "{issue}"]])
+def test_pull_request_is_suggested_for_the_issue_of_the_same_task(commands):
+    harness = start_plan()
+    issue, pull = suggest_issue_and_pull_for_one_task(harness)
+    assert f"seems to implement {issue}" in read_roll_up(harness)
+
+    for words in commands:
+        say(harness, f"/ecos confirm {words.format(issue=issue, pull=pull)}")
+    act_on(harness, acts.MergePull, pull)
+
+    assert read_suggestions(harness, PLAN) == {}
+    assert "0 of 3 done" in read_roll_up(harness)
+    assert "ready" not in read_roll_up(harness).lower()
+
+
+def test_undo_and_rejection_part_a_pull_request_from_the_issue_of_the_same_task():
+    harness = start_plan()
+    issue, pull = suggest_issue_and_pull_for_one_task(harness)
+    assert "seems to implement" in read_roll_up(harness)
+    say(harness, "/ecos confirm all")
+
+    say(harness, "/ecos undo")
+    assert set(read_suggestions(harness, PLAN)) == {issue, pull}
+    assert harness.list_links() == set()
+
+    say(harness, f"/ecos unlink {issue}")
+    assert list(read_suggestions(harness, PLAN)) == [pull]
+    assert "seems to implement" not in read_roll_up(harness)
+
+
+def test_status_of_a_suggested_item_names_its_plan_only_to_those_who_may_see_that():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "FLUENCE", INVOICES)
+    other = harness.create_issue("anna", "FLUENCE", "Tidy the attic")
+    say(harness, "/ecos track", "Vault#7")
+    plant_suggestion(harness, "Vault#7", other)
+    assert list(read_suggestions(harness, PLAN)) == [issue]
+
+    status = strip_markup(say(harness, "/ecos status", issue))
+
+    assert f"Suggested for {PLAN}: matches “Send invoices by mail”" in status
+    assert "no links yet" not in status
+    assert "no links yet" in say(harness, "/ecos status", other)
