@@ -55,6 +55,8 @@ class TheoryFact:
     """The words of ``under``. Only a portion of a brief that lacks that item has them."""
     cites: tuple[FactId, ...] = ()
     """The work that the item's text only cites, as in "see #3"."""
+    confirmed: tuple[FactId, ...] = ()
+    """The work that a person has linked for the item, although its text does not name that."""
 
     @property
     def names_its_work(self) -> bool:

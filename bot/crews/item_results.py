@@ -55,7 +55,7 @@ class Found:
     def is_known_to_readers(self) -> bool:
         """Whether the item names its own work and agrees with it, so that the plan says all of this itself."""
         agrees = self.finding in (PlanItemStatus.DONE, PlanItemStatus.UNDERWAY)
-        return agrees and self.item is not None and self.item.names_its_work
+        return agrees and self.item is not None and self.item.names_its_work and not self.item.confirmed
 
 
 def counts_as_work(work: WorkFact) -> bool:
@@ -87,7 +87,7 @@ def compute_item_results(
     """
     open_ids = {item.id for item in brief.theory if not item.names_its_work}
     all_pairs = {pair for pair in pairs if pair.theory in open_ids}
-    all_pairs.update(PlanWorkPair(item.id, work) for item in brief.theory for work in item.refers)
+    all_pairs.update(PlanWorkPair(item.id, work) for item in brief.theory for work in (*item.refers, *item.confirmed))
     matched_ids = {pair.work for pair in all_pairs}
     matched_ids.update(work_id for item in brief.theory for work_id in item.cites)
     matched_ids.update([work.part_of for work in brief.work if work.part_of and work.id in matched_ids])
@@ -141,8 +141,11 @@ def _find_work_to_do(brief: Brief, *, guessed: bool, names_gaps: bool) -> set[Fa
 
 
 def _downgrade_unproven_contradiction(item_result: Found) -> Found:
-    """Turn a contradiction into a doubt, unless the plan itself names the work."""
-    is_named = item_result.item is not None and item_result.item.names_its_work
+    """Turn a contradiction into a doubt, unless the plan names the work, or a person has linked it for the item."""
+    item = item_result.item
+    is_named = item is not None and (
+        item.names_its_work or all(work.id in item.confirmed for work in item_result.works)
+    )
     if item_result.finding is PlanItemStatus.CONTRADICTION and not is_named:
         return replace(item_result, finding=PlanItemStatus.DOUBT)
     return item_result

@@ -28,6 +28,8 @@ MIN_GUESS_SCORE = 0.3
 MAX_OFFERED_ITEMS = 20
 """How many unlinked items a draft without a model offers to a person."""
 MIN_SHARED_WORDS = 2
+MIN_EXCLUDED_SHARE = 0.6
+"""The share of a title's words that a line under "Out of scope" must have to rule out that item."""
 
 _VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)+")
 
@@ -63,6 +65,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
     """
     lines = [fact for kind in (PlanLineKind.TASK, PlanLineKind.HEADING) for fact in brief.theory if fact.kind is kind]
     named_work_ids = {work for line in lines for work in line.refers}
+    named_work_ids.update(work for line in brief.theory for work in line.confirmed)
     terms_by_fact: dict[TheoryFact | WorkFact, TermCounts] = {line: count_terms(line.words) for line in lines}
     linked_work = [work for work in brief.work if work.part_of is None and not work.is_unlinked]
     terms_by_fact |= {work: count_terms(work.title, work.body[:MAX_FACT_TEXT_LENGTH]) for work in linked_work}
@@ -112,8 +115,7 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
     """
     work_by_id = {work.id: work for work in brief.work}
     named_ids = {work_id for line in brief.theory for work_id in line.refers}
-    candidates = [work_by_id[work_id] for work_id in brief.search.candidates] if brief.search else []
-    index = TfidfIndex((work, count_terms(work.title, work.body)) for work in candidates)
+    index = TfidfIndex((work, count_terms(work.title, work.body)) for work in _list_candidates_in_scope(brief))
 
     likeliest = set(list_likeliest_candidates(brief))
 
@@ -146,17 +148,46 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
 
 def list_likeliest_candidates(brief: Brief) -> list[WorkFact]:
     """List the first candidates of the search that share some words with the plan, or with its linked work."""
-    work_by_id = {work.id: work for work in brief.work}
     linked_titles = (work.title for work in brief.work if not work.is_unlinked)
-    plan_texts = (brief.title, *(line.text or line.words for line in brief.theory), *linked_titles)
+    plan_texts = (brief.title, *(line.text or line.words for line in _split_by_scope(brief)[0]), *linked_titles)
     plan_terms = {term for text in plan_texts for term in count_terms(text)}
-    candidates = map(work_by_id.__getitem__, brief.search.candidates if brief.search else ())
     similar = (
         work
-        for work in candidates
+        for work in _list_candidates_in_scope(brief)
         if len(plan_terms.intersection(count_terms(work.title, work.body))) >= MIN_SHARED_WORDS
     )
     return [*islice(similar, MAX_OFFERED_ITEMS)]
+
+
+def _split_by_scope(brief: Brief) -> tuple[list[TheoryFact], list[TheoryFact]]:
+    """Return the lines that the plan asks for, and those under a heading or after a label such as "Out of scope"."""
+    wanted: list[TheoryFact] = []
+    excluded: dict[FactId | None, TheoryFact] = {}
+    for line in brief.theory:
+        label, colon, _ = line.words.partition(":")
+        has_label = line.kind is PlanLineKind.HEADING or (colon and line.kind is not PlanLineKind.TASK)
+        if line.under in excluded or (has_label and classify_heading(label) is HeadingTopic.EXCLUDED):
+            excluded[line.id] = line
+        else:
+            wanted.append(line)
+    return wanted, [*excluded.values()]
+
+
+def _list_candidates_in_scope(brief: Brief) -> list[WorkFact]:
+    """List the candidates of the search, except those whose title fits an excluded line best."""
+    work_by_id = {work.id: work for work in brief.work}
+    wanted, excluded = ([count_terms(line.text or line.words) for line in lines] for lines in _split_by_scope(brief))
+
+    def count_shared_terms(title: TermCounts, lines: Iterable[TermCounts]) -> int:
+        return max((len(title.keys() & line.keys()) for line in lines), default=0)
+
+    def is_in_scope(work: WorkFact) -> bool:
+        title = count_terms(work.title)
+        shared_count = count_shared_terms(title, excluded)
+        return shared_count < MIN_EXCLUDED_SHARE * len(title) or shared_count <= count_shared_terms(title, wanted)
+
+    candidates = map(work_by_id.__getitem__, brief.search.candidates if brief.search else ())
+    return [*filter(is_in_scope, candidates)]
 
 
 def list_offers(item_results: Iterable[Found], brief: Brief) -> dict[WorkFact, TheoryFact | None]:

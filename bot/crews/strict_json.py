@@ -56,6 +56,7 @@ _OPTIONAL_KEYS = (
     "follows_plan_language",
     "judges_suggestions",
     "guessed_lines",
+    "confirmed",
     "title",
     *WISH_FIELDS,
 )

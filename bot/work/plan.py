@@ -119,7 +119,13 @@ def _build_progress(plan: IssueId, work: WorkModel) -> PlanProgress:
         if original != item and original_counts[original] > 1:
             pieces.append(Piece((item,), WorkStatus.DROPPED))
     stored_entries = PLAN_ENTRIES.of(work.state).get(plan)
-    criteria = stored_entries.criteria if stored_entries else ()
+    # A criterion that is an open gap is shown as that, until it has work.
+    open_gaps = [entry for entry in entries if entry.gap_of and not (entry.items or entry.ticked)]
+    criteria = tuple(
+        criterion
+        for criterion in (stored_entries.criteria if stored_entries else ())
+        if not any(gap.start <= criterion.start < gap.end for gap in open_gaps)
+    )
     if not _has_sub_issues(plan, work):
         return PlanProgress(tuple(pieces), criteria)
     return PlanProgress(

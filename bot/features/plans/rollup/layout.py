@@ -79,6 +79,8 @@ def render_roll_up(
     changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
     heading = _render_heading(data, audience, changed_at)
     goals = _render_open_goals(data, audience, texts)
+    beside_count = sum(not task.ticked for task in data.progress.uncounted_tasks) if data.count.total else 0
+    bar_note = texts.tasks_beside_total(count=beside_count) if beside_count else ""
     parts = (
         heading,
         _render_master_status(item, audience, texts),
@@ -92,6 +94,7 @@ def render_roll_up(
         _render_titled_list(
             texts.tasks(), _render_open_task_rows(data, audience, texts), data.count_by_status()["tasks"], texts
         ),
+        bar_note,
         texts.settle_gaps() if data.has_open_gap else "",
         goals,
         render_suggestions(item, audience),
@@ -139,8 +142,9 @@ def render_roll_up(
     # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
     # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
     # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
-    # Up to 0.6, a roll-up counted its goals without listing them.
-    without_goals = text.replace(f"\n\n{goals}", "", 1) if goals else text
+    # Up to 0.6, a roll-up counted its goals without listing them, and did not explain its bar.
+    without_note = text.replace(f"\n\n{bar_note}", "", 1) if bar_note else text
+    without_goals = without_note.replace(f"\n\n{goals}", "", 1) if goals else without_note
     earlier_heading = _render_heading(data, audience, changed_at, as_earlier=True)
     earlier_texts = (without_goals, without_goals.replace(heading, earlier_heading, 1))
     return next((earlier for earlier in earlier_texts if hash_text(earlier) == last_write.text), text)

@@ -282,3 +282,53 @@ def test_mark_that_the_passage_had_at_the_approval_settles_nothing_but_a_further
     edit_plan(harness, GAP, f"✅ {GAP}")
     edit_plan(harness, "in spring", "in May")
     assert "2 of 2 done" in read_roll_up(harness)
+
+
+def test_gap_that_is_an_acceptance_criterion_is_shown_once():
+    harness = start_with_gap(plan=f"{DONE}\n\n## Acceptance criteria\n- [ ] {GAP}\n")
+
+    roll_up = read_roll_up(harness)
+
+    assert GAP_ROW in roll_up
+    assert "criteria" not in roll_up.lower()
+
+
+def test_draft_without_a_model_keeps_the_pairs_that_a_person_has_confirmed():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"{GAP}\n\n{TASKS}")
+    transfer = harness.create_issue("anna", "FLUENCE", "Transfers")
+    say(harness, f"> {GAP}\n\n/ecos link {transfer} as contains")
+    say(harness, f"> Store gift cards\n\n/ecos link {ISSUE} as contains")
+
+    draft = strip_markup(ask_for_draft(harness))
+
+    assert "Linked, but not in the plan" not in draft
+    assert "found by its words" not in draft
+    assert "names its issue" not in draft
+    assert f"“Store gift cards”: {ISSUE} (“Store the gift cards”) is still open" in draft
+    assert f"{transfer} (“Transfers”) is still open" in draft
+
+
+@pytest.mark.parametrize(
+    "exclusion", ["## Out of scope\n- Mail gift cards abroad", "Out of scope: mail gift cards abroad."]
+)
+def test_draft_without_a_model_offers_nothing_that_is_out_of_scope(exclusion):
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"{TASKS}\n{exclusion}\n")
+    excluded = harness.create_issue("anna", "FLUENCE", "Mail gift cards abroad")
+
+    draft = strip_markup(ask_for_draft(harness))
+
+    assert ISSUE in draft
+    assert excluded not in draft
+
+
+def test_roll_up_says_why_a_new_sub_issue_shortens_the_bar_but_leaves_the_count():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"- [x] {PULL}\n- [ ] Print a logo\n")
+    assert "1 of 2 done" in read_roll_up(harness)
+
+    say(harness, f"/ecos link {ISSUE} as contains")
+
+    assert "1 of 2 done" in read_roll_up(harness)
+    assert "The bar counts 1 open task that the total does not" in read_roll_up(harness)

@@ -19,13 +19,14 @@ from bot.orchestrator.say.item_terms import read_opening_words
 from bot.record.draft import DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
-from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES
 from bot.state.own_texts import is_users_description, mask_description
 from bot.state.repo_settings import is_language_set
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
 from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.item_names import find_item_names
 from bot.text.mentions import ItemMention
+from bot.text.passage_places import PassagePlace, find_place, list_passage_places
 from bot.text.passages import PlanPassage
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
@@ -222,6 +223,21 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
     return {entry.start: entry.items for entry in listing.entries if listing.matched.isdisjoint(entry.items)}
 
 
+def _list_confirmed_work(plan: IssueId, text: str, audience: Audience) -> list[tuple[PassagePlace, IssueId]]:
+    """List the work that people have linked for passages of ``text``, each with the place of its passage."""
+    rows = [
+        row
+        for row in PASSAGE_WORK.of(audience.state).get(plan, ())
+        if not row.is_partial and audience.words(row.passage.text) == text
+    ]
+    if not rows:
+        return []
+    places = list_passage_places(text)
+    work = audience.work.find_child_work_items(plan)
+    placed = ((find_place(places, row.passage.start, row.passage.end), row.item) for row in rows if row.item in work)
+    return [(place, item) for place, item in placed if place]
+
+
 class _PlanFactReader:
     """Turns the passages of one plan into facts, with the ids of the work that each of them names."""
 
@@ -230,12 +246,17 @@ class _PlanFactReader:
         self._purpose = purpose
         self._fact_ids = fact_ids
         self._audience = audience
-        self._items_by_line = _map_lines_to_items(plan, _read_description(plan, audience), audience)
+        description = _read_description(plan, audience)
+        self._items_by_line = _map_lines_to_items(plan, description, audience)
+        is_comparison = purpose is DraftPurpose.LINK_THEORY
+        self._confirmed_work = _list_confirmed_work(plan, description, audience) if is_comparison else []
 
     def build_fact(self, number: int, passage: PlanPassage) -> TheoryFact:
         """Return the fact for the passage that has this ``number`` in the plan, counted from 1."""
         parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
         fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
+        confirmed = (item for place, item in self._confirmed_work if place.start <= passage.start < place.end)
+        fact = replace(fact, confirmed=self._list_fact_ids(confirmed))
         if passage.entry is None:
             return fact
         # An update quotes each statement with its box.

@@ -197,14 +197,15 @@ class ResultRenderer:
     def _render_work_name(self, work: WorkFact, item_result: Found, *, with_title: bool) -> Markdown:
         """Render the name of a work item, with its title if nothing else describes it.
 
-        The item is marked as inferred if the plan does not name it, and no sentence of a model shows that.
+        The item is marked as inferred if neither the plan nor a person names it, and no sentence of a model shows that.
         """
         is_inferred = item_result.item is not None and work.id not in item_result.item.refers
+        is_confirmed = item_result.item is not None and work.id in item_result.item.confirmed
         remarks: list[str] = []
         if with_title or (is_inferred and work.id not in self.titled_ids):
             self.titled_ids.add(work.id)
             remarks += filter(None, [_quote_without_names(work.title, item_result.works, (work.id,))])
-        if is_inferred and not work.is_unlinked and not list_sentences(item_result):
+        if is_inferred and not (is_confirmed or work.is_unlinked or list_sentences(item_result)):
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
         return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)
