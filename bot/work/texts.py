@@ -11,7 +11,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.endings import find_reason_to_leave_out
 from bot.work.graph import Graph
-from bot.work.reasons import ExplainedStatus, ReasonKind, StatusReason, WorkStatus
+from bot.work.reasons import ExplainedStatus, ReasonKind, RedoTarget, StatusReason, WorkStatus
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_ITEMS = 3
@@ -84,7 +84,8 @@ def render_reason(
         reference=reason.reference,
         plan=name(reason.plan) if reason.plan else "",
         in_thread=in_thread,
-        redo_target=reason.redo_target.value if reason.redo_target else "",
+        is_for_issue=reason.redo_target is RedoTarget.ISSUE,
+        is_for_task=reason.redo_target is RedoTarget.TASK,
         advises=advises,
     )
 

@@ -78,7 +78,7 @@ from bot.state.feature_tables.wishes import WishStage
 from bot.state.native_relations import MIRROR_FAILURES, MIRRORED_RELATIONS
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.work.closing import IssueClosingOutcome
-from bot.work.reasons import STATUS_BY_REASON, ReasonKind, RedoTarget, WorkStatus
+from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 
 
 def without(values: Iterable[str], *left_out: str) -> list[str]:
@@ -248,7 +248,6 @@ WALKS: dict[str, Iterable[str]] = {
     ),
     "preflight:search:stage": ("running", "found", "nothing", "failed"),
     "runner/copies:refusal:reason": errors.RefusalReason,
-    "work:reason:redo_target": RedoTarget,
     "work:reason:why": ReasonKind,
     "work:taken:stage": ClaimStage,
     "actions.html:profiles:profile.paused": PROFILE_FAULTS,
