@@ -12,11 +12,12 @@ from bot.basics.vocabulary import DAY, FactId, IssueId, ItemKind, ItemState, Rel
 from bot.crews.brief import FACT_ID_PATTERN, MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact, WorkSearch
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES, read_plan_passages
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
+from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
 from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork, find_tied_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import read_opening_words
-from bot.record.draft import DraftPurpose
+from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
 from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES
@@ -224,11 +225,16 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
 
 
 def _list_confirmed_work(plan: IssueId, text: str, audience: Audience) -> list[tuple[PassagePlace, IssueId]]:
-    """List the work that people have linked for passages of ``text``, each with the place of its passage."""
+    """List the work that people have linked for passages of ``text``, each with the place of its passage.
+
+    The pairs of a model's approved section stay marked as a model's, so they are left out.
+    """
+    section = LINK_THEORY_SECTIONS.of(audience.state).get(plan)
+    is_by_model = section is not None and section.engine is DraftAuthorKind.CREW
     rows = [
         row
         for row in PASSAGE_WORK.of(audience.state).get(plan, ())
-        if not row.is_partial and audience.words(row.passage.text) == text
+        if not (row.is_partial or (row.draft and is_by_model)) and audience.words(row.passage.text) == text
     ]
     if not rows:
         return []
