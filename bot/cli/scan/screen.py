@@ -341,6 +341,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     labels["tasks"] = f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"
     labels["goals"] = f"open {'goal' if plan['goals'] == 1 else 'goals'} without an issue"
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
+    if 0 < done < total and plan["also_open"]:
+        parts.append(f"{plan['also_open']} of these in the bar but not in the total")
     if plan["suggestions"]:
         parts.append(f"{format_count(plan['suggestions'], 'suggestion')} to check")
     if plan["criteria"]:

@@ -5,9 +5,11 @@ from contextlib import nullcontext
 
 import pytest
 
+from bot.basics.vocabulary import RepoName
 from bot.cli.client.ledger import LedgerView
+from bot.lab.sandbox import acts
 from bot.state.feature_tables.suggestions import ModelVerdict
-from tests.features.plans.suggestions.harness import PLAN, PULL, start_with_plan, suggest
+from tests.features.plans.suggestions.harness import PLAN, PULL, command, settle, start_with_plan, suggest
 
 pytestmark = pytest.mark.slow
 
@@ -70,3 +72,14 @@ def test_json_has_the_suggestions(run):
 def test_overview_lists_a_plan_that_has_only_suggestions(run):
     assert "no work is linked yet · 2 suggestions to check" in run()
     assert [plan["suggestions"] for plan in json.loads(run("--json"))["plans"]] == [2]
+
+
+def test_status_says_that_the_bar_counts_a_task_which_the_total_does_not(run, harness):
+    harness.edit_body("anna", PLAN, "- [x] WAZAA#31\n- [ ] Print a logo")
+    command(harness, "/ecos link FLUENCE#20 as contains")
+    assert "in the bar" not in run(PLAN)
+
+    harness.act(acts.CloseIssue("anna", RepoName("gerivdb", "WAZAA"), 31))
+    settle(harness)
+
+    assert "1 of these in the bar but not in the total" in run(PLAN)
