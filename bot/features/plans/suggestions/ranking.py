@@ -221,9 +221,10 @@ class PlanRanking:
         if score < 1:
             return None
         to_passage, passage = self._find_closest_passage(terms, plan)
-        if part and to_part > to_passage:
-            return PlanMatch(item.id, plan, score, part=part)
-        return PlanMatch(item.id, plan, score, passage)
+        # A confirmed item becomes the work of its passage. "Redeem gift cards" must not settle "Store gift cards".
+        if to_passage >= MIN_SIMILARITY_TO_PASSAGE:
+            return PlanMatch(item.id, plan, score, passage)
+        return PlanMatch(item.id, plan, score, part=part if to_part else None)
 
     def _score_resemblance(self, to_plan: float, to_part: float, momentum: float) -> float:
         weight = WEIGHT_WITHOUT_MOMENTUM + (1 - WEIGHT_WITHOUT_MOMENTUM) * momentum

@@ -53,6 +53,15 @@ def test_new_item_in_another_repository_is_in_the_roll_up_within_a_minute_and_ge
     assert harness.list_links(confirmed=False) == set()
 
 
+def test_item_that_only_shares_words_with_a_task_is_not_suggested_as_its_work():
+    harness = start_plan()
+    harness.create_issue("anna", "WAZAA", "Sell gift cards", "Part of #29")
+
+    issue = harness.create_issue("anna", "WAZAA", "Redeem gift cards")
+
+    assert read_suggestions(harness, PLAN)[issue].passage is None
+
+
 def test_item_is_compared_again_when_it_is_edited():
     harness = start_plan()
     issue = harness.create_issue("anna", "FLUENCE", "Tidy the attic")
