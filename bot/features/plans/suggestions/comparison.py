@@ -47,7 +47,8 @@ def find_watched_plans(state: State) -> frozenset[IssueId]:
 
 def find_changes(before: State, after: State) -> Changes:
     earlier_items = before.items
-    items = {new.id for new in after.items.values() if _differs_for_ranking(earlier_items.get(new.id), new)}
+    later_items = () if after.items is earlier_items else after.items.values()
+    items = {new.id for new in later_items if _differs_for_ranking(earlier_items.get(new.id), new)}
     earlier_approvals = APPROVALS.of(before)
     items.update(item for item, approval in APPROVALS.of(after).items() if earlier_approvals.get(item) != approval)
     known_plans = {plan for plan in find_master_issues(before) if plan in earlier_items}

@@ -90,7 +90,8 @@ class WorkWatcher(FeatureWorker):
                 return
 
     async def _compare_changes(self, state: State) -> None:
-        changes = find_changes(self._compared_state, state)
+        # This goes through all items.
+        changes = await self._context.run_in_thread(partial(find_changes, self._compared_state, state))
         recent = self._recent_changes
         to_rank = Changes(changes.items | recent.items, changes.new_plans | recent.new_plans)
         matches: list[PlanMatch] = []
