@@ -46,6 +46,7 @@ def _without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     """A thread would end at any moment of the virtual time, and the work of the start would be counted there."""
     monkeypatch.setattr("bot.orchestrator.runtime.context.MANY_LINKS", sys.maxsize)
     monkeypatch.setattr("bot.features.oversight.review.plan_comment.watcher.MANY_LINKS", sys.maxsize)
+    monkeypatch.setattr("bot.features.plans.suggestions.watcher.RECHECKED_PERIOD", 0)
 
 
 class Replica:

@@ -37,6 +37,13 @@ from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow
 
+
+@pytest.fixture(autouse=True)
+def _without_suggestions(monkeypatch: pytest.MonkeyPatch) -> None:
+    """All items here have the same words. An outsider's edit rightly ends a suggestion, which is no link."""
+    monkeypatch.setattr("bot.features.plans.suggestions.watcher.find_matches", lambda *_: ())
+
+
 GAP = 90_000
 """Between two steps: more than the second in which GitHub's times are equal, and the minute that a roll-up tells."""
 

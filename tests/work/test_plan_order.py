@@ -99,7 +99,10 @@ def test_plan_order_is_ignored_where_it_would_form_cycle_with_explicit_dependenc
 def test_issue_ordered_after_missing_or_private_entry_is_blocked_but_gate_passes(name):
     harness = PlanHarness(f"- [ ] {name}\n- [ ] #33\n\n{name} → #33")
     harness.close("Vault#7")
-    assert "0 of 2 done · 1 waiting · 1 open task without an issue · changed" in harness.read_rollup()
+    assert (
+        "0 of 2 done · 1 waiting · 1 open task without an issue · 2 suggestions to check · changed"
+        in harness.read_rollup()
+    )
     assert harness.passes(harness.pull("Closes #33"))
 
 

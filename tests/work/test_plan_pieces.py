@@ -18,7 +18,7 @@ def test_checkbox_and_sub_issue_with_matching_title_count_once_until_title_chang
     text = "- [ ] Store the gift cards\n- [ ] Sell gift cards"
     harness = PlanHarness(text, sub_issues=(STORE, SELL))
     harness.close(STORE)
-    assert "1 of 2 done · 1 ready · changed" in harness.read_rollup()
+    assert "1 of 2 done · 1 ready · 1 suggestion to check · changed" in harness.read_rollup()
 
     harness.edit_body("anna", PLAN, f"- [x] Think\n{text}")
     assert "1 of 2 done" in harness.read_rollup()
