@@ -139,6 +139,8 @@ def _build_answer_message(answer: ModelAnswer) -> Mapping[str, object]:
     content = messages.Answer(
         text=answer.text,
         calls=[(call_id, name, arguments) for call_id, name, arguments in answer.calls],
+        reasoning=answer.reasoning,
+        is_cut_off=answer.is_cut_off,
         prompt_tokens=answer.prompt_tokens,
         answer_tokens=answer.answer_tokens,
     )

@@ -37,7 +37,9 @@ def build_call(model: ModelSettings, request: Request) -> messages.Call:
     if route.provider:
         options["provider"] = route.provider
     return messages.Call(
+        messages=[dict(message) for message in request.question.messages],
         llm=options,
+        is_openai_compatible=route.is_openai_compatible,
         schema=request.question.schema if route.is_openai_compatible else None,
         streaming=request.streaming,
         answer_tokens=request.answer_tokens,

@@ -1,7 +1,7 @@
 """Asks a model one question: checks the budget, retries if that may help, and records or replays the answer.
 
 Retries belong here, where the budget counts them, so the providers' own retries are off. An option that a
-server refuses is left out of the crew run's further requests.
+server refuses is left out of the crew run's further requests, and of later runs if the server has named it.
 """
 
 import json
@@ -15,19 +15,21 @@ from bot.basics.backoff import compute_backoff
 from bot.crews.llm import errors
 from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
+from bot.crews.llm.server_habits import ChatMessage, ServerHabits
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.tape import AnswerTape, ModelAnswer
 from bot.crews.worker.messages import BYTES_PER_TOKEN, StreamingMode
 from bot.record.draft import ModelUsage
 
-ChatMessage = Mapping[str, Any]
-"""One message of a chat. It has ``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
-
 INITIAL_BACKOFF_SECONDS = 0.5
 """The wait before the second attempt, unless the server asks for more. It doubles before each further attempt."""
 REBOOK_INTERVAL_MS = 30_000
 """The interval at which the time of a call that is still being answered is booked again."""
+MIN_CREDIBLE_PROMPT_TOKENS = 256
+"""A smaller count is no sign of a cut prompt, since gateways and mock servers report placeholders."""
+MAX_BYTES_PER_TOKEN = 10
+"""No tokenizer packs ordinary text this densely. A server that reports fewer tokens has not read the whole prompt."""
 
 _REASONING_MODEL_NAME = re.compile(r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE)
 """Matches the names of models that accept neither ``temperature`` nor ``max_tokens``."""
@@ -47,7 +49,12 @@ class ModelQuestion:
     def prompt(self) -> str:
         """The messages and tools as one JSON text, which is everything that takes room in the model's context."""
         contents = [(message["role"], message["content"], *message.get("tool_calls", ())) for message in self.messages]
-        return json.dumps([*contents, *self.tools])
+        reasoning = (message["reasoning_content"] for message in self.messages if "reasoning_content" in message)
+        return json.dumps([*contents, *reasoning, *self.tools])
+
+    def count_word_bytes(self) -> int:
+        """Count the bytes of the messages' texts, without the runs of blanks that take few tokens."""
+        return sum(len(" ".join(str(message["content"]).split()).encode()) for message in self.messages)
 
 
 async def _always_go_on() -> bool:
@@ -101,6 +108,7 @@ class ModelClient:
     It is called before each call to the model, and again while the call lasts, with ``spent`` plus the most
     that this call can cost.
     """
+    habits: ServerHabits = field(default_factory=ServerHabits)
     spent: ModelUsage = ModelUsage()
     """What has been spent since the last call of :meth:`take_step_cost`."""
     failure: Exception | None = None
@@ -111,13 +119,15 @@ class ModelClient:
     """Whether the model reasons before it answers. It then gets no temperature, and may use more tokens and time."""
     context: int = field(init=False)
     """The size of the model's context in tokens. It is the setting, or less once the server has refused a prompt."""
-    _strict_parameters: bool = field(init=False)
+    _reasoning_by_call: dict[str, str] = field(init=False, default_factory=dict)
     _takes_schema: bool = field(init=False, default=True)
     _record: AnswerTape | None = field(init=False)
     _replay: AnswerTape | None = field(init=False)
 
     def __post_init__(self) -> None:
-        self.reasons = self._strict_parameters = bool(_REASONING_MODEL_NAME.fullmatch(self.model.name))
+        if _REASONING_MODEL_NAME.fullmatch(self.model.name):
+            self.habits.takes_max_tokens = False
+        self.reasons = not self.habits.takes_max_tokens
         self.context = self.model.context
         self._record = AnswerTape(Path(self.model.record)) if self.model.record else None
         self._replay = AnswerTape(Path(self.model.replay)) if self.model.replay else None
@@ -160,10 +170,13 @@ class ModelClient:
         prompt_tokens = _estimate_tokens(question.prompt)
         while self._has_room_for_answer(prompt_tokens):
             request = self._build_request(question, prompt_tokens)
-            outcome = await self._ask_once(request, call_model)
+            outcome = await self._ask_once(request, question.prompt, call_model)
             if isinstance(outcome, ModelAnswer):
+                if overflow_error := self._adapt_to_full_context(request, outcome, prompt_tokens):
+                    return overflow_error
                 outcome = replace(outcome, text=strip_reasoning(outcome.text))
                 if not (incomplete_error := _detect_incomplete_answer(outcome, request)):
+                    self._reasoning_by_call |= {call_id: outcome.reasoning for call_id, _, _ in outcome.calls}
                     return outcome
                 if self._adapt_to_incomplete_answer(request, outcome, prompt_tokens):
                     continue
@@ -185,14 +198,31 @@ class ModelClient:
         )
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
+        messages = self.habits.adapt_messages(question.messages, self._reasoning_by_call)
         return Request(
-            question=question if self._takes_schema else replace(question, schema=None),
+            question=ModelQuestion(messages, question.tools, question.schema if self._takes_schema else None),
             answer_tokens=self.model.fit_answer_tokens(self.context - prompt_tokens, reasons=self.reasons),
             timeout=self.budget.cap_time(self.model.get_max_silence_millis(reasons=self.reasons)).millis,
-            temperature=None if self.reasons else 0,
-            strict_parameters=self._strict_parameters,
+            temperature=0 if self.habits.takes_temperature and not self.reasons else None,
+            strict_parameters=not self.habits.takes_max_tokens,
             streaming=self.streaming,
         )
+
+    def _adapt_to_full_context(self, request: Request, answer: ModelAnswer, prompt_tokens: int) -> PromptTooLong | None:
+        """Lower the context if the server has cut the prompt or the answer without an error, and return that error.
+
+        The caller may then ask again with less.
+        """
+        sent_bytes = request.question.count_word_bytes()
+        if MIN_CREDIBLE_PROMPT_TOKENS <= answer.prompt_tokens < sent_bytes // MAX_BYTES_PER_TOKEN:
+            self.context = min(self.context, answer.prompt_tokens + answer.answer_tokens)
+            problem = f"the server read only {answer.prompt_tokens} tokens of a prompt of about {prompt_tokens}"
+        elif answer.is_cut_off and answer.answer_tokens < request.answer_tokens:
+            self.context = prompt_tokens + answer.answer_tokens
+            problem = f"the server cut off the answer after {answer.answer_tokens} of {request.answer_tokens} tokens"
+        else:
+            return None
+        return PromptTooLong(f"{problem}: give the model a larger context, and set ECOS_LLM_CONTEXT to it")
 
     def _adapt_to_incomplete_answer(self, request: Request, model_answer: ModelAnswer, prompt_tokens: int) -> bool:
         """Adjust the parameters after an empty or truncated answer, and return whether a retry may get a
@@ -218,8 +248,15 @@ class ModelClient:
         elif _is_streaming_refusal(request, error):
             asks_usage = request.streaming is StreamingMode.WITH_USAGE
             self.streaming = StreamingMode.WITHOUT_USAGE if asks_usage else StreamingMode.OFF
-        elif refusal is RefusedPart.PARAMETERS and not self._strict_parameters:
-            self.reasons = self._strict_parameters = True
+        elif refusal is RefusedPart.REASONING and not self.habits.wants_reasoning:
+            self.habits.wants_reasoning = True
+        elif refusal is RefusedPart.SYSTEM_ROLE and self.habits.takes_system_role:
+            self.habits.takes_system_role = False
+        elif refusal is RefusedPart.PARAMETERS and not request.strict_parameters:
+            self.habits.takes_max_tokens = False
+            self.reasons = True
+        elif refusal is RefusedPart.TEMPERATURE and request.temperature is not None:
+            self.habits.takes_temperature = False
         elif refusal is RefusedPart.TOOLS and request.question.tools:
             self.takes_tools = False
             return False
@@ -249,11 +286,13 @@ class ModelClient:
         self.spent += self.budget.settle_reservation(ModelUsage(), ModelUsage(millis=self.clock() - start))
         return None
 
-    async def _ask_once(self, request: Request, call_model: CallModel) -> ModelAnswer | Exception:
-        """Make one call to the model within the budget, and return its answer or its error."""
-        prompt = request.question.prompt
+    async def _ask_once(self, request: Request, prompt: str, call_model: CallModel) -> ModelAnswer | Exception:
+        """Make one call to the model within the budget, and return its answer or its error.
+
+        ``prompt`` is the question before it was adapted to the server, by which an answer is recorded.
+        """
         try:
-            reserved = self.budget.reserve(_estimate_tokens(prompt), request.answer_tokens)
+            reserved = self.budget.reserve(_estimate_tokens(request.question.prompt), request.answer_tokens)
         except BudgetExhausted as error:
             return error
         await self.book(self.spent + reserved + ModelUsage(millis=request.timeout))
@@ -320,7 +359,9 @@ class ModelClient:
         calls = [(redact(call_id), redact(name), redact(arguments)) for call_id, name, arguments in reply.calls]
         estimate = min(_estimate_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
         tokens = reply.prompt_tokens or _estimate_tokens(prompt), reply.answer_tokens or estimate
-        return ModelAnswer(redact(reply.text), *tokens, calls=calls)
+        return ModelAnswer(
+            redact(reply.text), *tokens, calls=calls, reasoning=redact(reply.reasoning), is_cut_off=reply.is_cut_off
+        )
 
 
 def _is_streaming_refusal(request: Request, error: Exception) -> bool:

@@ -27,6 +27,10 @@ class ModelAnswer:
     millis: int = 0
     calls: Sequence[Sequence[str]] = field(default_factory=list)
     """The id, name and arguments of each tool that the model wants to call."""
+    reasoning: str = ""
+    """What the model thought before it called them, if the server sent that apart."""
+    is_cut_off: bool = False
+    """Whether the server ended the answer at a limit of tokens."""
     refused: str = ""
     """The part of the request that the server refused, if any. ``text`` is then the server's error."""
 

@@ -13,6 +13,7 @@ import pytest
 import uvloop
 
 from bot.basics.vocabulary import DAY, Duration
+from bot.crews.llm.server_habits import ServerHabits
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
@@ -111,7 +112,8 @@ def _asking_home(
 
 @pytest.fixture
 def asking(_asking_home: CrewHarness) -> CrewHarness:
-    """A crew harness whose model is the fake provider."""
+    """A crew harness whose model is the fake provider. It knows nothing of what earlier tests' servers refused."""
+    _asking_home.crew_pool._habits = ServerHabits()
     return _asking_home
 
 

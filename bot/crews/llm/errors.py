@@ -43,13 +43,24 @@ class RefusedPart(StrEnum):
     TOOLS = "tools"
     SCHEMA = "schema"
     PARAMETERS = "parameters"
-    """The server refuses ``temperature`` or ``max_tokens``."""
+    """The server refuses ``temperature`` or ``max_tokens``, as unknown."""
+    TEMPERATURE = "temperature"
+    """The server takes only its own temperature."""
+    SYSTEM_ROLE = "system-role"
+    REASONING = "reasoning"
+    """The server refuses a tool call without the reasoning that led to it."""
 
 
 _REFUSAL_PATTERNS = {
     RefusedPart.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
     RefusedPart.PARAMETERS: (
         r"^(?=.*(?:temperature|max_tokens))(?=.*(?:(?:un|not )support|unrecogni|unknown|deprecated|permitted))"
+    ),
+    RefusedPart.TEMPERATURE: r"temperature",
+    RefusedPart.REASONING: r"reasoning_content",
+    RefusedPart.SYSTEM_ROLE: (
+        r"\b(?:system|developer)['\"`]? (?:role|message|prompt|instruction)|role\b.{0,40}\bsystem\b"
+        r"|roles must alternate|only user and assistant roles"
     ),
     RefusedPart.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
     RefusedPart.SCHEMA: r"response_format|schema|grammar|structured output",

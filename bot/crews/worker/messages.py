@@ -87,8 +87,11 @@ class StreamingMode(StrEnum):
 class Call(TypedDict):
     """The permission to send the agent's question to the model once, and how to send it."""
 
+    messages: list[dict[str, Any]]
+    """The question's messages, as the server takes them."""
     llm: dict[str, Any]
     """The arguments of ``crewai.LLM``."""
+    is_openai_compatible: bool
     schema: dict[str, Any] | None
     """The JSON schema of the answer. Its ``title`` is its name."""
     streaming: StreamingMode
@@ -106,7 +109,10 @@ class Answer(TypedDict):
     text: str
     calls: list[tuple[str, str, str]]
     """The id, name and arguments of each tool that the model wants to call."""
+    reasoning: str
+    is_cut_off: bool
     prompt_tokens: int
+    """The tokens that the server has read, those from its cache included."""
     answer_tokens: int
 
 

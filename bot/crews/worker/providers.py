@@ -10,11 +10,14 @@ from typing import Any
 
 import truststore
 from crewai import LLM
+from crewai.events import LLMCallCompletedEvent, crewai_event_bus
 from crewai.utilities.agent_utils import extract_tool_call_info
 from crewai.utilities.pydantic_schema_utils import sanitize_tool_params_for_openai_strict
 
-from .messages import Answer, Call, Question, StreamingMode
+from .messages import Answer, Call, Question
 from .streaming import StreamingClient
+
+_CUT_OFF_REASONS = {"length", "model_length", "max_tokens", "model_context_window_exceeded"}
 
 
 class MissingLibrary(Exception):
@@ -45,18 +48,27 @@ def call_provider(question: Question, call: Call, may_go_on: Callable[[], bool])
     """Send one request, and return the text or the tool calls of its answer. Raises whatever the provider does."""
     _configure_network(call)
     llm = _build_llm(call)
+    finish_reasons = []
+    client = None
     with ExitStack() as stack:
-        if call["streaming"] != StreamingMode.OFF:
+        stack.enter_context(crewai_event_bus.scoped_handlers())
+        crewai_event_bus.on(LLMCallCompletedEvent)(lambda _, event: finish_reasons.append(event.finish_reason))
+        if call["is_openai_compatible"]:
             client = stack.enter_context(StreamingClient(call, may_go_on, time.monotonic))
             # CrewAI's public way to change requests, an interceptor, would bypass the proxies.
             llm._client = llm._get_sync_client().with_options(http_client=client)  # noqa: SLF001
-        reply = llm.call([dict(message) for message in question["messages"]], list(question["tools"]) or None)
+        reply = llm.call(call["messages"], list(question["tools"]) or None)
+        crewai_event_bus.flush()
     usage = llm.get_token_usage_summary()
+    # Some gateways count the tokens from their cache apart.
+    is_cache_apart = usage.cached_prompt_tokens > usage.prompt_tokens
     is_text = not isinstance(reply, list)
     return Answer(
         text=str(reply or "") if is_text else "",
         calls=[] if is_text else _list_tool_calls(reply, len(question["messages"])),
-        prompt_tokens=usage.prompt_tokens,
+        reasoning=client.reasoning if client else "",
+        is_cut_off=not _CUT_OFF_REASONS.isdisjoint(str(reason).lower() for reason in finish_reasons),
+        prompt_tokens=usage.prompt_tokens + (usage.cached_prompt_tokens if is_cache_apart else 0),
         answer_tokens=usage.completion_tokens,
     )
 

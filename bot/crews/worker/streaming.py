@@ -34,12 +34,15 @@ class StreamingClient(httpx.Client):
         self._call = call
         self._may_go_on = may_go_on
         self._clock = clock
+        self.reasoning = ""
+        """What the model has thought before its answer. CrewAI drops that."""
 
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
         if not request.url.path.endswith("/chat/completions"):
             return super().send(request, **options)
         options["stream"] = True
-        response = super().send(self._build_streaming_request(request), **options)
+        is_streamed = self._call["streaming"] != StreamingMode.OFF
+        response = super().send(self._build_streaming_request(request) if is_streamed else request, **options)
         try:
             if not response.is_success:
                 response.read()
@@ -47,6 +50,7 @@ class StreamingClient(httpx.Client):
             body = self._read_answer(response)
         finally:
             response.close()
+        self.reasoning = _read_reasoning(body)
         is_page = "html" in response.headers.get("content-type", "")
         headers = {"content-type": "text/html" if is_page else "application/json"}
         return httpx.Response(response.status_code, headers=headers, content=body, request=request)
@@ -91,6 +95,17 @@ class StreamingClient(httpx.Client):
         return json.dumps(answer.build_completion(self._call["answer_tokens"])).encode()
 
 
+def _read_reasoning(completion: bytes) -> str:
+    try:
+        return _get_reasoning(json.loads(completion)["choices"][0]["message"])
+    except (ValueError, LookupError, TypeError, AttributeError):
+        return ""  # The provider's library says what is wrong with such a body.
+
+
+def _get_reasoning(message: Json) -> str:
+    return next((str(message[key]) for key in _REASONING_KEYS if message.get(key)), "")
+
+
 def _split_lines(response: httpx.Response) -> Iterator[bytes]:
     """Yield the lines of the response as they arrive.
 
@@ -108,6 +123,7 @@ class _StreamedAnswer:
     """Accumulates the events of a stream into one answer of the model."""
 
     text: str = ""
+    reasoning: str = ""
     calls: list[Json] = field(default_factory=list)
     size: int = 0
     """The number of bytes that the model has written, including its reasoning."""
@@ -139,7 +155,9 @@ class _StreamedAnswer:
         else:
             self._add_to_size(content)
             self.text += content
-        self._add_to_size(next((str(delta[key]) for key in _REASONING_KEYS if delta.get(key)), ""))
+        reasoning = _get_reasoning(delta)
+        self._add_to_size(reasoning)
+        self.reasoning += reasoning
         for fragment in delta.get("tool_calls") or ():
             self._add_tool_call_fragment(fragment)
 
@@ -175,7 +193,12 @@ class _StreamedAnswer:
             return {"error": error}
         for call in self.calls:
             call["function"]["arguments"] = call["function"]["arguments"] or "{}"
-        message = {"role": "assistant", "content": self.text, "tool_calls": self.calls or None}
+        message = {
+            "role": "assistant",
+            "content": self.text,
+            "tool_calls": self.calls or None,
+            "reasoning_content": self.reasoning,
+        }
         choice = {"index": 0, "message": message, "finish_reason": self.finish_reason}
         usage = {"prompt_tokens": 0, "total_tokens": 0} | (self.usage or {})
         if not usage.get("completion_tokens"):
