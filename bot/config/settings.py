@@ -30,6 +30,7 @@ from bot.config.variables import (
     BUBBLEWRAP_VARIABLE,
     GITHUB_API,
     KEEP_AWAKE_VARIABLE,
+    PLANNER_DRAFTS_VARIABLE,
     PLANNER_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
@@ -82,6 +83,8 @@ class Settings:
     user: UserAuth | None = field(default=None, repr=False)
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    may_planner_write_drafts: bool = False
+    """Whether the user has agreed that, without a model, that agent also writes the drafts that people ask for."""
     is_practice: bool = False
     """Whether this is the bot of ``ecos sandbox --up``."""
     is_trial: bool = False
@@ -171,6 +174,9 @@ def read_settings(
         poll=poll,
         is_practice=is_in_practice(environment),
         planning_profile=errors.try_parse(_parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]),
+        may_planner_write_drafts=errors.try_parse(
+            parse_yes_or_no, PLANNER_DRAFTS_VARIABLE, variables[PLANNER_DRAFTS_VARIABLE]
+        ),
     )
     if complete:
         settings = replace(

@@ -16,6 +16,7 @@ DEMO_CONFIG_VARIABLE = "ECOS_DEMO_CONFIG"
 """The folder with a demo's scripted profile and accepted test commands. Only ecos sets this."""
 PRACTICE_COMMAND = "ecos sandbox --up"
 PLANNER_VARIABLE = "ECOS_PLANNER"
+PLANNER_DRAFTS_VARIABLE = "ECOS_PLANNER_DRAFTS"
 AGENT_VARIABLE = "ECOS_AGENT"
 REVIEWER_VARIABLE = "ECOS_REVIEWER"
 BUBBLEWRAP_VARIABLE = "ECOS_BUBBLEWRAP"
@@ -58,6 +59,9 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable("ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"),
     EnvironmentVariable(AGENT_VARIABLE, "", "profile of the agent that `ecos up` starts, or none"),
     EnvironmentVariable(PLANNER_VARIABLE, "", "profile of the agent that splits plans in place of a model, or none"),
+    EnvironmentVariable(
+        PLANNER_DRAFTS_VARIABLE, "no", "yes: without a model, that agent also writes the drafts that people ask for"
+    ),
     EnvironmentVariable(REVIEWER_VARIABLE, "", "reviewer of `ECOS_AGENT` if its profile has no `reviewer`, or none"),
     EnvironmentVariable(
         BUBBLEWRAP_VARIABLE, "", "yes or no: whether agents run in bubblewrap; without it, where it works"
