@@ -144,6 +144,9 @@ DESCRIPTIONS = {
         --summary sums up the work. --changelog lists what was finished, with --since only from that DATE on.
         --findings collects the findings of the issue's sessions.
 
+        If no running bot serves the issue's repository, --link-theory, --summary and --changelog read GitHub with
+        your token, print the draft, and write nothing. ITEM is then the issue's address, or 'OWNER/REPO#12'.
+
         Two kinds change the plan's own lines instead. --lines proposes edits of them, and --tick lets ecos tick
         finished lines from now on.
 

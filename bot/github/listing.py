@@ -81,6 +81,12 @@ def build_items_call(installation: InstallationId, repo: RepoName, state: str = 
     return Call(installation, "GET", path, (("state", state), *_OLDEST_FIRST))
 
 
+def build_newest_items_call(installation: InstallationId, repo: RepoName) -> Call:
+    """Build the request for a repository's items, those that were opened last first."""
+    query = (("state", "all"), ("sort", "created"), ("direction", "desc"), *_PAGE_SIZE_QUERY)
+    return replace(build_items_call(installation, repo), query=query)
+
+
 def build_recently_closed_call(installation: InstallationId, repo: RepoName, count: int) -> Call:
     """Build the request for the ``count`` closed items of a repository that changed last."""
     query = (("state", "closed"), ("sort", "updated"), ("direction", "desc"), ("per_page", str(count)))

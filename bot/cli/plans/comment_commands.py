@@ -31,6 +31,7 @@ from bot.cli.plans.plan_summary import PlanSummary
 from bot.cli.plans.proposal_summary import read_open_proposals
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
+from bot.cli.standalone.command import run_docs_unless_served
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs
@@ -110,6 +111,8 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
             words = [piece for word in words for piece in _COMMA_AFTER_NUMBER.split(word) if piece]
         words = _complete_items(environment, words, len(words if spec.takes_lists else _ITEM_SLOTS & {*spec.slots}))
         line = (spec.name, *(_ITEM_WITH_PUNCTUATION.sub(r"\1", word) if has_items else word for word in words))
+        if spec.name == "docs" and (exit_code := run_docs_unless_served(environment, line)) is not None:
+            return exit_code
         send_to_bot = request_draft if spec.name in ("docs", "split") else send_to_running_bot
         execute = send_to_bot if spec.acting else _answer_from_ledger
         reply = execute(environment, line)

@@ -159,7 +159,7 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
             address = describe_proposal_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply = _add_model_failure(report[0], reply, is_practice=is_in_practice(environment))
+        reply = add_model_failure(report[0], reply, is_practice=is_in_practice(environment))
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
@@ -170,7 +170,7 @@ def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
     return draft.agent if draft and draft.agent != NO_AGENT else ""
 
 
-def _add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice: bool = False) -> CommandReply:
+def add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice: bool = False) -> CommandReply:
     """Return ``reply`` with why the model was not used, unless it already says so, and with the error itself.
 
     Only the operator may read that error.

@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 from bot.basics.errors import BrokenInvariant, Outage
 from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.cli.output.times import format_output_time
+from bot.cli.scan.estimated_rights import EstimatedRights
 from bot.config.user_token import SIGN_IN_ADVICE
 from bot.github.error_message import extract_error_message
 from bot.github.limits import MINUTE, RateLimits, is_rate_limited, read_retry_time
@@ -64,11 +65,18 @@ class ReadOnlyGitHub:
         """The casefolded names of the repositories that were given up, each with how GitHub failed."""
         self.dispensable_repositories: set[RepoName] = set()
         """The casefolded names of the repositories of which a few may be given up without ending the scan."""
+        self.estimated_rights: EstimatedRights | None = None
+        """If set, this answers the questions about people's rights that GitHub refuses."""
         self._failure: ScanInterrupted | None = None
 
     async def send(self, call: Call) -> GitHubAnswer:
         if call.method != "GET":
             raise BrokenInvariant(f"a scan was about to {call.method} {call.path}")
+        if self.estimated_rights:
+            return await self.estimated_rights.send(call, self._get)
+        return await self._get(call)
+
+    async def _get(self, call: Call) -> GitHubAnswer:
         if not self.token_source and "/collaborators" in call.path:
             return GitHubAnswer(403)  # GitHub never shows collaborators to an anonymous client.
         async with self._request_slots:
@@ -102,7 +110,7 @@ class ReadOnlyGitHub:
             self.failing_repositories[repository] = failure
             return _GIVEN_UP
         if isinstance(outcome, GitHubAnswer):
-            raise ScanInterrupted(f"GitHub answers {outcome.status}: run the scan again later")
+            raise ScanInterrupted(f"GitHub answers {outcome.status}: try again later")
         if has_remedy(outcome.reason):
             raise ScanInterrupted(f"No answer from {self._host}: {outcome.reason}")
         raise ScanInterrupted(
@@ -141,7 +149,7 @@ class ReadOnlyGitHub:
         until = read_retry_time(answer, now) or Instant(now + MINUTE)
         is_used_up = answer.headers.get("x-ratelimit-remaining") == "0"
         if is_last_try or is_used_up or until - now > MAX_RATE_LIMIT_WAIT:
-            advice = f"run the scan again after {format_output_time(Instant(until + MINUTE), '%H:%M %Z')}"
+            advice = f"try again after {format_output_time(Instant(until + MINUTE), '%H:%M %Z')}"
             if self.token_source:
                 raise RateLimited(f"GitHub's rate limit is used up: {advice}")
             raise RateLimited(f"GitHub's rate limit without a token is used up: {SIGN_IN_ADVICE}, or {advice}")

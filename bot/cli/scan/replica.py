@@ -108,12 +108,17 @@ def check_scan_folder(folder: Path) -> None:
 
 @asynccontextmanager
 async def run_scan_replica(
-    folder: Path, github: ReadOnlyGitHub, host: str
+    folder: Path,
+    github: ReadOnlyGitHub,
+    host: str,
+    *,
+    pages: str = "",
+    limits: ReplicaLimits = SCAN_LIMITS,
 ) -> AsyncIterator[tuple[WorkerContext, GatherDependencies, asyncio.Task[None]]]:
     """Run a single replica as the leader on the ledger in ``folder``, for the duration of the block.
 
-    Yield its context, its dependencies for gathering, and a task that ends if the replica does. Raises
-    Misconfigured if a scan may not use the folder.
+    Yield its context, its dependencies for gathering, and a task that ends if the replica does. ``pages``
+    is the base URL of links in texts. Raises Misconfigured if a scan may not use the folder.
     """
     async with AsyncExitStack() as stack:
         ledger = _open_scan_ledger(folder)
@@ -130,7 +135,7 @@ async def run_scan_replica(
         log = SoloLog(ledger, load_or_create_replica_id(folder), clock)
         stack.push_async_callback(log.close)
         ports = Ports(clock, ledger, log, _FailFastGitHub(github, lambda: context), warn=lambda _: None)
-        context: WorkerContext = WorkerContext(ports, Pacer(UNLIMITED_ALLOWANCE), "", SCAN_LIMITS)
+        context: WorkerContext = WorkerContext(ports, Pacer(UNLIMITED_ALLOWANCE), pages, limits)
         context.resume(state, load_waiting_inbounds(ledger, state))
         dependencies = GatherDependencies(
             lambda: context.state, generate_salt, host, AppIdentitySeen("ecos", SCANNER_USER_ID, host)

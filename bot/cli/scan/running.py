@@ -122,12 +122,17 @@ class ScanClient:
             with show_progress_bar() as (bar, task):
 
                 def show_progress(label: str, done: int, total: int | None) -> None:
-                    if github.resume_at > wall_clock():
-                        label += f"; GitHub asks to wait until {format_output_time(github.resume_at, '%H:%M:%S %Z')}"
-                    bar.update(task, description=label, completed=done, total=total)
+                    bar.update(task, description=add_rate_limit_wait(label, github), completed=done, total=total)
 
                 await session.run(targets, show_progress)
         return session
+
+
+def add_rate_limit_wait(label: str, github: ReadOnlyGitHub) -> str:
+    """Return the label of a progress bar, with the end of the wait if GitHub has asked for one."""
+    if github.resume_at <= wall_clock():
+        return label
+    return f"{label}; GitHub asks to wait until {format_output_time(github.resume_at, '%H:%M:%S %Z')}"
 
 
 def read_scan_environment(terminal: Terminal) -> Mapping[str, str]:

@@ -10,6 +10,7 @@ from itertools import permutations
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.cli.scan.github import ReadOnlyGitHub
 from bot.cli.scan.repositories import Found, RepositoryFinder
+from bot.config.policy import compute_policy_hash
 from bot.config.repository_file import build_config_file_record
 from bot.features.upkeep.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
@@ -29,8 +30,8 @@ from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
 from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport, build_import_source
 from bot.record.inbound import Actor, Inbound, RepositoryChange, RepositoryChanged, RepositorySnapshot
-from bot.record.payload import ConfigFilesRead, Received, UnparkChoice, Unparked
-from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind
+from bot.record.payload import ConfigFilesRead, PolicyAdopted, Received, UnparkChoice, Unparked
+from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind, Policy
 from bot.state.deliveries import MAX_WEBHOOK_DELAY
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id
@@ -107,6 +108,11 @@ class Scanner:
         cause = f"scan:{generate_salt().hex()}"
         await self.context.propose(Received(inbound), cause)
         await self.context.wait_for_decision(cause)
+
+    async def adopt_policy(self, policy: Policy | None) -> None:
+        """Log ``policy``, unless there is none or the log has it already."""
+        if policy is not None and (policy_hash := compute_policy_hash(policy)) != self.state.policy_hash:
+            await self.context.propose(PolicyAdopted(policy_hash, policy), policy_hash)
 
     async def catch_up(self) -> None:
         """Decide what the last scan left undecided, and try again what it parked."""

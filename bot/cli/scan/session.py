@@ -15,11 +15,9 @@ from bot.cli.scan.readers import record_repository_readers
 from bot.cli.scan.replica import run_scan_replica
 from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.cli.scan.scanner import MAX_CONCURRENT_REPOSITORIES, Scanner
-from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
 from bot.orchestrator.inputs import upstream
 from bot.record.inbound import ItemPollDue
-from bot.record.payload import PolicyAdopted
 from bot.record.policy import TRIAL_NAMES
 from bot.state.model import State
 
@@ -110,11 +108,7 @@ class ScanSession:
         """Record the policy and the repositories, import those that are read completely, and then read the
         single plans.
         """
-        policy = self.settings.policy
-        if policy is not None and compute_policy_hash(policy) != scanner.state.policy_hash:
-            await scanner.context.propose(
-                PolicyAdopted(compute_policy_hash(policy), policy), compute_policy_hash(policy)
-            )
+        await scanner.adopt_policy(self.settings.policy)
         await scanner.catch_up()
         owners = [target.owner for target in repositories_by_target if target.repo is None]
         listed = [repository for repositories in repositories_by_target.values() for repository in repositories]
