@@ -52,10 +52,10 @@ class Terminal:
         if with_demo is not self.environment:
             self.environment = {**with_demo, KEEP_AWAKE_VARIABLE: "no"}
             return self.environment
-        self._use_installation(command)
+        self.use_installation(command)
         return {}
 
-    def _use_installation(self, command: str) -> None:
+    def use_installation(self, command: str) -> None:
         """Add the user's installation to the environment, unless ``command`` is to make a folder of its own."""
         if command in COMMANDS_WITH_OWN_FOLDER:
             return

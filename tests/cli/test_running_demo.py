@@ -13,6 +13,7 @@ import click
 import pytest
 
 from bot.cli import main as terminal
+from bot.cli.agents import crewai_install
 from bot.cli.client.running_demo import (
     COMMANDS_NEVER_USING_DEMO,
     COMMANDS_PREFERRING_SCAN,
@@ -93,6 +94,13 @@ def test_command_that_passes_over_a_demo_says_so(user, demo, capfd, command, var
     assert f"`ecos {command}` uses your real installation" in capfd.readouterr().err
     used(user | {"ECOS_DATA_DIR": demo.folder}, command)
     assert capfd.readouterr().err == ""
+
+
+def test_install_of_crewai_says_nothing_of_a_running_demo(user, demo, capfd, monkeypatch):
+    monkeypatch.setattr(crewai_install, "install_with_progress", lambda *_: True)
+    assert terminal.main(["crewai", "--install"], user) == 0
+    out, err = capfd.readouterr()
+    assert ("CrewAI is now installed" in out, err) == (True, "")
 
 
 def test_command_that_reaches_a_demo_by_its_address_or_another_path_is_not_called_real(user, demo, capfd):

@@ -23,7 +23,7 @@ from bot.cli.output.formatting import (
     truncate_to_minute,
 )
 from bot.cli.output.markdown import show_table
-from bot.cli.terminal import pass_settings
+from bot.cli.terminal import Terminal, pass_settings
 from bot.features.agents.teams.model import (
     AssignTasks,
     FormTeam,
@@ -296,9 +296,18 @@ def _run_selected_mode(environment: Mapping[str, str], /, **options: Any) -> Non
     mode.run(environment, **{name: options[name] for name in names})
 
 
+@click.pass_obj
+def _run_with_settings(terminal: Terminal, /, **options: Any) -> None:
+    if options["install"]:  # It installs for the user's own model, so a running demo has no part in it.
+        terminal.use_installation("crewai")
+        _run_selected_mode(terminal.load_settings(), **options)
+    else:
+        pass_settings(_run_selected_mode)(**options)
+
+
 crewai_command = click.Command(
     "crewai",
-    callback=pass_settings(_run_selected_mode),
+    callback=_run_with_settings,
     params=[
         *(
             option

@@ -4,6 +4,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.basics.errors import Misconfigured
+from bot.crews.install_check import check_crewai
+from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.lab.audit.teamwork import issue_named
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.invitation import page_of
@@ -68,11 +70,20 @@ def invitation(stage: DemoRun) -> str:
         "- Close the master issue FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
         "- Draft which work realises the theory in WAZAA#29:\n"
         f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"
-        f"{WITH_MODEL if stage.has_model else WITHOUT_MODEL}\n"
+        f"{describe_draft(stage.bot.settings.crews)}\n"
         + "".join(f"{stop.title}: {url}/{stop.name}\n" for stop in (GATE, DRAFT))
         + f"{DASHBOARD.title}: {stage.run.dashboard}\n\n"
         "GitHub is simulated, at 6 November 2025. Issues are invented, agents scripted."
     )
+
+
+def describe_draft(crews: CrewSettings | None) -> str:
+    """Say what a draft compares, which depends on whether a model can be asked."""
+    if crews is None or crews.model.name == EXTRACTIVE:
+        return WITHOUT_MODEL
+    if problem := check_crewai(crews):
+        return f"  This compares only tasks until your model can be asked.\n  {problem}.\n"
+    return WITH_MODEL
 
 
 def has_git() -> bool:
