@@ -10,6 +10,7 @@ from tempfile import TemporaryDirectory
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Duration
+from bot.config.agent_settings import read_agent_key
 from bot.config.plain_text import strip_quotes
 from bot.config.values import SettingErrors, parse_whole_number, quote_unless_secret, read_key_file, validate_http_url
 from bot.config.variables import is_credential
@@ -30,6 +31,8 @@ from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES
 KEY_FILE_VARIABLE = "ECOS_LLM_KEY_FILE"
 KEY_VARIABLE = "ECOS_LLM_KEY_VARIABLE"
 """The name of the setting that names another variable, which holds the model's key."""
+AGENT_KEY_PREFIX = "agent:"
+"""Begins the value of that setting which stands for the key in an agent's own settings, such as ``agent:kilo``."""
 READS_CODE_VARIABLE = "ECOS_LLM_READS_CODE"
 BUDGET_VARIABLES = ("ECOS_LLM_RUN_BUDGET", "ECOS_LLM_DAY_BUDGET")
 INHERITED_VARIABLES = (
@@ -156,7 +159,9 @@ def _find_key_variable(model: str, address: str | None, environment: Mapping[str
 
 
 def _read_model_key(model: str, address: str | None, path: str, environment: Mapping[str, str]) -> str | None:
-    """Return the model's key from the file at ``path``, or from its environment variable if ``path`` is empty."""
+    """Return the model's key from the file at ``path``, or if that is empty, from its variable or an agent."""
+    if not path and environment.get(KEY_VARIABLE, "").strip().startswith(AGENT_KEY_PREFIX):
+        return _read_key_of_agent(address or "", environment)
     if not path:
         variable = _find_key_variable(model, address, environment)
         key = environment.get(variable, "") if variable else ""
@@ -166,6 +171,26 @@ def _read_model_key(model: str, address: str | None, path: str, environment: Map
         problem = "holds more than one word" if words else "is empty"
         raise Misconfigured(f"{KEY_FILE_VARIABLE}: {path} {problem}: put the provider's key there, and nothing else")
     return words[0]
+
+
+def _read_key_of_agent(address: str, environment: Mapping[str, str]) -> str | None:
+    """Return the key for ``address`` in the settings of the agent that ``ECOS_LLM_KEY_VARIABLE`` names, or None."""
+    _, is_of_agent, agent = environment.get(KEY_VARIABLE, "").strip().partition(AGENT_KEY_PREFIX)
+    key = read_agent_key(agent, address, environment) if is_of_agent and address else None
+    if key is None or len(key.split()) != 1:
+        return None
+    key = key.strip()
+    # An agent may use GitHub's models, with a token that also opens the repositories.
+    names = (name for name, value in environment.items() if value.strip() == key)
+    return None if any(is_credential(name, key) for name in ("", *names)) else key
+
+
+def explain_missing_agent_key(reference: str, model: ModelSettings) -> str:
+    """Say why a ``reference`` such as ``agent:kilo`` gives ``model`` no key, and what to do."""
+    return (
+        f"the settings of {reference.removeprefix(AGENT_KEY_PREFIX)} have none for {model.url_without_credentials}: "
+        "set the variable that they name and restart ecos, or run `ecos up --model 'ADDRESS NAME VARIABLE'`"
+    )
 
 
 def _extract_key(text: str) -> str:
@@ -178,6 +203,7 @@ def collect_model_secrets(environment: Mapping[str, str]) -> set[str]:
     keys = [value.strip() for name, value in environment.items() if name.endswith("_API_KEY")]
     keys.append(strip_quotes(environment.get(environment.get(KEY_VARIABLE, "").strip(), "")).strip())
     path, address = (environment.get(name, "").strip() for name in (KEY_FILE_VARIABLE, "ECOS_LLM_BASE_URL"))
+    keys.append(_read_key_of_agent(address, environment) or "")
     with suppress(Misconfigured):
         if os.path.isfile(path):  # noqa: PTH113 false for a key given as its path; and a pipe is read once
             keys.append(_extract_key(read_key_file(KEY_FILE_VARIABLE, path, "")))

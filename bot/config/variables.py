@@ -73,7 +73,9 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
     EnvironmentVariable(
         "ECOS_LLM_KEY_FILE", "", "path of the key; without it, only the provider gets its usual variable"
     ),
-    EnvironmentVariable("ECOS_LLM_KEY_VARIABLE", "", "name of the variable that holds the key, as for a gateway"),
+    EnvironmentVariable(
+        "ECOS_LLM_KEY_VARIABLE", "", "name of the variable that holds the key, or agent:kilo for Kilo's own key"
+    ),
     EnvironmentVariable("ECOS_LLM_TIMEOUT", "60", "seconds that the model may be silent; twice that if it reasons"),
     EnvironmentVariable("ECOS_LLM_CONTEXT", "128000", "tokens that the model takes, prompt and answer together"),
     EnvironmentVariable("ECOS_LLM_ANSWER_TOKENS", "4000", "longest answer; four times that if the model reasons"),

@@ -130,6 +130,7 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
         ({}, "kilo", False, None),
         ({"ECOS_AGENT": "kilo"}, "kilo", True, None),
         ({"ECOS_LLM": "openai/mine"}, "kilo", True, None),
+        ({"ECOS_LLM": "openai/mine", "ECOS_AGENT": "claude", "ECOS_PLANNER": "claude"}, "kilo", True, "kilo"),
         ({"ECOS_PLANNER": "none"}, "kilo", True, None),
         ({"ECOS_AGENT": "kilo", "ECOS_PLANNER": "kilo"}, "none", True, ""),
     ],

@@ -11,12 +11,20 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
 from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
-from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, get_provider_key_variable, read_crew_settings
-from bot.config.variables import read_variables_with_defaults
+from bot.config.crews import (
+    AGENT_KEY_PREFIX,
+    KEY_FILE_VARIABLE,
+    KEY_VARIABLE,
+    explain_missing_agent_key,
+    get_provider_key_variable,
+    read_crew_settings,
+)
+from bot.config.variables import PLANNER_DRAFTS_VARIABLE, PLANNER_VARIABLE, read_variables_with_defaults
 from bot.crews.install_check import CrewaiMissing, advise_installing_crewai, explain_missing_crewai, select_crew_python
 from bot.crews.llm.providers import is_providers_own_address
 from bot.crews.run_budget import RunBudget, format_dollars
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, ModelSettings
+from bot.features.agents.split.planner_choice import choose_planning_profile
 from bot.record.draft import ModelUsage
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
@@ -32,7 +40,7 @@ _SELF_HOSTED_PROVIDERS = ("ollama", "ollama_chat", "hosted_vllm")
 
 
 def check_crews(environment: Mapping[str, str], state: State | None, now: Instant) -> Iterator[Diagnosis]:
-    """Yield a diagnosis each for the crews' interpreter, model, key and budget.
+    """Yield a diagnosis each for who writes drafts, and for the crews' interpreter, model, key and budget.
 
     Problems are only warnings, since drafts are made without a model if no crew works. ``state`` is None if
     the ledger could not be read; the budget is then not checked.
@@ -49,10 +57,23 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
         interpreter = _check_interpreter(crew_settings)
     left_today = crew_settings.day.subtract(ModelUsage() if state is None else get_model_usage_today(state, now))
     budget = [] if state is None else [_check_daily_budget(crew_settings, left_today)]
+    yield _name_draft_writer(crew_settings.model, variables, has_crewai=interpreter.status is DiagnosisStatus.OK)
     yield interpreter
     others_passed = all(diagnosis.status is DiagnosisStatus.OK for diagnosis in (interpreter, *budget))
-    yield from _check_model(crew_settings, left_today, may_ask=others_passed)
+    yield from _check_model(crew_settings, variables[KEY_VARIABLE], left_today, may_ask=others_passed)
     yield from budget
+
+
+def _name_draft_writer(model: ModelSettings, variables: Mapping[str, str], *, has_crewai: bool) -> Diagnosis:
+    """Say who writes a draft for which no ``--agent`` is given."""
+    subject = "drafts"
+    if has_crewai:
+        return report_ok(subject, f"written by the model {model.name}")
+    planner = choose_planning_profile(variables[PLANNER_VARIABLE], "")
+    if planner and variables[PLANNER_DRAFTS_VARIABLE] == "yes":
+        return report_ok(subject, f"written by {planner}, the agent that plans, when a person asks for one")
+    advice = f"; {PLANNER_DRAFTS_VARIABLE}=yes lets {planner} write them" if planner else ""
+    return report_ok(subject, f"written without a model, by comparing words{advice}")
 
 
 def _check_interpreter(settings: CrewSettings) -> Diagnosis:
@@ -90,7 +111,9 @@ def _check_interpreter(settings: CrewSettings) -> Diagnosis:
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: bool) -> Iterator[Diagnosis]:
+def _check_model(
+    settings: CrewSettings, key_variable: str, left_today: ModelUsage, *, may_ask: bool
+) -> Iterator[Diagnosis]:
     """Yield the diagnoses on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
     subject = "crews, model"
@@ -101,7 +124,7 @@ def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: boo
         yield report_ok(subject, f"not used: answers are replayed from {model.replay}")
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
-    key_diagnosis = _check_model_key(model)
+    key_diagnosis = _check_model_key(model, key_variable)
     if may_ask and key_diagnosis.status is not DiagnosisStatus.WARN:
         yield probe_model(settings, subject, name, left_today)
     else:
@@ -109,11 +132,13 @@ def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: boo
     yield key_diagnosis
 
 
-def _check_model_key(model: ModelSettings) -> Diagnosis:
+def _check_model_key(model: ModelSettings, key_variable: str) -> Diagnosis:
     subject = "crews, key"
     variable = get_provider_key_variable(model.name)
     if model.key:
         return report_ok(subject, "set")
+    if key_variable.startswith(AGENT_KEY_PREFIX):
+        return report_warning(subject, f"not set, since {explain_missing_agent_key(key_variable, model)}")
     if not is_providers_own_address(model.name, model.base_url):
         advice = f"if this server needs a key, name its variable in {KEY_VARIABLE}"
         return report_skipped(subject, f"not set, since {variable} goes only to its provider; {advice}")

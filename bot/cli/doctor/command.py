@@ -62,7 +62,7 @@ from bot.system.terminal import substitute_program_name
 
 _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
 """The subjects whose diagnoses mean nothing for a PBFT member that has never run."""
-_ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "/rpc")
+_ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "drafts", "/rpc")
 """The subjects whose diagnoses are printed even if the check passed."""
 _NOT_SET_UP = """wrong  ecos is not set up here.
        On a laptop, run `ecos up`. On a server, run `ecos setup`.

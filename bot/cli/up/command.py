@@ -41,10 +41,11 @@ def up_command(
 ) -> None:
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
-    The first time, it sets ecos up as `ecos init` does, and asks for an agent, a language model and test commands.
-    You can skip each of these. A language model needs CrewAI, which it offers to install. With --yes, it installs
-    that, accepts no test command, and starts an agent only if --agent names one. Your GitHub token comes from
-    GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
+    The first time, it sets ecos up as `ecos init` does, and asks for an agent, test commands and who writes drafts.
+    You can skip each of these. If the agent's settings name a gateway and a model, it proposes those for drafts.
+    A language model needs CrewAI, which it offers to install. With --yes, it installs that, chooses no model, accepts
+    no test command, and starts an agent only if --agent names one. Your GitHub token comes from GH_TOKEN,
+    GITHUB_TOKEN or `gh auth token`, and is not stored.
     """
     if click.get_current_context().args:  # click's own error would repeat the secret
         raise click.UsageError(
@@ -66,6 +67,11 @@ def up_command(
     choices = prepare_start(terminal, options, agent, model, notify=notify)
     remember_installation(terminal.environment, folder)
 
-    offer_crewai(terminal.load_settings(), is_model_new=model is not None, says_yes=options.yes)
+    offer_crewai(
+        terminal.load_settings(),
+        is_model_new=model is not None,
+        says_yes=options.yes,
+        has_agreed=choices.installs_crewai,
+    )
     run_bot_and_runner(terminal, choices, in_browser=not no_browser)
     print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))

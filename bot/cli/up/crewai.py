@@ -19,25 +19,24 @@ from bot.system.private_files import write_private_file
 from bot.system.terminal import has_terminal
 
 
-def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: bool) -> None:
+def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: bool, has_agreed: bool = False) -> None:
     """Install CrewAI if the model needs it, and the user agrees on the terminal or with ``--yes``.
 
-    A no is remembered until the user names a model again. The bot starts in any case, and then says what is missing.
+    ``has_agreed`` says that the install was part of an earlier question. A no is remembered until the user names a
+    model again. The bot starts in any case, and then says what is missing.
     """
-    variables = read_variables_with_defaults(settings)
-    model = validate_model_name(variables["ECOS_LLM"])
+    model = validate_model_name(read_variables_with_defaults(settings)["ECOS_LLM"])
     declined_file = get_declined_crewai_path(get_data_dir(settings))
-    if is_model_new:
+    if is_model_new or has_agreed:
         remove_file(declined_file)
-    if model == EXTRACTIVE or variables["ECOS_CREW_PYTHON"] or not (says_yes or has_terminal()):
+    if not (says_yes or has_terminal()) or not _needs_install(settings) or _read_declined_model(declined_file) == model:
         return
     library = find_provider_library(model)
-    if _is_installed(library) or _read_declined_model(declined_file) == model:
-        return
     try:
         target = choose_install_target()
-        print_safe_text(f"\nThe model needs {name_packages(library)}: {describe_install(target, library)}")
-        if says_yes or click.confirm("Install it now?", default=True):
+        if not has_agreed:
+            print_safe_text(f"\nThe model needs {name_packages(library)}: {describe_install(target, library)}")
+        if has_agreed or says_yes or click.confirm("Install it now?", default=True):
             install_with_progress(target, library)
             print_safe_text(f"{name_packages(library)} is now installed.")
         else:
@@ -46,12 +45,23 @@ def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: b
         print_safe_text(f"{error}\nUntil then, ecos works without the model.", err=True)
 
 
-def _is_installed(library: str | None) -> bool:
-    try:
-        find_crew_environment(library)
-    except CrewaiMissing:
+def describe_needed_install(settings: Mapping[str, str]) -> str | None:
+    """Say what must be installed for the model in ``settings``, if anything. Raises Misconfigured if it cannot be."""
+    if not _needs_install(settings):
+        return None
+    library = find_provider_library(settings["ECOS_LLM"])
+    return f"{name_packages(library)}: {describe_install(choose_install_target(), library)}"
+
+
+def _needs_install(settings: Mapping[str, str]) -> bool:
+    variables = read_variables_with_defaults(settings)
+    if variables["ECOS_LLM"] == EXTRACTIVE or variables["ECOS_CREW_PYTHON"]:
         return False
-    return True
+    try:
+        find_crew_environment(find_provider_library(variables["ECOS_LLM"]))
+    except CrewaiMissing:
+        return True
+    return False
 
 
 def _read_declined_model(file: Path) -> str | None:

@@ -1,11 +1,19 @@
 """Parses the one line in which the user names a language model, and checks that the model's address answers."""
 
+import re
 from collections.abc import Mapping
 
 import httpx2
 
 from bot.basics.errors import Misconfigured
-from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE, READS_CODE_VARIABLE, read_crew_settings
+from bot.config.crews import (
+    AGENT_KEY_PREFIX,
+    KEY_FILE_VARIABLE,
+    KEY_VARIABLE,
+    READS_CODE_VARIABLE,
+    explain_missing_agent_key,
+    read_crew_settings,
+)
 from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import EXTRACTIVE, ModelSettings
@@ -15,6 +23,7 @@ from bot.system.network.failures import ConnectionBlocked
 NO_MODEL = "none"
 EXAMPLE_MODEL_LINE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
 TIMEOUT_SECONDS = 10
+_API_VERSION_PATTERN = re.compile(r"/v\d+\w*(?:/openai)?$")
 _CHANGE_MODEL_HINT = "`ecos up --model 'ADDRESS NAME VARIABLE'`"
 
 
@@ -79,6 +88,8 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     It asks a gateway for its list of models, which costs nothing.
     """
     variable = environment.get(KEY_VARIABLE, "").strip()
+    if variable.startswith(AGENT_KEY_PREFIX) and model.key is None:
+        return f"The model has no key, since {explain_missing_agent_key(variable, model)}."
     if variable and model.key is None:
         return "The variable with the model's key (see ECOS_LLM_KEY_VARIABLE) is empty: set it, and restart ecos."
     if model.base_url is None or model.replay or resolve_model_route(model).provider != "openai":
@@ -101,6 +112,7 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     if response.status_code in (401, 403):
         return f"The model at {address} refuses the key: correct it, or name its variable with {key_hint}."
     is_page = response.headers.get("content-type", "").startswith("text/html")
-    if response.status_code == 404 or is_page:
+    # Some servers answer questions, and have no list. Their address is in doubt only if it has an unusual end.
+    if (response.status_code == 404 or is_page) and not _API_VERSION_PATTERN.search(address):
         return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {address_hint}."
     return None

@@ -15,21 +15,29 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.agent import parse_agent_choice
 from bot.cli.up.bubblewrap import offer_bubblewrap
 from bot.cli.up.data_folder import is_set_up
+from bot.cli.up.drafts import ask_who_writes_drafts, find_agent_model
 from bot.cli.up.first_run import prepare_agent, prepare_reviewer
 from bot.cli.up.model import EXAMPLE_MODEL_LINE, NO_MODEL, decide_code_access, parse_model_choice
 from bot.cli.up.pull_request_tests import offer_pull_request_tests
+from bot.config.crews import KEY_FILE_VARIABLE, KEY_VARIABLE
 from bot.config.folder import make_data_folder
 from bot.config.settings import read_settings
+from bot.config.settings_file import read_settings_file
 from bot.config.variables import (
     AGENT_VARIABLE,
     NO_AGENT,
     NOTIFY_VARIABLE,
+    PLANNER_DRAFTS_VARIABLE,
     PLANNER_VARIABLE,
     get_data_dir,
+    is_in_practice,
     read_variables_with_defaults,
 )
 from bot.crews.settings import EXTRACTIVE
+from bot.features.agents.split.planner_choice import choose_planning_profile
 from bot.system.terminal import has_terminal
+
+_MODEL_VARIABLES = ("ECOS_LLM", "ECOS_LLM_BASE_URL", KEY_VARIABLE, KEY_FILE_VARIABLE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,6 +48,8 @@ class StartChoices:
     """The profile to run, if any."""
     untried_repositories: tuple[str, ...] = ()
     """The repositories whose commands were just accepted."""
+    installs_crewai: bool = False
+    """Whether the user has already agreed to install CrewAI."""
 
 
 def prepare_start(
@@ -67,8 +77,6 @@ def prepare_start(
         name, accepted = prepare_agent(terminal, agent and agent.strip().casefold(), may_ask=may_ask)
         if may_ask:
             _save_and_apply_settings(terminal, offer_bubblewrap(name, terminal.load_settings()))
-        if may_ask and is_first_time and not terminal.load_settings().get("ECOS_LLM"):
-            _save_model(terminal, _ask_for_model(terminal.load_settings(), name))
         _save_planner(terminal, name, may_ask=may_ask)
         reviewer_settings = prepare_reviewer(terminal.load_settings(), name, may_ask=may_ask)
         _save_and_apply_settings(terminal, {AGENT_VARIABLE: name, **reviewer_settings})
@@ -76,10 +84,15 @@ def prepare_start(
         name = NO_MODEL
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
+    installs_crewai = False
+    if may_ask and not is_in_practice(terminal.environment):
+        installs_crewai = _choose_draft_writer(
+            terminal, name, is_first_time=is_first_time, has_model_option=bool(model)
+        )
     if may_ask and name != NO_MODEL and not is_tutorial:
         settings = terminal.load_settings()
         offer_pull_request_tests(read_settings(settings, complete=False).policy_file, name, settings)
-    return StartChoices(None if name == NO_MODEL else name, tuple(accepted))
+    return StartChoices(None if name == NO_MODEL else name, tuple(accepted), installs_crewai)
 
 
 def _validate_agent_and_model(settings: Mapping[str, str], agent: str | None, model: str | None) -> dict[str, str]:
@@ -100,7 +113,8 @@ def _choose_notify_settings(terminal: Terminal, notify: bool | None, *, may_ask:
         addresses = choose_addresses(terminal.environment, terminal.load_settings(), may_ask=may_ask)
         print_safe_text("You get a message when it is your turn. --no-notify turns that off.")
         return {NOTIFY_VARIABLE: addresses}
-    print_safe_text("ecos sends no more messages.")
+    if terminal.load_settings().get(NOTIFY_VARIABLE, "").strip():
+        print_safe_text("ecos sends no more messages.")
     if terminal.environment.get(NOTIFY_VARIABLE, "").strip():
         print_safe_text(f"Unset {NOTIFY_VARIABLE}, or the next start sends them again.")
     return {NOTIFY_VARIABLE: ""}
@@ -127,7 +141,16 @@ def _save_planner(terminal: Terminal, agent: str, *, may_ask: bool) -> None:
     if planner := choose_planner_setting(terminal.load_settings(), agent, may_ask=may_ask):
         print_safe_text(f"{planner} also splits your plans, within its limits. {PLANNER_VARIABLE}=none turns that off.")
     if planner is not None:
-        _save_and_apply_settings(terminal, {PLANNER_VARIABLE: planner})
+        _change_planner(terminal, planner)
+
+
+def _change_planner(terminal: Terminal, planner: str) -> None:
+    """Save another planner, who does not inherit the consent to write drafts."""
+    changes = {PLANNER_VARIABLE: planner}
+    saved = read_settings_file(get_data_dir(terminal.environment))
+    if saved.get(PLANNER_DRAFTS_VARIABLE, "no") != "no":
+        changes[PLANNER_DRAFTS_VARIABLE] = ""
+    _save_and_apply_settings(terminal, changes)
 
 
 def choose_planner_setting(settings: Mapping[str, str], agent: str, *, may_ask: bool) -> str | None:
@@ -140,16 +163,33 @@ def choose_planner_setting(settings: Mapping[str, str], agent: str, *, may_ask: 
     if agent == earlier_agent or planner == NO_AGENT or planner not in ("", earlier_agent):
         return None
     has_model = settings.get("ECOS_LLM", "").strip() not in ("", EXTRACTIVE)
-    if may_ask and agent != NO_AGENT and not has_model:
+    if may_ask and agent != NO_AGENT and (planner or not has_model):
         return agent
     return "" if planner else None
 
 
-def _ask_for_model(settings: Mapping[str, str], agent: str) -> dict[str, str]:
-    if agent == NO_AGENT:
-        print_safe_text("\nWith a language model, ecos splits plans in prose. Checklists need none.")
-    else:
-        print_safe_text(f"\n{agent} can split your plans. Name a language model only if that should do it instead.")
+def _choose_draft_writer(terminal: Terminal, agent: str, *, is_first_time: bool, has_model_option: bool) -> bool:
+    """Ask once who writes drafts, and save the answer. Return whether the user has agreed to install CrewAI."""
+    settings = terminal.load_settings()
+    model = settings.get("ECOS_LLM", "").strip()
+    if model not in ("", EXTRACTIVE) or settings.get(PLANNER_DRAFTS_VARIABLE, "").strip():
+        return False
+    # At the next start, the shell's variables would overrule the saved ones.
+    is_model_chosen = has_model_option or any(terminal.environment.get(name, "").strip() for name in _MODEL_VARIABLES)
+    agent_model = None if is_model_chosen or agent == NO_AGENT else find_agent_model(agent, settings)
+    planner = choose_planning_profile(settings.get(PLANNER_VARIABLE, "").strip(), "")
+    if agent_model or planner:
+        choice = ask_who_writes_drafts(agent_model, planner, settings, is_first_time=is_first_time)
+        _save_model(terminal, choice.named_model)
+        _save_and_apply_settings(terminal, choice.settings)
+        return choice.installs_crewai
+    if is_first_time and not model:
+        _save_model(terminal, _ask_for_model(settings))
+    return False
+
+
+def _ask_for_model(settings: Mapping[str, str]) -> dict[str, str]:
+    print_safe_text("\nWith a language model, ecos splits plans in prose, and writes drafts. Checklists need none.")
     print_safe_text("It gets the plan, its comments and the code that it asks for.")
     print_safe_text(f"Write its address, its name and the variable that holds its key: {EXAMPLE_MODEL_LINE}")
     return prompt_until_valid("Which model?", NO_MODEL, partial(parse_model_choice, environment=settings))
@@ -163,7 +203,7 @@ def _save_model(terminal: Terminal, model: Mapping[str, str]) -> None:
     if notice:
         print_safe_text(notice)
     if model["ECOS_LLM"] != EXTRACTIVE and terminal.load_settings().get(PLANNER_VARIABLE):
-        _save_and_apply_settings(terminal, {PLANNER_VARIABLE: ""})
+        _change_planner(terminal, "")
     _save_and_apply_settings(terminal, {**model, **consent})
 
 

@@ -13,8 +13,9 @@ from typing import Any, cast
 import acp
 from acp import schema
 
+from bot.basics.nested import get_nested_value
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.output import ExitKind, classify_error, get_nested_value, parse_json_event
+from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
 from bot.system.places import find_command
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import ALTERNATIVE_PROGRAM_NAME

@@ -15,6 +15,8 @@ from pathlib import Path
 from textwrap import dedent
 from typing import Any, ClassVar, Literal
 
+from bot.basics.nested import get_nested_value
+
 ExitKind = Literal["exited", "crashed", "silent", "looped", "limit", "sign-in", "quota"]
 """The ways in which a program can end. ``exited`` means that it finished normally."""
 MAX_EVENT_BYTES = 16_000_000
@@ -73,13 +75,6 @@ def parse_json_event(line: str | bytes) -> dict[str, Any] | None:
         if isinstance(event := json.loads(line), dict):
             return event
     return None
-
-
-def get_nested_value(value: Any, *keys: str) -> Any:
-    """Follow ``keys`` through nested dictionaries, and return the value there, or ``None`` if a step is missing."""
-    for key in keys:
-        value = value.get(key) if isinstance(value, dict) else None
-    return value
 
 
 def _extract_texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:

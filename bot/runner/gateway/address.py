@@ -7,10 +7,10 @@ from pathlib import Path
 
 import httpx2
 
+from bot.config.agent_settings import AgentSettings, read_gateway_address
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import plan_fence
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.gateway.agent_settings import AgentSettings, read_gateway_address
 from bot.system.network.proxies import LOOPBACK_HOSTS, parse_proxy_address
 from bot.toolchains.toolchain import Link
 

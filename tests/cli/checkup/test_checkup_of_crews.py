@@ -185,3 +185,36 @@ def test_budget_in_dollars_without_a_price_is_rated_like_any_setting_that_preven
     (finding,) = (finding for finding in findings if finding.about == "ECOS_LLM_PRICE")
     assert finding.status is status
     assert finding.words.startswith("is not set, so a budget in dollars cannot be checked")
+
+
+@pytest.mark.parametrize(
+    ("variables", "prints", "writer"),
+    [
+        ({}, "", "without a model, by comparing words"),
+        (
+            {"ECOS_PLANNER": "kilo"},
+            "",
+            "without a model, by comparing words; ECOS_PLANNER_DRAFTS=yes lets kilo write them",
+        ),
+        ({"ECOS_PLANNER": "none", "ECOS_PLANNER_DRAFTS": "yes"}, "", "without a model, by comparing words"),
+        (
+            {"ECOS_PLANNER": "kilo", "ECOS_PLANNER_DRAFTS": "yes", "ECOS_LLM": MODEL},
+            "echo 1.15.30",
+            f"by the model {MODEL}",
+        ),
+        (
+            {"ECOS_PLANNER": "kilo", "ECOS_PLANNER_DRAFTS": "yes", "ECOS_LLM": MODEL},
+            "exit 1",
+            "by kilo, the agent that plans, when a person asks for one",
+        ),
+    ],
+)
+def test_doctor_says_who_writes_drafts(tmp_path, variables, prints, writer):
+    assert told(ECOS_CREW_PYTHON=interpreter(tmp_path, prints), **variables)["drafts"] == f"ok written {writer}"
+
+
+def test_doctor_warns_if_the_agent_has_no_key_for_the_saved_address(tmp_path):
+    said = told(
+        ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://gw.test/v1", ECOS_LLM_KEY_VARIABLE="agent:kilo", HOME=str(tmp_path)
+    )
+    assert said["key"].startswith("warn not set, since the settings of kilo have none for http://gw.test/v1")

@@ -1,5 +1,8 @@
 """``ecos up`` offers to install CrewAI. uv is real, and its mirror has tiny packages in place of CrewAI's."""
 
+import json
+import re
+
 import pytest
 
 from tests.crews.install_harness import serve_mirror
@@ -42,6 +45,21 @@ async def test_no_is_remembered_until_a_model_is_named_again_and_yes_installs(la
     assert "Installing the packages for crewai" in accepted
     assert "CrewAI is now installed." in accepted
     assert "CrewAI" not in await start_and_stop(laptop, answers=["y"])
+
+
+async def test_one_yes_names_the_model_of_the_agent_and_installs(laptop, mirror):
+    house = {"options": {"baseURL": f"{mirror.url}/v1", "apiKey": "sk-of-the-house"}}
+    (file := laptop.folder / "home/.config/kilo/kilo.json").parent.mkdir(parents=True)
+    file.write_text(json.dumps({"model": "house/big", "provider": {"house": house}}))
+    laptop.install("kilo", "exit 1")
+
+    accepted = await start_and_stop(laptop, "--agent", "kilo", answers=["y"])
+
+    assert re.findall(r"(.*\?) \[", accepted) == ["Should big write drafts (yes, no or kilo)?"]
+    assert accepted.count("about 750 MB") == 1
+    assert "CrewAI is now installed." in accepted
+    assert "sk-of-the-house" not in accepted
+    assert "drafts" not in await start_and_stop(laptop, answers=[])
 
 
 async def test_without_a_terminal_only_yes_installs_and_a_failure_does_not_stop_the_start(laptop, mirror):

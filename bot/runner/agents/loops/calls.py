@@ -4,8 +4,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from bot.basics.nested import get_nested_value
 from bot.runner.agents.loops.rule import ToolCall
-from bot.runner.agents.output import get_nested_value
 
 _MAX_OPEN_CALLS = 200
 _CODEX_CALL_TYPES = ("command_execution", "mcp_tool_call", "collab_tool_call", "file_change", "web_search")
