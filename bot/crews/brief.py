@@ -106,6 +106,8 @@ class WorkSearch:
     """Those ``candidates`` that are in the brief only because of the search."""
     refused_count: int = 0
     """The number of items that are no candidates because a person has unlinked or rejected them."""
+    lacks_search_words: bool = False
+    """Whether most items are in another language than the plan, and no model has written search words in theirs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,6 +148,15 @@ class Brief:
     """Whether a model writes in the language of the plan, since nobody has set ``language``."""
     judges_suggestions: bool = False
     """Whether the crew only says which unlinked work belongs to the plan, without gaps or sentences."""
+    plan_language: Language | None = None
+    """The plan's language, if the brief follows that, ecos has texts in it, and it is not ``language``."""
+    search_language: str = ""
+    """The English name of a language. If there is one, the crew only writes search words for the plan in it."""
+
+    @property
+    def sentence_language(self) -> Language:
+        """The language of ecos's own words in a draft that a model has written."""
+        return self.plan_language or self.language
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:

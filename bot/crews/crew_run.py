@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable
 
 from bot.crews.agent_tasks import Exchange, TaskRunner
-from bot.crews.due_steps import list_due_stages
+from bot.crews.due_steps import find_next_step_name
 from bot.crews.llm.errors import CrewAIError, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.llm.server_habits import ServerHabits
@@ -13,7 +13,6 @@ from bot.crews.model_client import ModelClient, is_guardrail_failure, summarize_
 from bot.crews.port import Job, Step
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
-from bot.crews.split.due_steps import find_next_role
 from bot.crews.split.steps import run_split_steps
 from bot.crews.worker.messages import StreamingMode
 from bot.record.draft import CrewFault
@@ -55,7 +54,7 @@ async def take_due_steps(
                 await job.book(client.spent)
             cause = client.failure or error
             fault = _classify_failure(cause, is_model_failure=client.failure is not None)
-            step = find_next_role(done) if job.brief.text else list_due_stages(done, job.brief)[0].name
+            step = find_next_step_name(done, job.brief)
             raise CrewRunFailed(fault, f"{step}: {_describe_cause(cause, fault, model)}") from None
 
 

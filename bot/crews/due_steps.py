@@ -12,6 +12,7 @@ from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pa
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
+from bot.crews.search_words import SEARCH_WORDS_STEP, normalize_search_words
 from bot.crews.split import due_steps as split
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
@@ -47,7 +48,16 @@ def list_due_stages(done: Sequence[Step], brief: Brief) -> tuple[DueMatchingStep
 
 def has_steps_left(done: Sequence[Step], brief: Brief) -> bool:
     """Return whether the crew run needs further steps. A split is judged by its own rules."""
-    return bool(split.find_next_role(done) if brief.text else list_due_stages(done, brief))
+    return find_next_step_name(done, brief) is not None
+
+
+def find_next_step_name(done: Sequence[Step], brief: Brief) -> str | None:
+    """Return the name of the step, or in a split of the role, that is due after ``done``, if one is."""
+    if brief.text:
+        return split.find_next_role(done)
+    if brief.search_language:
+        return None if done else SEARCH_WORDS_STEP
+    return next((stage.name for stage in list_due_stages(done, brief)), None)
 
 
 def _parse_pairs_to_review_or_redo(role: Part, answer: str) -> frozenset[PlanWorkPair]:
@@ -60,12 +70,15 @@ def validate_next_step(done: Sequence[Step], step: Step, brief: Brief) -> None:
     if brief.text:
         split.validate_next_split_step(done, step)
         return
-    stages = list_due_stages(done, brief)
-    if not stages or stages[0].name != step.name:
-        expected = stages[0].name if stages else "no further step"
-        raise MalformedJson(f"$.name: expected {expected}, found {step.name[:40]!r}")
-    previous_answer = done[-1].answer if done else None
-    if normalize_answer(stages[0].part, step.answer, brief, previous_answer) != step.answer:
+    expected_name = find_next_step_name(done, brief)
+    if step.name != expected_name:
+        raise MalformedJson(f"$.name: expected {expected_name or 'no further step'}, found {step.name[:40]!r}")
+    if brief.search_language:
+        normal_answer = normalize_search_words(step.answer)
+    else:
+        previous_answer = done[-1].answer if done else None
+        normal_answer = normalize_answer(list_due_stages(done, brief)[0].part, step.answer, brief, previous_answer)
+    if normal_answer != step.answer:
         raise MalformedJson("$.answer: expected an answer spelled as all are")
 
 
@@ -118,6 +131,8 @@ def build_crew_result(
     error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
     if brief.text and (proposal := split.find_last_proposal(done)):
         return Finished((), DraftAuthorKind.CREW, error_line, proposal=proposal)
+    if brief.search_language and done:
+        return Finished((), DraftAuthorKind.CREW, error_line)
     pairs = None if brief.text else collect_confirmed_pairs(done)
     if pairs is not None:
         explanations = _collect_explanations(done, pairs)

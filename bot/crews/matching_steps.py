@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import get_type_hints
 
@@ -17,6 +17,7 @@ from bot.crews.llm.errors import CrewAIError, PromptTooLong
 from bot.crews.port import Step
 from bot.crews.prompt_data import render_data_block
 from bot.crews.run_budget import BudgetExhausted
+from bot.crews.search_words import SEARCH_WORDS_STEP, SearchWords, normalize_search_words
 from bot.crews.worker import messages
 
 _PROMPTS_FOLDER = Path(__file__).parent / "prompts"
@@ -36,11 +37,37 @@ async def run_matching_steps(
 
     Raises :class:`CrewAIError` or :class:`BudgetExhausted`.
     """
+    if brief.search_language:
+        if not done:
+            answer = await _ask_for_search_words(brief, runner)
+            on_step(Step(SEARCH_WORDS_STEP, answer, runner.client.take_step_cost()))
+        return
     steps = list(done)
     while stages := list_due_stages(steps, brief):
         answer = await _AgentStep(stages[0], steps[-1] if steps else None, runner).get_answer(brief)
         steps.append(Step(stages[0].name, answer, runner.client.take_step_cost()))
         on_step(steps[-1])
+
+
+async def _ask_for_search_words(brief: Brief, runner: TaskRunner) -> str:
+    """Return the validated search words for ``brief``. Of a plan that is too long, every other passage is left out."""
+    task = _TASKS[SEARCH_WORDS_STEP]
+    form = AnswerForm(
+        schema=build_answer_schema(SearchWords.__name__, get_type_hints(SearchWords)),
+        parse=normalize_search_words,
+        max_corrections=1,  # The draft can do without search words, and the matcher needs the budget.
+    )
+    while True:
+        description = f"{task['description']}\n\n{render_data_block(brief)}"
+        can_shorten = len(brief.theory) > 1
+        if not can_shorten or runner.client.fits_in_context(description, PROMPT_OVERHEAD_TOKENS):
+            try:
+                agent_task = AgentTask(_AGENTS[SEARCH_WORDS_STEP], description, task["expected_output"])
+                return await runner.ask_for_answer(agent_task, form)
+            except CrewAIError:
+                if not (can_shorten and isinstance(runner.client.failure, PromptTooLong)):
+                    raise
+        brief = replace(brief, theory=brief.theory[::2])
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,7 +22,7 @@ def render_data_block(brief: Brief) -> str:
         "target": {
             "ref": _sanitize_text(brief.ref),
             "title": _sanitize_text(brief.title),
-            "language": "that of the theory" if brief.follows_plan_language else brief.language.name.title(),
+            "language": _name_answer_language(brief),
             **_keep_texts_with_words(status=brief.status),
         },
         "theory": [_describe_plan_item(fact) for fact in brief.theory],
@@ -31,6 +31,14 @@ def render_data_block(brief: Brief) -> str:
     json_data = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
     json_data = json_data.replace("<", "\\u003c").replace(">", "\\u003e")
     return f"{DATA_BLOCK_START}\n{json_data}\n{DATA_BLOCK_END}"
+
+
+def _name_answer_language(brief: Brief) -> str:
+    if brief.search_language:
+        return brief.search_language
+    if brief.follows_plan_language and brief.plan_language is None:
+        return "that of the theory"
+    return brief.sentence_language.name.title()
 
 
 def _describe_plan_item(fact: TheoryFact) -> dict[str, object]:

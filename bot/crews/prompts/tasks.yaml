@@ -97,3 +97,12 @@ review suggestions:
   expected_output: >-
     JSON and nothing else, in this form but with ids of the data:
     {"pairs":[{"theory":"T901","right":["W901"],"wrong":["W902"]},{"theory":"T902","right":["W903"],"wrong":[]}]}
+
+search-words:
+  description: |-
+    The data below is a plan (theory: T1, T2 … in its order). Its work is among issues and pull requests that are written in the target's `language`, which is not that of the plan. A search will compare your words with theirs.
+
+    Write one phrase in that language for the plan's title, and one for each thing that the plan asks for or decides, at most 40 in all. Word each like the title of an issue or pull request that does this thing, in 3 to 12 words. Use the terms that developers use in that language, with a common synonym, and the name of a tool or file where the plan clearly means one. Leave out background, rejected alternatives, and what is out of scope.
+  expected_output: >-
+    JSON and nothing else, in this form:
+    {"phrases":["…","…"]}

@@ -6,7 +6,7 @@ All functions are pure.
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
 
-from bot.basics.vocabulary import FOREVER, Instant, IssueId, Relation
+from bot.basics.vocabulary import FOREVER, Instant, IssueId, Language, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.feature_tables.drops import is_reverted
@@ -24,10 +24,10 @@ MAX_LINKED_NAMES = 25
 MAX_NAMES_CHARS = 6_000
 
 
-def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
+def render_link_phrase(item: IssueId, link: Link, audience: Audience, language: Language | None = None) -> Markdown:
     """Render ``link`` as seen from ``item``: a verb and the name of the other end, such as ``depends on api#29``."""
     inward = link.source != item
-    texts = TEXTS[audience.language]
+    texts = TEXTS[language or audience.language]
     verb = texts.verb(relation=link.relation.value, inward=inward)
     if inward and link.relation is Relation.CLOSES:
         open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
@@ -36,10 +36,10 @@ def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdow
     return Markdown("{} {}").format(verb, audience.render_item_link(link.source if inward else link.target))
 
 
-def render_link_sentence(link: Link, audience: Audience) -> Markdown:
+def render_link_sentence(link: Link, audience: Audience, language: Language | None = None) -> Markdown:
     """Render ``link`` with both of its ends, such as ``web#54 depends on api#29``."""
     return Markdown("{} {}").format(
-        audience.render_item_link(link.source), render_link_phrase(link.source, link, audience)
+        audience.render_item_link(link.source), render_link_phrase(link.source, link, audience, language)
     )
 
 

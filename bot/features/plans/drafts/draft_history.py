@@ -22,7 +22,7 @@ from bot.features.plans.drafts.facts import (
     SectionEnded,
     SectionFact,
 )
-from bot.features.plans.drafts.inbounds import BRIEF_STEP, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
+from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
 from bot.features.plans.drafts.log_descriptions import SECTION_OUTCOME_DESCRIPTIONS
 from bot.features.plans.drafts.log_descriptions import describe_draft_fact as spoken
 from bot.features.plans.drafts.writers.crew_budgets import CostBooked
@@ -76,7 +76,7 @@ def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> 
     A booking remains in the history only if its model calls led to no step.
     """
     next_fact = next_event.what if next_event else None
-    own_steps = (LOOKUPS_STEP, VERIFIER_STEP, COMPARISON_STEP)
+    own_steps = (*BRIEF_STEPS, LOOKUPS_STEP, VERIFIER_STEP, COMPARISON_STEP)
     led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in own_steps
     return isinstance(event.what, CostBooked) and (led_to_step or isinstance(next_fact, CostBooked))
 
@@ -196,7 +196,7 @@ class _HistoryRenderer:
         """Yield a summary, the details and the cause of each event, in log order."""
         brief: Brief | None = None
         for event in events:
-            if isinstance(event.what, CrewAnswered) and event.what.step == BRIEF_STEP:
+            if isinstance(event.what, CrewAnswered) and event.what.step in BRIEF_STEPS:
                 brief = self._load_brief(event.what.answer)
             yield (
                 f"\nentry {event.entry.index}, {format_timestamp(event.entry.recorded_at)}: "
@@ -222,7 +222,7 @@ class _HistoryRenderer:
             case CrewAnswered(draft, step) if step == COMPARISON_STEP:
                 return f"draft {draft}: ecos noted its pairs and sentences"
             case CrewAnswered(draft, step):
-                summary = "ecos noted the facts to write it from" if step == BRIEF_STEP else f"{step} answered"
+                summary = "ecos noted the facts to write it from" if step in BRIEF_STEPS else f"{step} answered"
                 return f"draft {draft}: {summary}"
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
@@ -239,7 +239,7 @@ class _HistoryRenderer:
             case CrewAnswered(_, step, answer) if step == VERIFIER_STEP:
                 yield self.say.audience.words(answer) or "its findings are erased"
             case CrewAnswered(_, step, spent=spent) if step not in (LOOKUPS_STEP, COMPARISON_STEP):
-                yield _describe_brief_size(brief) if step == BRIEF_STEP else _describe_cost(spent)
+                yield _describe_brief_size(brief) if step in BRIEF_STEPS else _describe_cost(spent)
             case DraftTextRecorded(trouble=str(trouble)):
                 yield f"trouble: {trouble}"
             case _:

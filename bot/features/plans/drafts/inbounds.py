@@ -13,7 +13,10 @@ VERIFIER_STEP = "verifier"
 COMPARISON_STEP = "comparison"
 """The name of the step in which ecos records the pairs and sentences that a comparison of plan and work shows."""
 BRIEF_STEP = "brief"
-"""The name of the first step of a draft, which stores the brief for the crew."""
+"""The name of the step that stores the brief for the crew. Only the steps for search words come before it."""
+SEARCH_BRIEF_STEP = "search-brief"
+"""The name of the step that stores the brief from which a model writes search words."""
+BRIEF_STEPS = (SEARCH_BRIEF_STEP, BRIEF_STEP)
 
 
 @kind("crew-stepped")

@@ -15,7 +15,7 @@ from bot.features.plans.drafts.facts import (
     SectionEnded,
 )
 from bot.features.plans.drafts.inbounds import (
-    BRIEF_STEP,
+    BRIEF_STEPS,
     CrewReported,
     CrewStepped,
     DraftJudged,
@@ -103,7 +103,7 @@ def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
                 suffix = ", anew"
             request = f"asked for a draft ({purpose.value}) for {log.format_item(item)}"
             return f"{format_provenance(by)} {request}{suffix}: {draft}"
-        case CrewAnswered(draft, step) if step == BRIEF_STEP:
+        case CrewAnswered(draft, step) if step in BRIEF_STEPS:
             return f"draft {draft}: ecos noted the facts to write it from; `ecos why {draft}` says more"
         case CrewAnswered(draft, step, answer, spent):
             calls = f", {spent.calls} calls, {spent.tokens} tokens" if spent.calls else ""

@@ -6,8 +6,9 @@ from dataclasses import dataclass, field
 from bot.crews.answers import Part, normalize_answer, parse_matched_pairs
 from bot.crews.due_steps import build_crew_result
 from bot.crews.port import Job, Step
+from bot.crews.search_words import SEARCH_WORDS_STEP, normalize_search_words
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import CrewFault
+from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.answering import make_review_answer
 from tests.features.plans.drafts.updates_harness import start_with_linked_plans
 from tests.replica.harness import ReplicaHarness
@@ -36,8 +37,12 @@ class ScriptedModel:
     summary: str = ""
     raw_answer: str | None = None
     """What the matcher says in place of ``matches``."""
+    search_words: list[str] = field(default_factory=list)
+    """What the model says if it is asked for search words. To say none is a failure."""
 
     def __call__(self, job: Job) -> CrewRunResult:
+        if job.brief.search_language:
+            return self._write_search_words(job)
         try:
             answer = normalize_answer(Part.MATCHING, self.raw_answer or self._write_answer(job), job.brief, None)
         except MalformedJson as error:
@@ -47,6 +52,14 @@ class ScriptedModel:
             right = {pair.theory: [other.work for other in pairs if other.theory == pair.theory] for pair in pairs}
             steps.append(Step("review", make_review_answer(right, {})))
         return tuple(steps), build_crew_result(steps, job.brief, None, None)
+
+    def _write_search_words(self, job: Job) -> CrewRunResult:
+        try:
+            answer = normalize_search_words(json.dumps({"phrases": self.search_words}))
+        except MalformedJson as error:
+            return (), build_crew_result((), job.brief, str(error), CrewFault.INVALID_ANSWER)
+        steps = (Step(SEARCH_WORDS_STEP, answer, ModelUsage(calls=1, tokens=500)),)
+        return steps, build_crew_result(steps, job.brief, None, None)
 
     def _write_answer(self, job: Job) -> str:
         pairs = [

@@ -10,11 +10,10 @@ from bot.crews.item_results import Found, PlanItemStatus
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
 from bot.features.plans.drafts.new_links import read_listed_items, remove_link_list
 from bot.features.plans.drafts.table import Draft
-from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.briefing import read_passages_of_item
 from bot.features.plans.drafts.writers.comparison import drop_work, load_comparison
 from bot.features.plans.drafts.writers.comparison_text import list_item_results, render_item_results
-from bot.features.plans.drafts.writers.plan_comparison import list_proposed_links
+from bot.features.plans.drafts.writers.plan_comparison import choose_texts, list_proposed_links
 from bot.features.plans.drafts.writers.result_rows import quote_passage
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind
@@ -63,7 +62,8 @@ def read_approved_comparison(
     if brief_text is None:
         return None
     brief = strict_json.parse_brief(brief_text)
-    headings = TEXTS[brief.language].new_links(), TEXTS[brief.language].offered_links()
+    say = choose_texts(brief, comparison.engine)
+    headings = say.new_links(), say.offered_links()
     finished = comparison.to_crew_result()
     results = list_item_results(brief, finished)
     section = remove_link_list(shown_text, headings)

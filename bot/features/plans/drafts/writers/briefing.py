@@ -8,11 +8,12 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import count
 
-from bot.basics.vocabulary import DAY, FactId, IssueId, ItemKind, ItemState, Relation
+from bot.basics.vocabulary import DAY, FactId, IssueId, ItemKind, ItemState, Language, Relation
 from bot.crews.brief import FACT_ID_PATTERN, MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact, WorkSearch
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES, read_plan_passages
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
+from bot.features.plans.drafts.writers.plan_language import detect_plan_language
 from bot.features.plans.drafts.writers.unlinked_work import UnlinkedWork, find_tied_items
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -138,23 +139,35 @@ def build_brief(
             item_count=found.item_count,
             repository_count=found.repository_count,
             refused_count=found.refused_count,
+            lacks_search_words=found.lacks_search_words,
             candidates=tuple(fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids),
             added=tuple(fact_ids[work] for work in added if fact_ids[work] in unlinked_ids),
         )
     )
+    title = to_plain_line(audience.get_title_text(item) or "", MAX_FACT_TEXT_LENGTH)
+    follows_plan_language = has_whole_text and not is_language_set(state, repository)
+    other_languages = {language.name.title(): language for language in Language if language != audience.language}
+    plan_language = detect_plan_language(title, planned) if follows_plan_language else None
     return Brief(
         purpose=purpose,
         target=item,
         ref=audience.render_short_name(item),
-        title=to_plain_line(audience.get_title_text(item) or "", MAX_FACT_TEXT_LENGTH),
+        title=title,
         visibility=repository.visibility,
         language=audience.language,
         theory=theory,
         work=tuple(work_facts),
         omitted=len(passages) - len(planned) + compared.omitted_count,
         search=search,
-        follows_plan_language=has_whole_text and not is_language_set(state, repository),
+        follows_plan_language=follows_plan_language,
+        plan_language=other_languages.get(plan_language or ""),
     )
+
+
+def build_search_brief(plan: IssueId, language: str, audience: Audience, app: AppIdentitySeen) -> Brief | None:
+    """Build the brief from which a model writes search words in ``language``. It has the plan, and no other item."""
+    brief = build_brief(plan, DraftPurpose.LINK_THEORY, audience, app, subjects=())
+    return brief and replace(brief, search_language=language)
 
 
 def _describe_opening_day(work: IssueId, plan: IssueId, audience: Audience) -> str:

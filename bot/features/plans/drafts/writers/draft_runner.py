@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from typing import ClassVar
 
-from bot.basics.vocabulary import CommentId, DraftId, IssueId
+from bot.basics.vocabulary import CommentId, DraftId, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_withheld_work
 from bot.crews.matching import match_by_similar_words
@@ -19,7 +19,14 @@ from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
 from bot.features.plans.drafts.facts import Cited
-from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen, make_step_cause
+from bot.features.plans.drafts.inbounds import (
+    BRIEF_STEP,
+    BRIEF_STEPS,
+    CrewReported,
+    CrewStepped,
+    MastersSeen,
+    make_step_cause,
+)
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
 from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import Draft, get_seen_marks
@@ -70,7 +77,7 @@ class DraftRunner(DraftWriter):
         is taken.
         """
         draft = self._get_unwritten_draft(name)
-        if draft is not None and not draft.steps:
+        if draft is not None and BRIEF_STEP not in dict(draft.steps):
             await self._log_brief(name, draft)
         finished = await self._match_plan_with_work(name)
         draft, crew_brief = self._require_draft_and_brief(name)
@@ -197,7 +204,9 @@ class DraftRunner(DraftWriter):
         if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not has_question:
             return Finished((), DraftAuthorKind.TEMPLATE)
         logged_steps = tuple(
-            Step(step, words) for step, text in draft.steps[1:] if (words := self._context.words(text)) is not None
+            Step(step, words)
+            for step, text in _list_steps_from_last_brief(draft)[1:]
+            if (words := self._context.words(text)) is not None
         )
         allowance = self._budgets.reserve(name, self._compute_left_of_run(draft))
         step_tasks: list[Awaitable[None]] = []
@@ -255,12 +264,13 @@ class DraftRunner(DraftWriter):
         return draft, crew_brief
 
     def _load_brief(self, draft: Draft) -> Brief | None:
-        """Return the logged brief of ``draft``, or ``None`` if it cannot be used.
+        """Return the last logged brief of ``draft``, or ``None`` if it cannot be used.
 
         That is so if it is erased or in another version's format, or if something that it names is gone or
         hidden.
         """
-        words = self._context.words(draft.steps[0][1]) if draft.steps else None
+        steps = _list_steps_from_last_brief(draft)
+        words = self._context.words(steps[0][1]) if steps else None
         try:
             crew_brief = strict_json.parse_brief(words) if words is not None else None
         except strict_json.MalformedJson:
@@ -283,3 +293,9 @@ class DraftRunner(DraftWriter):
     def _make_stored_text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
         """Wrap ``words`` as a salted text for the side table, placed at ``item``."""
         return make_salted_text(words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment))
+
+
+def _list_steps_from_last_brief(draft: Draft) -> tuple[tuple[str, TextId], ...]:
+    """List the brief that a crew works on, and the steps since. Those for search words may come before it."""
+    brief_positions = (position for position, (step, _) in enumerate(draft.steps) if step in BRIEF_STEPS)
+    return draft.steps[max(brief_positions, default=0) :]

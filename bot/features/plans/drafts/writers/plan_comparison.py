@@ -49,13 +49,13 @@ def render_comparison_section(
     sub_issues: Collection[IssueId] = (),
     day: str = "",
 ) -> str:
-    """Render ``item_results`` as a section in the language of ``brief``. Those beyond ``max_chars`` are only counted.
+    """Render ``item_results`` as a section. Those beyond ``max_chars`` are only counted.
 
     ``render_name`` returns an item's name as a link, and ``render_link_command`` the command that makes it work of
     the plan. ``unjudged`` has the facts that are newer than the pairs. Of the new links, ``sub_issues`` become
     parts of the plan, and the others implement it. The title has the ``day``, if one is given.
     """
-    say = TEXTS[brief.language]
+    say = choose_texts(brief, finished.engine)
     writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
     # The list of new links is rendered first, since the other rows then need no titles.
     all_link_rows = [
@@ -71,7 +71,7 @@ def render_comparison_section(
     omitted_count = len(news) + len(all_link_rows) - sum(map(len, (*rows_by_status.values(), link_rows)))
 
     title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
-    search_note = _describe_search(brief) if PlanItemStatus.MISSING in rows_by_status else ""
+    search_note = _describe_search(brief, say) if PlanItemStatus.MISSING in rows_by_status else ""
     link_heading = say.offered_links() if finished.engine is DraftAuthorKind.TEMPLATE else say.new_links()
     link_list = [f"{link_heading}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
@@ -90,6 +90,11 @@ def render_comparison_section(
         if status is PlanItemStatus.MISSING:
             paragraphs.append(search_note)
     return "\n\n".join(filter(None, (*paragraphs, *last_paragraphs)))
+
+
+def choose_texts(brief: Brief, engine: DraftAuthorKind) -> TemplateMacros:
+    """Return ecos's texts in the language of a model's sentences, or without a model in that of the repository."""
+    return TEXTS[brief.sentence_language if engine is DraftAuthorKind.CREW else brief.language]
 
 
 def _keep_what_fits(
@@ -132,9 +137,8 @@ def find_new_links(brief: Brief, item_results: Sequence[Found]) -> dict[WorkFact
     return lines
 
 
-def _describe_search(brief: Brief) -> Markdown:
+def _describe_search(brief: Brief, say: TemplateMacros) -> Markdown:
     """Say among which items no work was found."""
-    say = TEXTS[brief.language]
     if brief.search is None:
         return say.not_searched()
     search = brief.search
@@ -142,7 +146,7 @@ def _describe_search(brief: Brief) -> Markdown:
 
 
 def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: Finished) -> str:
-    say = TEXTS[brief.language]
+    say = choose_texts(brief, finished.engine)
     has_sentences = any(map(list_sentences, item_results))
     sentences = [render_signature(say, finished)]
     if has_sentences:
@@ -153,7 +157,7 @@ def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: F
 
 
 def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjudged: Collection[FactId]) -> list[str]:
-    say = TEXTS[brief.language]
+    say = choose_texts(brief, engine)
     paragraphs: list[str] = []
     prose_count = sum(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
     if engine is DraftAuthorKind.TEMPLATE and prose_count:

@@ -25,7 +25,7 @@ from bot.orchestrator.say.wording import format_day, render_link_sentence, take_
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.text.escape import escape_for_github
 from bot.text.plain import sanitize_quotation
-from bot.text.templates import Markdown
+from bot.text.templates import Markdown, TemplateMacros
 from bot.work.endings import get_end_reason
 from bot.work.period import find_counted_work, list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
@@ -48,7 +48,7 @@ class WorkReport:
         """The items that the text names. The text names no item that is not in the brief."""
         self._draft = draft
         self._audience = audience
-        self._say = TEXTS[audience.language]
+        self._language = audience.language
         self._statements_by_item: dict[IssueId, list[TheoryFact]] = {}
         """For each item in the brief, the entries of the plan that name it or were matched with it."""
         self._inferred_pairs: set[tuple[IssueId, TheoryFact]] = set()
@@ -60,6 +60,10 @@ class WorkReport:
         self._counted_work = find_counted_work(draft.item, audience.work)
         plans = (draft.item, *self._counted_work)
         self._model_links = {link.item for plan in plans for link in list_model_links(plan, audience.work)}
+
+    @property
+    def _say(self) -> TemplateMacros:
+        return TEXTS[self._language]
 
     def list_subjects(self) -> Iterable[IssueId]:
         """Return the items to put into the crew's brief, the most important first."""
@@ -97,6 +101,9 @@ class WorkReport:
         """
         paired = set(finished.pairs)
         self._engine = finished.engine
+        has_sentences = bool(finished.summary) and self._draft.purpose in PURPOSES_WITH_SENTENCES
+        if has_sentences:
+            self._language = brief.sentence_language
         for work in brief.work:
             naming_statements = [statement for statement in brief.theory if work.id in statement.refers]
             matched_statements = [
@@ -114,7 +121,7 @@ class WorkReport:
         date = f"\n{self._say.as_of(day=format_day(now))}"
         summary = []
         small_print = [render_signature(self._say, finished)] if self._has_inferred_marker else []
-        if finished.summary and self._draft.purpose in PURPOSES_WITH_SENTENCES:
+        if has_sentences:
             summary.append(f"\n{render_model_sentences(finished.summary)}")
             small_print.insert(0, self._say.model_legend(model=finished.model))
             self.cited_items.update(work.item for work in brief.work)  # The sentences may tell of any.
@@ -143,7 +150,7 @@ class WorkReport:
             status=self._refine_state_name(item, item_progress.status.value),
             done=item_progress.count.done,
             total=item_progress.count.total,
-            also_open=render_also_open(item_progress.count.also_open, self._audience.language),
+            also_open=render_also_open(item_progress.count.also_open, self._language),
             blockers=self._render_blockers(
                 item_progress.blockers if item_progress.status is MasterStatus.BLOCKED else ()
             ),
@@ -266,7 +273,7 @@ class UpdatesReport(WorkReport):
         for master, quoted_items in shown.items():
             yield f"\n{self._render_master_heading(master)}\n"
             if master not in quoted_items:
-                yield f"- {render_link_sentence(self._links[master], self._audience)}."
+                yield f"- {render_link_sentence(self._links[master], self._audience, self._language)}."
             for item in quoted_items:
                 yield from (
                     self._render_statement_row(item, statement)
@@ -359,7 +366,7 @@ class SummaryReport(WorkReport):
         yield from self._render_titled_list("masters", masters, len(self._masters))
 
     def _render_pull_row(self, pull: IssueId) -> str:
-        state = CORE[self._audience.language].state(value=self._audience.state.items[pull].state.value)
+        state = CORE[self._language].state(value=self._audience.state.items[pull].state.value)
         return f"- {self._cite_item(pull)} · {state}"
 
     def _render_master_row(self, master: IssueId) -> str:

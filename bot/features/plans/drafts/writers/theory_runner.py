@@ -10,11 +10,13 @@ from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_unpaired_finds
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
+from bot.crews.search_words import SEARCH_WORDS_STEP, parse_search_words
 from bot.features.plans.drafts.facts import Cited
-from bot.features.plans.drafts.inbounds import COMPARISON_STEP
+from bot.features.plans.drafts.inbounds import COMPARISON_STEP, SEARCH_BRIEF_STEP, make_step_cause
 from bot.features.plans.drafts.proposal_check import fetch_current_section_text
+from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, ApprovedSection, Draft
-from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, read_passages_of_item
+from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, build_search_brief, read_passages_of_item
 from bot.features.plans.drafts.writers.comparison import (
     Comparison,
     add_what_is_new,
@@ -26,11 +28,12 @@ from bot.features.plans.drafts.writers.comparison_text import is_all_prose, list
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.features.plans.drafts.writers.plan_comparison import list_cited_items, list_proposed_links
+from bot.features.plans.drafts.writers.plan_language import find_other_language_of_items
 from bot.features.plans.drafts.writers.unlinked_work import MAX_CANDIDATES, UnlinkedWork, search_unlinked_work
 from bot.features.plans.suggestions.candidate_authors import AuthorScreen
-from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 from bot.record.observed import AppIdentitySeen
+from bot.text.languages import UNKNOWN_LANGUAGE
 
 
 class TheoryRunner(DraftRunner):
@@ -47,7 +50,13 @@ class TheoryRunner(DraftRunner):
             return None
         # The cache of texts is not thread-safe.
         audience = replace(self._build_audience(plan), words=context.history.get_text)
-        found = await context.run_in_thread(partial(_search_by_passages, plan, audience, app))
+        passages = await context.run_in_thread(partial(read_passages_of_item, plan, self.purpose, audience, app))
+        passages = passages[:MAX_PASSAGES]
+        other_language = await context.run_in_thread(partial(find_other_language_of_items, plan, passages, audience))
+        search_words = await self._get_search_words(name, draft, other_language, app) if other_language else ()
+        queries = [*search_words, *(passage.text or passage.words for passage in passages)]
+        found = await context.run_in_thread(partial(search_unlinked_work, plan, queries, audience))
+        found = replace(found, lacks_search_words=bool(other_language) and not search_words)
         screen = AuthorScreen(audience.state, context.send)
         failures = count()
         while True:
@@ -55,6 +64,37 @@ class TheoryRunner(DraftRunner):
                 return replace(found, candidates=await screen.keep_trusted(found.candidates, MAX_CANDIDATES))
             except Outage as outage:
                 await context.wait_for_retry(context.postpone_work(f"draft {name}", str(outage), next(failures)))
+
+    async def _get_search_words(
+        self, name: DraftId, draft: Draft, language: str, app: AppIdentitySeen
+    ) -> tuple[str, ...]:
+        """Return a model's search words in ``language``, from the log or from a crew. There may be none."""
+        context = self._context
+        plan = draft.item
+        if logged_words := await self._load_search_words(name):
+            return logged_words
+        if language == UNKNOWN_LANGUAGE:
+            return ()
+        if SEARCH_BRIEF_STEP not in dict(draft.steps):
+            brief = build_search_brief(plan, language, self._build_audience(plan), app)
+            if brief is None:
+                raise NoDraft(CrewFault.NO_PLAN)
+            stamps = stamp_items((plan,), plan, context.state)
+            await self._log_own_step(name, plan, SEARCH_BRIEF_STEP, strict_json.serialize_brief(brief), stamps)
+        finished = await self._run_crew(name)
+        if finished.fault:
+            context.warn(f"draft {name} goes on without search words in {language}: {finished.fault}")
+        search_words = await self._load_search_words(name)
+        self._budgets.release(name)
+        return search_words
+
+    async def _load_search_words(self, name: DraftId) -> tuple[str, ...]:
+        """Return the search words that the log has for the draft, once their step and its cost are in the state."""
+        await self._context.wait_for_decision(make_step_cause(name, SEARCH_WORDS_STEP))
+        draft = self._get_unwritten_draft(name)
+        text = dict(draft.steps).get(SEARCH_WORDS_STEP) if draft else None
+        answer = self._context.words(text) if text else None
+        return parse_search_words(answer) if answer else ()
 
     async def _match_plan_with_work(self, name: DraftId) -> Finished:
         """Compare the plan with its work, and log the result, which later updates begin with."""
@@ -108,11 +148,6 @@ class TheoryRunner(DraftRunner):
             draft, crew_brief, item_results, finished, audience, unjudged=comparison.unjudged if comparison else ()
         )
         return text, tuple(sorted({*list_cited_items(crew_brief, item_results), *proposed_items}))
-
-
-def _search_by_passages(plan: IssueId, audience: Audience, app: AppIdentitySeen) -> UnlinkedWork:
-    passages = read_passages_of_item(plan, DraftPurpose.LINK_THEORY, audience, app)[:MAX_PASSAGES]
-    return search_unlinked_work(plan, [passage.text or passage.words for passage in passages], audience)
 
 
 def _list_guessed_lines(brief: Brief, comparison: Comparison) -> tuple[FactId, ...]:

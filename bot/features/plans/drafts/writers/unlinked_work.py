@@ -32,6 +32,8 @@ class UnlinkedWork:
     repository_count: int
     refused_count: int
     """The number of items that a person has unlinked from the plan, or rejected for it."""
+    lacks_search_words: bool = False
+    """Whether most items are in another language than the plan, and no model has written search words in theirs."""
 
 
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
