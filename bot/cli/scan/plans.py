@@ -66,8 +66,6 @@ class PlanReader:
         self._log_lock = asyncio.Lock()
         self._response_cache: dict[tuple[object, ...], Outcome] = {}
         self._send_uncached = scanner.github
-        self.listed_items: dict[IssueId, FetchedItem] = {}
-        """The items that the caller has just got from a list, so that they need no request."""
 
     async def read_plans(self, refs: Sequence[IssueRef]) -> list[IssueId]:
         """Read the issues in ``refs`` and all that their roll-ups need, and return the ids of those issues.
@@ -77,7 +75,7 @@ class PlanReader:
         scanner = self._scanner
         scanner.dependencies.fetches = False
         scanner.github = self._send_cached
-        plans = [(await self.fetch_plan(ref))[0] for ref in refs]
+        plans = [await self._fetch_plan(ref) for ref in refs]
         await self._read_open_work(plans)
         if await self._read_reverts(plans):
             for entries in [*self._entries_by_repo.values()]:
@@ -90,11 +88,10 @@ class PlanReader:
         await log_part_matches_of_all_plans(scanner.context)
         return plans
 
-    async def fetch_plan(self, ref: IssueRef) -> tuple[IssueId, FetchedItem]:
-        """Log the item ``ref`` without reading its links. Raises UserMistake if GitHub does not show it."""
+    async def _fetch_plan(self, ref: IssueRef) -> IssueId:
         if (item := await self._fetch_item(ref)) is None:
             raise UserMistake(f"GitHub shows no {ref}: check the number, and that the token may read issues there")
-        return item, self._fetched_items[item]
+        return item
 
     async def _read_open_work(self, plans: Sequence[IssueId]) -> None:
         """Read the threads of ``plans``, and of all open items that they wait for."""
@@ -152,7 +149,7 @@ class PlanReader:
             self._response_cache[key] = await self._send_uncached(call)
         return self._response_cache[key]
 
-    async def prepare_repository(self, name: RepoName) -> ImportEntryWriter | None:
+    async def _prepare_repository(self, name: RepoName) -> ImportEntryWriter | None:
         """Return the writer that logs the items of the repository ``name``, or None if GitHub does not show it.
 
         The first call for a repository installs it and reads its configuration files.
@@ -180,8 +177,8 @@ class PlanReader:
         repository = entries.work.repository.snapshot
         comments = await listing.fetch_item_comments(work.send_request, work.installation, fetched)
         referenced = [
-            *await self.list_referenced_items(repository, [fetched.body or ""], with_mentions=is_plan, as_plan=True),
-            *await self.list_referenced_items(
+            *await self._list_referenced_items(repository, [fetched.body or ""], with_mentions=is_plan, as_plan=True),
+            *await self._list_referenced_items(
                 repository, _list_human_comment_bodies(comments), with_mentions=False, as_plan=False
             ),
         ]
@@ -219,7 +216,7 @@ class PlanReader:
         lookups = (name_lookup.look_up_ref(ref, self._scanner.state) for ref in refs)
         return {lookup[1] for lookup in lookups if lookup and lookup[1] in self._fetched_items}
 
-    async def list_referenced_items(
+    async def _list_referenced_items(
         self, repository: RepositorySnapshot, texts: list[str], *, with_mentions: bool, as_plan: bool
     ) -> list[IssueRef]:
         """Return the items that ``texts`` link to.
@@ -257,7 +254,7 @@ class PlanReader:
 
         The item is fetched unless ``fetched`` already holds it. Its body is not read for links yet.
         """
-        entries = await self.prepare_repository(ref.repo)
+        entries = await self._prepare_repository(ref.repo)
         if entries is None:
             return None
         work = entries.work
@@ -269,7 +266,6 @@ class PlanReader:
                         f"This plan has more than {MAX_ITEMS_PER_SCAN:,} items: scan its owner or its repositories"
                     )
                 self._requested_items.add(item)
-                fetched = fetched or self.listed_items.get(item)
                 if fetched is None and item in work.state.items:
                     fetched = await fetch_item_or_log_removal(work, item)
                 elif fetched is None:

@@ -105,7 +105,7 @@ class DraftSession:
         ref = IssueRef(home.snapshot.name, self.target.number)
         await scanner.adopt_policy(self.settings.policy)
         sources = DraftSourceReader(scanner)
-        _, plan = await sources.fetch_plan(ref)
+        plan = await sources.fetch_plan(ref)
         # The user has chosen this plan, so its links count. GitHub also hides a private membership from strangers.
         rights.add_insider(ref.repo, plan.author)
         await sources.read_work(home, plan)
