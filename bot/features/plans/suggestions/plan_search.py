@@ -29,6 +29,12 @@ NEARNESS_FACTOR_OF_PULLS = 0.6
 """The factor for a pull request. Issues are mostly filed with their plan, and pull requests come at any time."""
 PLACES_BY_TIME = 3
 """For how many items that are ranked by words and time, one is ranked by words alone."""
+LATE_PULL_DAYS = 28
+"""From how many days after its plan a pull request is late: time says little about it, and only its words can."""
+WORDS_FACTOR_OF_LATE_PULLS = 1.25
+"""The factor for a late pull request in the ranking by words. What is near the plan gets its place by time anyway."""
+MIN_SHARE_OF_WORDS_OF_LATE_PULLS = 0.5
+"""The share of its similarity that a late pull request keeps in the ranking by time, to pass the first days' chores."""
 
 
 def rank_items_for_plan(plan: IssueId, passages: Iterable[str], audience: Audience, cache: TermCache) -> list[IssueId]:
@@ -58,11 +64,16 @@ def merge_rankings(
     Time alone finds most sub-issues. But some work comes months later, and some plans are written after their work.
     """
 
+    def is_late_pull(item: ItemSnapshot) -> bool:
+        return item.kind is ItemKind.PULL_REQUEST and item.created_at >= plan.created_at + LATE_PULL_DAYS * DAY
+
     def score_words(item: ItemSnapshot) -> float:
-        return similarities.get(item.id, 0.0)
+        return similarities.get(item.id, 0.0) * (WORDS_FACTOR_OF_LATE_PULLS if is_late_pull(item) else 1)
 
     def score_words_and_time(item: ItemSnapshot) -> float:
-        return (SCORE_WITHOUT_WORDS + score_words(item)) * compute_nearness(item, plan)
+        similarity = similarities.get(item.id, 0.0)
+        score = (SCORE_WITHOUT_WORDS + similarity) * compute_nearness(item, plan)
+        return max(score, MIN_SHARE_OF_WORDS_OF_LATE_PULLS * similarity) if is_late_pull(item) else score
 
     ranked: dict[IssueId, None] = {}
     by_time, by_words = (

@@ -56,6 +56,21 @@ def test_ranking_gives_every_fourth_place_to_a_similar_item_however_old() -> Non
     assert rank_numbers(days_by_number, {1: 0.8, 2: 0.9}) == [2, 11, 12, 13, 1, 14, 15]
 
 
+def test_pull_requests_that_match_well_and_came_months_later_rank_above_the_chores_of_the_first_days() -> None:
+    chores = [make_item(number, 1, kind) for number, kind in enumerate([*ItemKind] * 10, start=101)]
+    pulls = [make_item(number, 120, ItemKind.PULL_REQUEST) for number in range(200, 210)]
+
+    ranked = merge_rankings(PLAN, [*chores, *pulls], {pull.id: 0.7 for pull in pulls})
+
+    assert ranked[:10] == [pull.id for pull in pulls]
+
+
+def test_late_pull_request_gets_the_place_by_words_before_a_slightly_more_similar_item_that_time_finds() -> None:
+    near_issue, late_pull = make_item(1, 0), make_item(2, 120, ItemKind.PULL_REQUEST)
+
+    assert merge_rankings(PLAN, [near_issue, late_pull], {near_issue.id: 0.35, late_pull.id: 0.3})[0] == late_pull.id
+
+
 def test_ranking_lists_an_item_once_if_it_is_best_by_words_and_by_time() -> None:
     assert rank_numbers({3: 3, 2: 2, 1: 1}, {1: 0.9}) == [1, 2, 3]
 
