@@ -284,6 +284,7 @@ class Bot:
             copied_upto=ledger.detect_copy(),
             may_have_model=_may_have_model(settings),
             planning_profile=settings.planning_profile,
+            drafting_profile=settings.drafting_profile,
             pacer=Pacer(replace(timeouts.github, shared=settings.user is not None)),
         )
         if pbft is None:

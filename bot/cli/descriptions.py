@@ -25,7 +25,7 @@ USAGES = {
     "silence": "RULE ITEM [for TIME]",
     "unsilence": "RULE ITEM",
     "digest": "ITEM [--stop]",
-    "docs": "KIND --issue ITEM [--since DATE] [--auto-update|--stop]",
+    "docs": "KIND --issue ITEM [--since DATE] [--agent NAME] [--auto-update|--stop]",
 }
 """The arguments of comment commands on the terminal, where no thread stands in for a missing item."""
 
@@ -143,6 +143,9 @@ DESCRIPTIONS = {
         nobody has linked, which the approval then links. --updates reports news from linked master issues.
         --summary sums up the work. --changelog lists what was finished, with --since only from that DATE on.
         --findings collects the findings of the issue's sessions.
+
+        --agent lets the coding agent of the profile NAME write the draft, such as kilo. It needs no CrewAI and no
+        second model, and spends from the profile's limits. --agent none rules out all agents.
 
         If no running bot serves the issue's repository, --link-theory, --summary and --changelog read GitHub with
         your token, print the draft, and write nothing. ITEM is then the issue's address, or 'OWNER/REPO#12'.

@@ -19,6 +19,7 @@ from bot.commands.times import parse_duration
 from bot.commands.words import CommandWord
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import ItemMention, parse_single_item_reference
 from bot.text.phrases import RELATION_PHRASES
@@ -41,6 +42,7 @@ class ArgumentSlot(Enum):
     TICK = "--tick"
     TOGETHER = "--together|--no-together"
     SINCE = "--since <YYYY-MM-DD>|<days>d"
+    AGENT = "--agent <profile>"
     DRAFT = "<draft>"
     REASON = "<reason>"
     WHAT = "<what>"
@@ -55,6 +57,7 @@ SLOTS_BY_KEYWORD = {
     "issue": ArgumentSlot.ISSUE,
     "auto-update": ArgumentSlot.AUTO,
     "since": ArgumentSlot.SINCE,
+    "agent": ArgumentSlot.AGENT,
     "stop": ArgumentSlot.STOP,
     "tick": ArgumentSlot.TICK,
     "together": ArgumentSlot.TOGETHER,
@@ -100,6 +103,7 @@ class ParsedArguments:
     tick: bool | None = None
     together: bool | None = None
     since: date | Duration | None = None
+    agent: str | None = None
     draft: DraftId | None = None
     what: str | None = None
     reason: CommandText | None = None
@@ -213,6 +217,11 @@ class ArgumentParser:
                 raise self.build_error(MistakeKind.UNKNOWN_RELATION, word, suggestion)
         elif slot is ArgumentSlot.SINCE:
             self.filled.since = self._parse_since_value(keyword, word)
+        elif slot is ArgumentSlot.AGENT:
+            if word.option or not AGENT_NAME_PATTERN.fullmatch(word.text.lower()):
+                raise self.build_error(MistakeKind.MISSING_ARGUMENT, keyword, slot.value)
+            self.at += 1
+            self.filled.agent = word.text.lower()
         elif slot is ArgumentSlot.ISSUE:
             self.filled.issue = self._parse_required_item(word)
         else:

@@ -91,6 +91,11 @@ class Settings:
     """Whether this is the bot of ``ecos doctor --trial``, which runs beside the person's own."""
 
     @property
+    def drafting_profile(self) -> str:
+        """The profile whose agent writes the drafts that name none, if there is no model with CrewAI."""
+        return self.planning_profile if self.may_planner_write_drafts else ""
+
+    @property
     def ledger_path(self) -> Path:
         return get_ledger_path(self.data_dir)
 

@@ -59,6 +59,7 @@ _OPTIONAL_KEYS = (
     "search_language",
     "lacks_search_words",
     "guessed_lines",
+    "agent",
     "confirmed",
     "title",
     *WISH_FIELDS,

@@ -109,6 +109,7 @@ class CrewFault(StrEnum):
     NO_RUNNER = "no-runner"
     """No runner took the job. This value and those below are for a profile's agent that works in place of a crew."""
     NO_CHECKOUT = "no-checkout"
+    AGENT_NOT_ALLOWED = "agent-not-allowed"
     AGENT_PAUSED = "agent-paused"
     AGENT_LIMIT = "agent-limit"
     AGENT_FAILED = "agent-failed"

@@ -7,6 +7,9 @@ from bot.basics.frozen import dataclass
 from bot.record.draft import CrewFault
 
 PLANNING_KIND = "planning"
+DRAFTING_KIND = "drafting"
+PROPOSAL_KINDS = (PLANNING_KIND, DRAFTING_KIND)
+"""The kinds of jobs whose subject is a draft."""
 ANSWER_FILE = "ecos-answer.json"
 INPUT_FOLDER = "ecos-input"
 """The folder beside the checkouts that has the other files for the agent."""
@@ -58,7 +61,7 @@ class ReadingInput:
 
 @dataclass(frozen=True, slots=True)
 class PlanningInput:
-    """One input of a planning job. It is complete, since another runner may take over at any step."""
+    """One input of a planning or drafting job. It is complete, since another runner may take over at any step."""
 
     reading: ReadingJob
     step: ReadingInput

@@ -199,6 +199,10 @@ class Folder:
         """Return the lock and the scratch folder for the readings of ``profile``."""
         return IssueFiles(self.root, f"{profile}#read")
 
+    def get_standalone_usage_file(self, profile: str) -> Path:
+        """Return the file that counts what ``profile`` has used today for drafts without a bot."""
+        return self.root / "runners" / f"{profile}.usage"
+
     def get_plan_review_files(self, profile: str) -> IssueFiles:
         """Return the lock and the scratch folder with which the runners of ``profile`` have plans reviewed."""
         return IssueFiles(self.root, f"{profile}#plan")

@@ -6,6 +6,7 @@ from functools import partial
 
 import click
 
+from bot.api.rpc.caller import BotAddress
 from bot.cli.agents.run_screen import print_event
 from bot.cli.client import remote
 from bot.cli.terminal import Terminal
@@ -28,15 +29,17 @@ MAX_IDLE_PROCESSES = 2
 
 @asynccontextmanager
 async def open_runner_parts(
-    environment: Mapping[str, str], profile: AgentLaunchProfile, folder: Folder
+    environment: Mapping[str, str], profile: AgentLaunchProfile, folder: Folder, *, has_bot: bool = True
 ) -> AsyncIterator[RunnerParts]:
     """Yield what a runner works with: the connections to the bot and to GitHub, its folder and its workspaces.
 
-    Raises Outage if no bot runs, and Misconfigured if there is no token for GitHub.
+    Raises Outage if no bot runs, and Misconfigured if there is no token for GitHub. Without ``has_bot``, the
+    connection to the bot leads nowhere.
     """
     terminal: Terminal = click.get_current_context().obj
     deadline = read_remote_settings(read_variables_with_defaults(environment)).deadline
-    bot = BotConnection(partial(remote.resolve_address, environment), deadline)
+    find_address = partial(remote.resolve_address, environment) if has_bot else partial(BotAddress, url="", token="")
+    bot = BotConnection(find_address, deadline)
     settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
     refuse_token_redirect(settings, terminal.environment)
     auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")

@@ -11,7 +11,7 @@ from bot.cli.output.formatting import print_safe_text
 from bot.cli.plans.running_programs import read_running_programs
 from bot.features.plans.drafts.table import AGENT_STAGES, OPEN_DRAFTS, Draft, compute_draft_progress
 from bot.features.plans.drafts.texts import describe_activity
-from bot.record.readings import PLANNING_KIND
+from bot.record.readings import PROPOSAL_KINDS
 
 NO_PROGRESS_TIMEOUT_SECONDS = 600
 """The waiting fails if a draft makes no progress for this long."""
@@ -69,6 +69,6 @@ class DraftProgress:
     def _describe_outage(self, draft: Draft) -> str:
         """Return a sentence if the gateway of the agent that writes ``draft`` is down."""
         for program in read_running_programs(fetch_bot_report(self._environment)):
-            if (program.job_kind, program.item, program.activity.kind) == (PLANNING_KIND, draft.item, "outage"):
+            if program.job_kind in PROPOSAL_KINDS and (program.item, program.activity.kind) == (draft.item, "outage"):
                 return f"The agent's gateway at {program.activity.name} is down. It goes on when that is back."
         return ""

@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import click
@@ -20,7 +21,7 @@ from bot.cli.output.formatting import print_safe_text, strip_github_markup, stri
 from bot.cli.output.markdown import show_markdown
 from bot.cli.output.summary import is_read_by_person
 from bot.cli.plans.draft_progress import DraftProgress
-from bot.cli.plans.planning_agent import run_planning_agent
+from bot.cli.plans.planning_agent import check_planning_agent, run_planning_agent
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
 from bot.cli.plans.proposal_table import show_draft
@@ -31,6 +32,7 @@ from bot.config.messaging import CREWS_QUEUE
 from bot.config.variables import NO_AGENT, is_in_practice
 from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.proposals.texts import EmptyPlanClosed
+from bot.features.plans.drafts.commands import Docs
 from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
 from bot.features.plans.drafts.messages import DraftingConfirmed
 from bot.features.plans.drafts.research.bibliography import TEXTS
@@ -120,20 +122,21 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
     failure, and ``if_empty`` is the reply's message.
     """
     read_bot_address(environment)  # raises if no bot runs, before anything is said
-    lacks_issue = words[0] == "docs" and _lacks_issue(environment, words)
-    if lacks_issue and (master := find_first_open_master(environment)):
-        words = (*words, "--issue", announce_default_issue(master))
+    if words[0] == "docs" and isinstance(command := parse_command_words(environment, words), Docs):
+        if command.agent not in ("", NO_AGENT):
+            check_planning_agent(environment, command.agent)
+        if command.issue is None and (master := find_first_open_master(environment)):
+            words = (*words, "--issue", announce_default_issue(master))
     reply = send_to_running_bot(environment, words)
     if (draft := _find_started_draft(environment, reply)) is None:
         return reply
     if not wants_json():
         show_markdown(reply["message"])
-    profile = _find_chosen_agent(environment, draft) if words[0] == "split" else ""
-    if profile:
-        print_safe_text(f"{profile} plans. Ctrl-C stops it.", err=True)
-        run_planning_agent(
-            environment, profile, draft, lambda: _find_decision(environment, make_report_cause(DraftId(draft)))
-        )
+    is_split = words[0] == "split"
+    if profile := _find_chosen_agent(environment, draft):
+        print_safe_text(f"{profile} {'plans' if is_split else 'writes the proposal'}. Ctrl-C stops it.", err=True)
+        is_reported = partial(_find_decision, environment, make_report_cause(DraftId(draft)))
+        run_planning_agent(environment, profile, draft, is_reported, is_split=is_split)
     else:
         print_safe_text("Waiting for the proposal. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
@@ -151,15 +154,15 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
     if (proposal := find_section(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
-        if words[0] == "split" and not has_checkboxes(proposal.content):
+        if is_split and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
         if EmptyPlanClosed() in messages:
             reply["message"] += f"\n\n{SPLIT_TEXTS[Language.ENGLISH].empty_plan_closed()}"
-        elif words[0] == "split":
+        elif is_split:
             address = describe_proposal_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply = add_model_failure(report[0], reply, is_practice=is_in_practice(environment))
+        reply = add_model_failure(report[0], reply, is_practice=is_in_practice(environment), is_split=is_split)
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
@@ -170,7 +173,9 @@ def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
     return draft.agent if draft and draft.agent != NO_AGENT else ""
 
 
-def add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice: bool = False) -> CommandReply:
+def add_model_failure(
+    report: CrewReported, reply: CommandReply, *, is_practice: bool = False, is_split: bool = False
+) -> CommandReply:
     """Return ``reply`` with why the model was not used, unless it already says so, and with the error itself.
 
     Only the operator may read that error.
@@ -178,13 +183,15 @@ def add_model_failure(report: CrewReported, reply: CommandReply, *, is_practice:
     if report.trouble and report.fault is CrewFault.ABSENT:
         return _add_install_command(report.trouble, reply)
     paragraphs = []
-    reason = (
-        explain_crew_fault(report.fault, report.flaws, is_practice=is_practice) if report.body and report.fault else ""
-    )
-    # A proposal says why its agent has failed, in words that differ from ``reason`` by the profile's name.
-    is_agent_fault = report.fault in (CrewFault.AGENT_FAILED, CrewFault.NO_ANSWER_FILE)
-    if not is_agent_fault and reason not in reply.get("text", ""):
-        paragraphs.append(f"This proposal was made without the model, because {reason}.")
+    if report.body and report.fault:
+        reason = explain_crew_fault(
+            report.fault, report.flaws, is_practice=is_practice, agent=report.agent, is_split=is_split
+        )
+        # A split says why its agent has failed, in words that may differ from ``reason`` by the profile's name.
+        is_agent_fault = report.fault in (CrewFault.AGENT_FAILED, CrewFault.NO_ANSWER_FILE)
+        if not (is_split and is_agent_fault) and reason not in reply.get("text", ""):
+            writer = "agent" if report.agent and not is_split else "model"
+            paragraphs.append(f"This proposal was made without the {writer}, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
     return {**reply, "message": "\n\n".join((*paragraphs, reply["message"]))}
@@ -201,11 +208,6 @@ def _add_install_command(remedy: str, reply: CommandReply) -> CommandReply:
     if public_advice in reply["message"]:
         return {**reply, "message": reply["message"].replace(public_advice, remedy)}
     return {**reply, "message": f"{remedy}.\n\n{reply['message']}"}
-
-
-def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
-    """Return whether ``words`` are a valid command that names no issue."""
-    return getattr(parse_command_words(environment, words), "issue", "a mistake") is None
 
 
 def parse_command_words(environment: Mapping[str, str], words: Sequence[str]) -> Command | CommandMistake:

@@ -1,4 +1,4 @@
-"""Runs the agent of ``ecos split --agent`` in that command's own process, so that any running bot will do."""
+"""Runs the agent of ``--agent`` in that command's own process, so that any running bot will do."""
 
 import asyncio
 from collections.abc import Callable, Mapping
@@ -33,7 +33,7 @@ def check_planning_agent(environment: Mapping[str, str], profile: str) -> None:
 
 
 def run_planning_agent(
-    environment: Mapping[str, str], profile: str, draft: str, is_reported: Callable[[], object]
+    environment: Mapping[str, str], profile: str, draft: str, is_reported: Callable[[], object], *, is_split: bool
 ) -> None:
     """Let the agent work on ``draft`` and show its progress, until the draft is written or has ended."""
     progress = DraftProgress(environment, draft)
@@ -61,8 +61,9 @@ def run_planning_agent(
     try:
         asyncio.run(serve_draft())
     except KeyboardInterrupt:
-        _tell(
-            f"{profile} is stopped. The master issue stays open, and may get a proposal from its outline. "
-            "Repeat the command to plan again."
-        )
+        if is_split:
+            outlook = "The master issue stays open, and may get a proposal from its outline."
+            _tell(f"{profile} is stopped. {outlook} Repeat the command to plan again.")
+        else:
+            _tell(f"{profile} is stopped. The issue may get a proposal that was made without it.")
         raise

@@ -19,13 +19,14 @@ from bot.cli.plans.proposal_table import show_draft
 from bot.cli.scan.running import ScanClient, add_rate_limit_wait
 from bot.cli.scan.screen import show_progress_bar
 from bot.cli.standalone import reading
+from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.standalone.choice import UnservedCommand, UnservedReason, find_unserved_command
 from bot.cli.standalone.session import WRITERS, DraftSession, StandaloneDraft
 from bot.cli.terminal import Terminal
 from bot.config.crews import read_crew_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN_ADVICE, refuse_token_redirect
-from bot.config.variables import read_variables_with_defaults
+from bot.config.variables import NO_AGENT, read_variables_with_defaults
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
 from bot.features.plans.drafts.commands import Docs
@@ -55,13 +56,15 @@ def run_docs_unless_served(environment: Mapping[str, str], words: Sequence[str])
     client = ScanClient.from_terminal(terminal, settings)
     if not client.source:
         raise Misconfigured(f"A draft needs your token for {settings.github_host}: {SIGN_IN_ADVICE}")
+    profile = unserved.command.agent or settings.drafting_profile
+    agent_runner = StandaloneRunner(profile, saved_environment) if profile not in ("", NO_AGENT) else None
     print_safe_text(f"{_describe_missing_bot(unserved)}, so ecos reads GitHub itself.", err=True)
     try:
         with (
             TemporaryDirectory(prefix="ecos-draft-", ignore_cleanup_errors=WINDOWS) as folder,
             asyncio.Runner(loop_factory=new_event_loop) as runner,
         ):
-            draft = runner.run(_write_with_progress_bar(unserved, client, crew_settings, Path(folder)))
+            draft = runner.run(_write_with_progress_bar(unserved, client, crew_settings, agent_runner, Path(folder)))
     except KeyboardInterrupt:
         print_safe_text(f"Stopped. {NOTHING_WRITTEN}", err=True)
         raise click.Abort from None
@@ -79,7 +82,11 @@ def _find_option_that_needs_bot(command: Docs) -> str | None:
 
 
 async def _write_with_progress_bar(
-    unserved: UnservedCommand, client: ScanClient, crew_settings: CrewSettings, folder: Path
+    unserved: UnservedCommand,
+    client: ScanClient,
+    crew_settings: CrewSettings,
+    agent_runner: StandaloneRunner | None,
+    folder: Path,
 ) -> StandaloneDraft:
     async with client.connect() as github:
         session = DraftSession(
@@ -88,6 +95,7 @@ async def _write_with_progress_bar(
             settings=client.settings,
             github=github,
             crews=CrewPool(crew_settings),
+            runner=agent_runner,
             run_budget=crew_settings.run,
             day_budget=crew_settings.day.subtract(unserved.spent_today),
         )
@@ -107,7 +115,7 @@ def _build_reply(draft: StandaloneDraft, unserved: UnservedCommand) -> CommandRe
     elif report.fault is CrewFault.EMPTY:
         paragraphs.insert(0, TEXTS[Language.ENGLISH].nothing_to_report(purpose=unserved.command.purpose.value))
     else:
-        reason = explain_crew_fault(report.fault or CrewFault.BROKEN, report.flaws, agent=report.agent)
+        reason = explain_crew_fault(report.fault or CrewFault.BROKEN, report.flaws, agent=report.agent, is_split=False)
         paragraphs.insert(0, f"No draft could be made: {reason}.")
     is_ok = bool(draft.text) or report.fault is CrewFault.EMPTY
     return add_model_failure(report, {"ok": is_ok, "text": draft.text, "message": "\n\n".join(paragraphs)})

@@ -8,6 +8,7 @@ import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import OPERATOR_LOGIN, IssueRef, Language
@@ -17,6 +18,7 @@ from bot.cli.scan.github import ReadOnlyGitHub
 from bot.cli.scan.replica import SCAN_LIMITS, run_scan_replica
 from bot.cli.scan.repositories import Found, RepositoryFinder
 from bot.cli.scan.scanner import Scanner
+from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.standalone.reading import DraftSourceReader
 from bot.commands.catalogue import get_command_spec
 from bot.config.settings import Settings, build_github_web_url
@@ -66,12 +68,16 @@ class DraftSession:
     github: ReadOnlyGitHub
     crews: Crews
     """What writes the draft. The session closes it."""
+    runner: StandaloneRunner | None
+    """What runs the agent that may write the draft in place of ``crews``."""
     run_budget: ModelUsage
     day_budget: ModelUsage
     """What is left of the day's budget for models."""
 
     async def run(self, folder: Path, on_progress: Callable[[str], None]) -> StandaloneDraft:
         """Read GitHub into a new ledger in ``folder``, and write the draft. Raises UserMistake or Outage."""
+        if self.runner and self.command.agent:  # Reading GitHub may take minutes.
+            await self.runner.check_profile()
         rights = self.github.estimated_rights = EstimatedRights()
         repositories = RepositoryFinder(self.github)
         (home,) = await repositories.find_for_target(self.target)
@@ -87,17 +93,23 @@ class DraftSession:
             context.crews = self.crews
             scanner = Scanner(context, dependencies, self.github, repositories)
             draft_task = asyncio.create_task(self._read_and_write(scanner, home, rights))
+            own_tasks: list[asyncio.Task[Any]] = [draft_task]
+            if self.runner:
+                context.drafting_profile = self.runner.name
+                own_tasks.append(asyncio.create_task(self.runner.serve(context.job_board)))
+            tasks = (replica_task, *own_tasks)
             try:
-                while not (draft_task.done() or replica_task.done()):
+                while not any(task.done() for task in tasks):
                     on_progress(self._describe_progress(scanner))
-                    tasks = (draft_task, replica_task)
                     await asyncio.wait(tasks, timeout=PROGRESS_INTERVAL_SECONDS, return_when=asyncio.FIRST_COMPLETED)
-                if replica_task.done():
-                    replica_task.result()
+                for task in tasks:
+                    if task.done():
+                        task.result()
                 return draft_task.result()
             finally:
-                draft_task.cancel()
-                await asyncio.gather(draft_task, return_exceptions=True)
+                for task in own_tasks:
+                    task.cancel()
+                await asyncio.gather(*own_tasks, return_exceptions=True)
                 await self.crews.close()
 
     async def _read_and_write(self, scanner: Scanner, home: Found, rights: EstimatedRights) -> StandaloneDraft:

@@ -226,6 +226,7 @@ class Variant:
     git: bool = False
     planning_profile: str = ""
     """The profile whose agent plans a split that a comment asks for."""
+    may_planner_write_drafts: bool = False
 
 
 @asynccontextmanager
@@ -257,6 +258,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
             policy=policy,
             crews=variant.crews or CrewSettings(python=None),
             planning_profile=variant.planning_profile,
+            may_planner_write_drafts=variant.may_planner_write_drafts,
             research=build_sandbox_research_settings(box.url),
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None

@@ -104,6 +104,7 @@ class WorkerContext:
         self.crews = ports.crews
         self.may_have_model = ports.may_have_model
         self.planning_profile = ports.planning_profile
+        self.drafting_profile = ports.drafting_profile
         self.job_board = ports.job_board
         self.session = ports.session
         self.warn = ports.warn

@@ -69,6 +69,8 @@ class Ports:
     """Whether ``crews`` has a language model, or leaves its jobs to workers, which have their own settings."""
     planning_profile: str = ""
     """The profile whose agent plans the splits that name none."""
+    drafting_profile: str = ""
+    """The profile whose agent writes the drafts that name none, if there is no model with CrewAI."""
     pacer: Pacer = field(default_factory=Pacer)
     """The count of the calls to GitHub, for operations that cause hundreds of them."""
     job_board: JobBoard = field(default_factory=JobBoard)

@@ -1,14 +1,33 @@
 """Ends the programs and removes the checkouts that a job has left. A killed runner's agent would go on spending."""
 
 import asyncio
-from collections.abc import Iterable, Mapping
-from contextlib import closing, suppress
+from collections.abc import AsyncIterator, Iterable, Mapping
+from contextlib import asynccontextmanager, closing, suppress
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import Folder, IssueFiles
+from bot.runner.parts import RunnerParts
 from bot.system.files import remove_file, remove_tree
+
+LOCK_POLL_SECONDS = 0.5
+
+
+@asynccontextmanager
+async def use_job_files(parts: RunnerParts, files: IssueFiles, profile: AgentLaunchProfile) -> AsyncIterator[None]:
+    """Reserve ``files`` for the programs of ``profile``, and clean up before and after."""
+    parts.folder.create_subfolders()
+    # A runner that has lost its lease may not know that yet.
+    while not (lock := files.try_lock()):  # noqa: ASYNC110 nothing signals the end of another process's lock
+        await asyncio.sleep(LOCK_POLL_SECONDS)
+    with closing(lock):
+        await clean_up_job(files, profile, parts.environment)
+        files.job_mark.write_text(profile.name, "utf-8")
+        try:
+            yield
+        finally:
+            await clean_up_job(files, profile, parts.environment)
 
 
 async def end_abandoned_jobs(

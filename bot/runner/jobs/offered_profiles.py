@@ -15,7 +15,7 @@ from bot.runner_api.runs import ProfileLimits
 ALL_KINDS = tuple(module.name for module in pkgutil.iter_modules(kinds.__path__))
 FALLBACK_KINDS = ("head_test", "merge_test", "pin", "pin_trial", "plan_review", "revert", "user_test", "verdicts")
 """The kinds of jobs that follow from pushed work. A fallback takes no others."""
-_KINDS_WITH_AGENT = ("command_search", "plan_review", "planning")
+_KINDS_WITH_AGENT = ("command_search", "drafting", "plan_review", "planning")
 
 
 def offer_profile(

@@ -1,18 +1,18 @@
 """Keeps the lease of one job while its code runs, and reports its results and what its agent uses."""
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Coroutine
-from contextlib import asynccontextmanager, closing, suppress
+from collections.abc import Callable, Coroutine
+from contextlib import AbstractAsyncContextManager, suppress
 from typing import Any, Protocol
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.record.plain import from_plain, to_plain
-from bot.record.readings import PLANNING_KIND
+from bot.record.readings import PROPOSAL_KINDS
 from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
 from bot.runner.folder import IssueFiles
-from bot.runner.jobs.leftovers import clean_up_job
+from bot.runner.jobs.leftovers import use_job_files
 from bot.runner.parts import RunnerParts
 from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
 from bot.runner_api.operations import REPORT_JOB
@@ -20,7 +20,6 @@ from bot.runner_api.runs import MAX_OUTPUT_CHARS
 from bot.system.tasks import cancel_and_wait, wait_for
 
 INPUT_POLL_SECONDS = 0.1
-LOCK_POLL_SECONDS = 0.5
 MAX_FAILED_REPORTS = 60
 """After this many reports in a row that do not reach the bot, a job stops, since nobody counts what it uses."""
 
@@ -45,7 +44,7 @@ class JobSession:
         self, bot: BotConnection, job: LeasedJob, memory: dict[type, Any], tell: Callable[[str], None]
     ) -> None:
         self.job = job
-        subject = f"proposal {job.subject}" if job.kind == PLANNING_KIND else job.subject
+        subject = f"proposal {job.subject}" if job.kind in PROPOSAL_KINDS else job.subject
         self.programs = ActivityTracker(subject, tell, job_kind=job.kind)
         self.failure: OperationFailed | None = None
         """The error with which the bot has answered the renewals of the lease, if the job was given up for it."""
@@ -80,22 +79,11 @@ class JobSession:
             await asyncio.sleep(INPUT_POLL_SECONDS)
         return False
 
-    @asynccontextmanager
-    async def use_files(self, files: IssueFiles, profile: AgentLaunchProfile | None = None) -> AsyncIterator[None]:
-        """Reserve ``files`` for the programs of ``profile`` or of the job's own, and clean up before and after."""
-        parts = self.parts
-        profile = profile or parts.profile
-        parts.folder.create_subfolders()
-        # A runner that has lost its lease may not know that yet.
-        while not (lock := files.try_lock()):  # noqa: ASYNC110 nothing signals the end of another process's lock
-            await asyncio.sleep(LOCK_POLL_SECONDS)
-        with closing(lock):
-            await clean_up_job(files, profile, parts.environment)
-            files.job_mark.write_text(profile.name, "utf-8")
-            try:
-                yield
-            finally:
-                await clean_up_job(files, profile, parts.environment)
+    def use_files(
+        self, files: IssueFiles, profile: AgentLaunchProfile | None = None
+    ) -> AbstractAsyncContextManager[None]:
+        """Reserve ``files`` for the programs of ``profile`` or of the job's own."""
+        return use_job_files(self.parts, files, profile or self.parts.profile)
 
     async def keep_lease(self, work: Coroutine[Any, Any, str]) -> None:
         """Run ``work``, which returns its fault, until it ends or the bot stops it. Then end the lease.

@@ -55,13 +55,6 @@ class SplitRefused(Message):
     mistakes: tuple[SplitMistake, ...]
 
 
-@kind("split-agent-needs-terminal")
-class AgentNeedsTerminal(Message):
-    """Says that only the operator chooses the agent that plans."""
-
-    failed: ClassVar[bool] = True
-
-
 @kind("empty-plan-closed")
 class EmptyPlanClosed(Message):
     """Says that ecos closes a master issue that it opened, since the split found no work."""
@@ -213,7 +206,6 @@ def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
 
 
 MESSAGE_RENDERERS = (
-    MessageRenderer(AgentNeedsTerminal, lambda _, audience: TEXTS[audience.language].agent_needs_terminal()),
     MessageRenderer(SplitRefused, _render_split_refused),
     MessageRenderer(EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),

@@ -2,12 +2,11 @@
 
 from bot.basics.vocabulary import ItemKind, ItemState
 from bot.commands.arguments import ArgumentSlot
-from bot.features.agents.proposals.texts import AgentNeedsTerminal, SplitNotBegun
+from bot.features.agents.proposals.texts import SplitNotBegun
 from bot.features.plans.drafts.commands import Docs, Split
 from bot.features.plans.drafts.handlers import handle_docs, locate_remark
 from bot.features.plans.drafts.needs import list_other_target_repos
 from bot.orchestrator.inputs.command_answer import (
-    OPERATOR,
     CommandAnswer,
     CommandHandler,
     CommandSubject,
@@ -28,15 +27,12 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
     snapshot = situation.known.items[item]
     if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return CommandAnswer(SplitNotBegun())
-    if command.agent and speaker.provenance.by != OPERATOR:
-        return CommandAnswer(AgentNeedsTerminal())
     wish = locate_remark(command.wish, speaker)
     return handle_docs(
-        Docs(DraftPurpose.SPLIT, command.issue),
+        Docs(DraftPurpose.SPLIT, command.issue, agent=command.agent),
         speaker,
         situation,
         wish=wish,
-        agent=command.agent,
         repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
         is_plan=command.is_plan,
         script=command.script,

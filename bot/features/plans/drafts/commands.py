@@ -292,6 +292,8 @@ class Docs(Command):
     since: date | Duration | None = None
     tick: bool = False
     """Whether to tick the checkboxes of finished work from now on, instead of making a draft."""
+    agent: str = ""
+    """The profile whose agent writes the draft. Only the operator may name one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -328,6 +330,7 @@ def _build_docs_command(arguments: ParsedArguments) -> Docs:
         stop=bool(arguments.stop),
         since=arguments.since,
         tick=bool(arguments.tick),
+        agent=arguments.agent or "",
     )
 
 
@@ -337,7 +340,8 @@ def _format_docs_arguments(command: Docs) -> CanonicalWords:
     stop = "--stop" if command.stop else None
     since = (str(command.since),) if isinstance(command.since, date) else format_duration_argument(command.since)[1:]
     mode_option = "--tick" if command.tick else f"--{command.purpose}"
-    return (mode_option, "--since" if since else None, *since, *issue, auto, stop)
+    agent = ("--agent", command.agent) if command.agent else ()
+    return (mode_option, "--since" if since else None, *since, *issue, auto, stop, *agent)
 
 
 COMMAND_SPECS = (
@@ -354,6 +358,7 @@ COMMAND_SPECS = (
             ArgumentSlot.STOP,
             ArgumentSlot.SINCE,
             ArgumentSlot.TICK,
+            ArgumentSlot.AGENT,
         ),
         needs=(ArgumentSlot.PURPOSE,),
         build=_build_docs_command,

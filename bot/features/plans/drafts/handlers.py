@@ -25,6 +25,7 @@ from bot.features.plans.drafts.facts import (
     QuotationErased,
 )
 from bot.features.plans.drafts.messages import (
+    AgentNeedsTerminal,
     AutoUpdateConfirmed,
     AutoUpdateEnded,
     AutoUpdateRefused,
@@ -43,6 +44,7 @@ from bot.features.plans.drafts.table import (
     list_open_drafts,
 )
 from bot.orchestrator.inputs.command_answer import (
+    OPERATOR,
     CommandAnswer,
     CommandHandler,
     CommandSubject,
@@ -105,7 +107,6 @@ def handle_docs(
     domain: Span | str = "",
     *,
     wish: Span | str = "",
-    agent: str = "",
     repositories: tuple[Span | str, ...] = (),
     is_plan: bool = True,
     script: str = "",
@@ -117,6 +118,8 @@ def handle_docs(
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
+    if command.agent and speaker.provenance.by != OPERATOR:
+        return CommandAnswer(AgentNeedsTerminal(command.purpose))
     is_lasting = command.auto or command.stop or command.tick
     definition = get_purpose_definition(DraftPurpose.LINES if command.tick else command.purpose)
     switch_ticking = definition.switch_ticking if command.tick or command.stop else None
@@ -162,6 +165,7 @@ def handle_docs(
     ]
     if command.purpose is DraftPurpose.BIBLIOGRAPHY:
         open_ids = []  # Open bibliographies stay until the new one is known to differ.
+    agent = command.agent
     if wish and open_ids:
         agent = agent or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].agent
         repositories = repositories or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].repositories

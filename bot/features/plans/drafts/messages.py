@@ -115,6 +115,15 @@ class AutoUpdateEnded(Message):
     """Whether the updates end because a person edited the section."""
 
 
+@kind("split-agent-needs-terminal")
+class AgentNeedsTerminal(Message):
+    """Says that only the operator chooses the agent that writes a draft."""
+
+    failed: ClassVar[bool] = True
+
+    purpose: DraftPurpose = DraftPurpose.SPLIT
+
+
 @kind("auto-update-refused")
 class AutoUpdateRefused(Message):
     """Says that this kind of section cannot be updated automatically, since each change of it needs approval."""

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from bot.basics.vocabulary import DraftId, IssueId, Language, Visibility
 from bot.crews.proposal import MAX_PROPOSED_ISSUES
 from bot.features.plans.drafts.messages import (
+    AgentNeedsTerminal,
     AutoUpdateConfirmed,
     AutoUpdateEnded,
     AutoUpdateRefused,
@@ -72,7 +73,13 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault_note = draft.fault and texts.template_used(
-        why=texts.why_failed(fault=draft.fault.value, is_practice=audience.state.is_practice),
+        why=explain_crew_fault(
+            draft.fault,
+            language=audience.language,
+            is_practice=audience.state.is_practice,
+            agent=_read_asked_profile(draft, audience),
+            is_split=False,
+        ),
         has_details=draft.fault is not CrewFault.ABSENT,
         shows_matches=draft.purpose in (DraftPurpose.LINK_THEORY, DraftPurpose.LINES),
     )
@@ -91,6 +98,12 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         f"{set_section('', DRAFT_SECTION, body)}\n\n---\n"
         f"<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
     )
+
+
+def _read_asked_profile(draft: Draft, audience: Audience) -> str:
+    """Return the profile whose agent was asked to write ``draft``, or an empty text."""
+    step = dict(draft.steps).get(DraftStage.AGENT_WAITING)
+    return (audience.words(step) or "") if step else ""
 
 
 def _describe_run(plan: IssueId, audience: Audience) -> Markdown:
@@ -169,7 +182,7 @@ def describe_activity(draft: Draft, language: Language) -> Markdown:
     if progress.stage is DraftStage.STARTING:
         return Markdown("")
     if progress.stage in AGENT_STAGES:
-        return TEXTS[language].agent_activity(stage=progress.stage.value)
+        return TEXTS[language].agent_activity(stage=progress.stage.value, is_split=draft.purpose is DraftPurpose.SPLIT)
     return TEXTS[language].activity(stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals)
 
 
@@ -196,13 +209,14 @@ def explain_crew_fault(
     *,
     is_practice: bool = False,
     agent: str = "",
+    is_split: bool = True,
 ) -> Markdown:
     """Explain the cause of ``fault``, with the ``flaws`` of a refused answer. No word of a model is in it.
 
-    ``agent`` is the profile that has planned, if that is known.
+    ``agent`` is the profile that was asked, if that is known.
     """
     texts = TEXTS[language]
-    why = texts.why_failed(fault=fault.value, is_practice=is_practice, agent=agent)
+    why = texts.why_failed(fault=fault.value, is_practice=is_practice, agent=agent, is_split=is_split)
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
@@ -222,7 +236,12 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     reason = message.trouble
     if message.fault:
         reason = explain_crew_fault(
-            message.fault, message.flaws, audience.language, is_practice=audience.state.is_practice, agent=message.agent
+            message.fault,
+            message.flaws,
+            audience.language,
+            is_practice=audience.state.is_practice,
+            agent=message.agent,
+            is_split=message.purpose is DraftPurpose.SPLIT,
         )
     if message.issue_count:
         reason = texts.too_many_issues(count=message.issue_count, most=MAX_PROPOSED_ISSUES)
@@ -278,6 +297,10 @@ MESSAGE_RENDERERS = (
     MessageRenderer(
         AutoUpdateRefused,
         lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),
+    ),
+    MessageRenderer(
+        AgentNeedsTerminal,
+        lambda message, audience: TEXTS[audience.language].agent_needs_terminal(purpose=message.purpose.value),
     ),
     MessageRenderer(TogetherNeedsSplit, lambda _, audience: TEXTS[audience.language].together_needs_split()),
     MessageRenderer(NoBibliography, _render_no_bibliography),

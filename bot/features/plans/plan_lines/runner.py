@@ -30,7 +30,7 @@ class LinesRunner(DraftRunner):
         )
         if proposal is None:
             fault = None if finished.pairs else finished.fault  # a model might have found work
-            raise NoDraft(fault or CrewFault.EMPTY, finished.trouble)
+            raise NoDraft(fault or CrewFault.EMPTY, finished.trouble, agent=finished.agent)
         return proposal
 
 

@@ -1,87 +1,27 @@
 """Lets an agent plan a split, and runs the agent on each input until the bot is content."""
 
-from dataclasses import replace
-
-from bot.basics.errors import Outage
-from bot.record.draft import CrewFault
-from bot.record.plain import to_plain_json
-from bot.record.readings import ANSWER_FILE, PlanningInput, ReadingInput, ReadingJob, ReadingResult
-from bot.runner.agents import launch
+from bot.record.readings import PLANNING_KIND, InputFile, PlanningInput
 from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.attachments import load_attachments
-from bot.runner.reading.scratch import ScratchFolder
-
-MAX_RESULT_BYTES = 250_000
-"""The size of the largest result that fits into a request to the bot."""
-
-MAX_MISSING_CHECKOUTS = 3
-"""An agent plans without so many repositories that cannot be fetched. With more, GitHub or the network is down."""
+from bot.runner.reading.proposal_writer import ProposalWriter
 
 
 async def run_job(session: JobSession) -> None:
     """Handle all inputs, and remove the checkouts. Raises Outage and OSError."""
     parts = session.parts
     async with session.use_files(parts.folder.get_reading_files(parts.profile.name)):
-        planner = _Planner(session, session.read_input(PlanningInput).reading)
+        job = session.read_input(PlanningInput).reading
+        attachments: tuple[InputFile, ...] = ()
+        if session.job.kind == PLANNING_KIND:  # Only a split is checked for quotes of local files.
+            attachments = load_attachments(
+                parts.folder, job, lambda detail: parts.report(RunnerEvent(event="notice", detail=detail))
+            )
+        agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
+        session.count_agent(agent)
+        writer = ProposalWriter(parts, job, agent, session.job.lease, attachments)
         while True:
-            await session.report(await planner.carry_out(session.read_input(PlanningInput).step))
+            await session.report(await writer.carry_out(session.read_input(PlanningInput).step))
             if not await session.wait_for_input():
                 break
-
-
-class _Planner:
-    """The agent of one planning, with its checkouts. It gets no token, neither for ecos nor for GitHub."""
-
-    def __init__(self, session: JobSession, job: ReadingJob) -> None:
-        self._parts = parts = session.parts
-        self._job = job
-        folder = parts.folder.get_reading_files(parts.profile.name).scratch
-        attachments = load_attachments(
-            parts.folder, job, lambda detail: parts.report(RunnerEvent(event="notice", detail=detail))
-        )
-        # Each reading has a new folder, since Windows may refuse to delete the last one.
-        self._scratch = ScratchFolder(parts, job, folder / session.job.lease[:6], attachments)
-        self._launch_job = launch.LaunchJob(
-            profile=parts.profile.without_steps(),
-            repository="",
-            workspace=self._scratch.workspace,
-            clone=self._scratch.empty_folder,
-            folder=folder,
-            log=parts.folder.get_issue_files(job.item).log,
-            environment=parts.environment,
-            tokens=(parts.pulls.token(),),
-        )
-        self._agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
-        session.count_agent(self._agent)
-        self._has_checkouts = False
-
-    async def carry_out(self, job_input: ReadingInput) -> ReadingResult:
-        """Return the result of ``job_input`` without secrets. A fault of this machine is a result too."""
-        try:
-            if not self._has_checkouts:
-                await self._prepare_folder()
-            if job_input.prompt:
-                result = await self._agent.ask(self._launch_job, job_input)
-            else:
-                result = ReadingResult(job_input.number, quotes=await self._scratch.find_quotes(job_input.texts))
-        except launch.CannotStart as error:
-            result = ReadingResult(job_input.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
-        except (Outage, OSError) as error:
-            result = ReadingResult(job_input.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
-        result = replace(result, missing_checkouts=tuple(self._scratch.missing_checkouts))
-        mask = self._launch_job.secrets.mask
-        result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
-        if len(to_plain_json(result)) > MAX_RESULT_BYTES:
-            detail = f"{ANSWER_FILE} is too large to be sent"
-            return ReadingResult(job_input.number, fault=CrewFault.HUGE_ANSWER, detail=detail)
-        return result
-
-    async def _prepare_folder(self) -> None:
-        job = self._job
-        names = ", ".join(checkout.repository for checkout in job.checkouts)
-        detail = f"{job.profile} reads {names} for {job.item}. `ecos run logs {job.item}` shows its output."
-        self._parts.report(RunnerEvent(event="notice", detail=detail))
-        await self._scratch.fill(MAX_MISSING_CHECKOUTS)
-        self._has_checkouts = True

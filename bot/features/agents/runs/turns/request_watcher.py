@@ -17,6 +17,7 @@ from bot.orchestrator.jobs.job import JobView, Readiness
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
+from bot.record.readings import DRAFTING_KIND
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.consent import REQUEST_WAITS, RequestWait, list_request_waits
 from bot.state.feature_tables.job_waits import JobObstacle
@@ -73,6 +74,8 @@ class RequestWatcher(FeatureWorker):
         context = self._context
         board = context.job_board
         for job in board.list_jobs(JobView(context.state, context.words, context.now)) if board.takers else ():
+            if job.kind == DRAFTING_KIND:  # It waits for no consent, and its draft says why the agent has not run.
+                continue
             if job.requests and job.readiness is Readiness.READY and board.explain_wait(job) is JobObstacle.NOT_ALLOWED:
                 takers = board.list_takers_lacking(job, JobObstacle.NOT_ALLOWED)
                 taker = min(takers, key=lambda taker: (taker.agent not in job.owners, taker.key))

@@ -7,6 +7,7 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, RepoId, Visibility
 from bot.crews.brief import Brief
+from bot.crews.coding_agent import CORRECTABLE_FAULTS, render_repair_request
 from bot.crews.due_steps import MAX_ERROR_LENGTH
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
@@ -17,9 +18,9 @@ from bot.features.agents.proposals.names import list_destination_repos, resolve_
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.split.by_agent import material, prompt
 from bot.features.agents.split.by_agent.planning_job import build_planning_job
-from bot.features.agents.split.by_agent.steps import CoveredRepos, PlanningSteps
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
+from bot.features.plans.drafts.by_agent.steps import CoveredRepos, ReadingSteps
 from bot.features.plans.drafts.table import Draft, DraftStage
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.orchestrator.jobs.job import Readiness
@@ -34,7 +35,6 @@ from bot.work.checkouts import name_checkouts
 from bot.work.requests import list_split_requests
 from bot.work.wishes import map_commits_for_planner
 
-_CORRECTABLE_FAULTS = (CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER, CrewFault.INVALID_ANSWER)
 _PromptRenderer = Callable[[Proposal | None, str, CoveredRepos], str]
 """Renders the prompt with the last proposal and its correction."""
 
@@ -79,7 +79,7 @@ class AgentPlanning:
             readiness=Readiness.RESERVED if is_from_terminal else Readiness.READY,
         )
         list_requests = partial(list_split_requests, draft.item, draft.by, draft.at)
-        steps = PlanningSteps(job, partial(self._limit_reading, reading), self.context, on_taken, list_requests)
+        steps = ReadingSteps(job, partial(self._limit_reading, reading), self.context, on_taken, list_requests)
         with steps.post():
             proposal, result = await self._ask_and_correct(steps, render_prompt)
         missing = [repo for repo in repos if repo in result.missing_checkouts]
@@ -146,13 +146,13 @@ class AgentPlanning:
         ]
 
     async def _ask_and_correct(
-        self, steps: PlanningSteps, render_prompt: _PromptRenderer
+        self, steps: ReadingSteps, render_prompt: _PromptRenderer
     ) -> tuple[Proposal | None, ReadingResult]:
         """Return the agent's last readable proposal, if there is one, and the result of its last run."""
         earlier = self.brief.wish.earlier if self.brief.wish else None
         first, result = await self._ask(steps, render_prompt, earlier, "")
-        if result.fault in _CORRECTABLE_FAULTS:
-            correction = prompt.render_repair_request(result.answer, result.detail)
+        if result.fault in CORRECTABLE_FAULTS:
+            correction = render_repair_request(result.answer, result.detail)
         elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief, steps.covered_repos)):
             correction = prompt.render_revision_request(problems)
         else:
@@ -162,7 +162,7 @@ class AgentPlanning:
         return second or first, result
 
     async def _ask(
-        self, steps: PlanningSteps, render_prompt: _PromptRenderer, last: Proposal | None, correction: str
+        self, steps: ReadingSteps, render_prompt: _PromptRenderer, last: Proposal | None, correction: str
     ) -> tuple[Proposal | None, ReadingResult]:
         """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
         result = await steps.ask_agent(partial(render_prompt, last, correction))

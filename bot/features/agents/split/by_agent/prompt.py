@@ -67,11 +67,6 @@ def _render_plan_text(brief: Brief) -> list[str]:
     return [documents, "The plan's text:", wrap_in_data_block(number_lines(brief.text))]
 
 
-def render_repair_request(answer: str, error: str) -> str:
-    """Return the correction for an answer that could not be read."""
-    return f"{PROMPTS['repair']}\n\n{_render_data({'error': error, 'answer': answer})}"
-
-
 def render_revision_request(problems: object) -> str:
     """Return the correction for a proposal with ``problems``."""
     return f"{PROMPTS['revision']}\n\n{_render_data({'problems': problems})}"

@@ -41,6 +41,8 @@ class Comparison:
     matches: tuple[Match, ...]
     engine: DraftAuthorKind
     model: str = ""
+    agent: str = ""
+    """The profile whose agent was asked in place of a model."""
     names_gaps: bool = False
     fault: CrewFault | None = None
     """Why the model failed, if it did."""
@@ -60,6 +62,7 @@ class Comparison:
             self.engine,
             fault=self.fault,
             model=self.model,
+            agent=self.agent,
             explanations=tuple(explanation for explanation in explanations if explanation.has_sentences),
             names_gaps=self.names_gaps,
         )
@@ -74,6 +77,7 @@ def build_comparison(finished: Finished, brief: Brief) -> Comparison:
         matches=build_matches(brief, checked.pairs, checked.explanations),
         engine=checked.engine,
         model=checked.model,
+        agent=checked.agent,
         names_gaps=checked.names_gaps,
         fault=checked.fault,
     )

@@ -13,11 +13,15 @@ from typing import ClassVar
 from bot.basics.vocabulary import CommentId, DraftId, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.brief import Brief, drop_withheld_work
+from bot.crews.coding_agent import CORRECTABLE_FAULTS
+from bot.crews.due_steps import build_crew_result
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
+from bot.features.plans.drafts.by_agent.choice import choose_drafting_profile, has_lacked_model
+from bot.features.plans.drafts.by_agent.drafting import AgentDrafting
 from bot.features.plans.drafts.facts import Cited
 from bot.features.plans.drafts.inbounds import (
     BRIEF_STEP,
@@ -29,7 +33,7 @@ from bot.features.plans.drafts.inbounds import (
 )
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
 from bot.features.plans.drafts.stamps import stamp_items
-from bot.features.plans.drafts.table import Draft, get_seen_marks
+from bot.features.plans.drafts.table import Draft, DraftStage, get_seen_marks
 from bot.features.plans.drafts.writers import master_progress
 from bot.features.plans.drafts.writers.briefing import build_brief
 from bot.features.plans.drafts.writers.crew_budgets import CrewBudgets
@@ -62,6 +66,8 @@ class DraftRunner(DraftWriter):
     def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
         self._budgets = CrewBudgets(context, around.salt)
+        self._agent_failures: dict[DraftId, Finished] = {}
+        """For each draft whose agent could not work, the result that says why."""
 
     def _handles_purpose(self, purpose: DraftPurpose) -> bool:
         return purpose in (self.purpose, *self.further_purposes)
@@ -71,6 +77,7 @@ class DraftRunner(DraftWriter):
             await super()._write_or_end_draft(name)
         finally:
             self._budgets.release(name)
+            self._agent_failures.pop(name, None)
 
     async def _write_draft(self, name: DraftId) -> None:
         """Brief a crew, make a text from its findings, and report it. Each step is logged before the next one
@@ -92,6 +99,7 @@ class DraftRunner(DraftWriter):
             cites=cites,
             trouble=finished.trouble,
             fault=finished.fault,
+            agent=finished.agent if finished.fault else "",
         )
         await self._log_report(report, (body,))
 
@@ -226,7 +234,7 @@ class DraftRunner(DraftWriter):
             book=partial(self._budgets.book, name, draft.item),
         )
         job = dataclasses.replace(job, ask=ask) if ask else job
-        finished = await self._context.crews.run(job, on_step)
+        finished = await self._run_job(job, draft, on_step)
         for step in step_tasks:
             await step
         if finished.trouble:
@@ -235,6 +243,37 @@ class DraftRunner(DraftWriter):
             finished = dataclasses.replace(finished, trouble=trouble)
         # steps from before a restart may be another model's
         return dataclasses.replace(finished, model="") if logged_steps else finished
+
+    async def _run_job(self, job: Job, draft: Draft, on_step: Callable[[Step], None]) -> Finished:
+        """Give ``job`` to the agent of ``--agent``, or else to a crew, or else to the planner if it may take it."""
+        context = self._context
+        profile = choose_drafting_profile(draft, context.drafting_profile)
+        if not profile:
+            return await context.crews.run(job, on_step)
+        has_agent_begun = DraftStage.AGENT_WAITING in dict(draft.steps)
+        if not (draft.agent or has_agent_begun):
+            finished = await context.crews.run(job, on_step)
+            if not has_lacked_model(finished):
+                return finished
+        # A person who has stopped the agent at its search words does not want it to start again for the matching.
+        if failure := self._agent_failures.get(job.draft):
+            return dataclasses.replace(build_crew_result((), job.brief, failure.trouble, failure.fault), agent=profile)
+        drafting = AgentDrafting(
+            draft=draft,
+            profile=profile,
+            context=context,
+            log_stage=partial(self._log_agent_stage, job.draft, profile),
+            check_brief=partial(self._require_draft_and_brief, job.draft),
+        )
+        finished = await drafting.run(job, on_step)
+        if finished.fault and finished.fault not in CORRECTABLE_FAULTS:
+            self._agent_failures[job.draft] = finished
+        return finished
+
+    async def _log_agent_stage(self, name: DraftId, profile: str, stage: DraftStage) -> None:
+        draft, _ = self._require_draft_and_brief(name)
+        if stage not in dict(draft.steps):
+            await self._log_own_step(name, draft.item, stage.value, profile, stands=())
 
     def _renew_budget(self, name: DraftId) -> ModelUsage | None:
         """Reserve a budget for a new crew run of the draft."""

@@ -174,7 +174,7 @@ def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjud
 
 def render_signature(say: TemplateMacros, finished: Finished) -> Markdown:
     """Render the sentence that says which engine and model matched the plan with the work."""
-    return say.written_by(engine=finished.engine.value, model=finished.model)
+    return say.written_by(engine=finished.engine.value, model=finished.model, agent=finished.agent)
 
 
 def list_cited_items(brief: Brief, item_results: Sequence[Found]) -> tuple[IssueId, ...]:

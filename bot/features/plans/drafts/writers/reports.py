@@ -123,7 +123,7 @@ class WorkReport:
         small_print = [render_signature(self._say, finished)] if self._has_inferred_marker else []
         if has_sentences:
             summary.append(f"\n{render_model_sentences(finished.summary)}")
-            small_print.insert(0, self._say.model_legend(model=finished.model))
+            small_print.insert(0, self._say.model_legend(model=finished.model, agent=finished.agent))
             self.cited_items.update(work.item for work in brief.work)  # The sentences may tell of any.
         if small_print:
             footer = [*footer, f"\n<sub>{' '.join(small_print)}</sub>"]

@@ -137,7 +137,7 @@ class TheoryRunner(DraftRunner):
         item_results = list_item_results(crew_brief, finished)
         proposed_items = [work.item for work in list_proposed_links(crew_brief, item_results, finished)]
         if finished.fault and finished.engine is DraftAuthorKind.TEMPLATE and is_all_prose(crew_brief):
-            raise NoDraft(finished.fault, finished.trouble)
+            raise NoDraft(finished.fault, finished.trouble, agent=finished.agent)
         if not item_results and not proposed_items:
             raise NoDraft(CrewFault.NO_PLAN)
         audience = self._build_audience(draft.item)

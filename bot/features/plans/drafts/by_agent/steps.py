@@ -1,4 +1,4 @@
-"""Posts the planning of one split as a job, and gives its runner one input after the other."""
+"""Posts the work of an agent on one draft as a job, and gives its runner one input after the other."""
 
 from collections.abc import Awaitable, Callable, Iterable, Iterator
 from contextlib import contextmanager
@@ -11,14 +11,15 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.draft import CrewFault
 from bot.record.readings import PlanningInput, ReadingInput, ReadingJob, ReadingResult
 from bot.state.feature_tables.consent import WorkRequest
+from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.model import State
 
 CoveredRepos = frozenset[RepoId]
 """The repositories of the runner that gets an input. The input must tell it nothing of the others."""
 
 
-class PlanningSteps:
-    """The inputs of one planning. ``on_taken`` is awaited when the first runner has taken the job."""
+class ReadingSteps:
+    """The inputs of one reading. ``on_taken`` is awaited when the first runner has taken the job."""
 
     def __init__(
         self,
@@ -27,6 +28,8 @@ class PlanningSteps:
         context: WorkerContext,
         on_taken: Callable[[], Awaitable[None]],
         list_requests: Callable[[State], Iterable[WorkRequest]],
+        *,
+        waits_for_consent: bool = True,
     ) -> None:
         self._build_reading = build_reading
         self._board = context.job_board
@@ -39,6 +42,7 @@ class PlanningSteps:
             result_type=ReadingResult,
             on_change=self._signal.set,
             uses_agent=True,
+            waits_for_consent=waits_for_consent,
             list_requests=list_requests,
         )
         self._lost_runners_at_answer = 0
@@ -46,6 +50,10 @@ class PlanningSteps:
     @property
     def covered_repos(self) -> CoveredRepos:
         return self._posted.covered_repos
+
+    @property
+    def has_input(self) -> bool:
+        return self._posted.input_number > 0
 
     @contextmanager
     def post(self) -> Iterator[None]:
@@ -79,6 +87,9 @@ class PlanningSteps:
         was_taken = bool(posted.agent)
         while posted.result is None:
             if failure := posted.failure:
+                is_refused = self._board.explain_wait(posted.job) is JobObstacle.NOT_ALLOWED
+                if failure.fault is CrewFault.NO_RUNNER and is_refused:
+                    return ReadingResult(number, fault=CrewFault.AGENT_NOT_ALLOWED)
                 return ReadingResult(number, fault=failure.fault, detail=failure.detail)
             await self._signal.wait()
             if posted.agent and not was_taken:
