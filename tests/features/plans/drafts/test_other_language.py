@@ -4,6 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR
 from bot.crews.prompt_data import render_data_block
+from bot.features.plans.drafts.writers import briefing
 from bot.lab.sandbox import acts
 from tests.features.plans.drafts.drafts_harness import DOCS, read_theory_section
 from tests.features.plans.drafts.model_harness import ScriptedModel
@@ -86,6 +87,23 @@ def test_plan_in_an_unknown_language_gets_search_words():
     assert list_search_languages(harness) == ["English", ""]
 
 
+def test_draft_says_what_it_may_have_missed_if_the_language_of_the_items_is_unknown():
+    harness = start(other_title="선반을 깨끗하게 정리하기")
+
+    assert MISSED in ask_for_draft(harness)
+    assert list_search_languages(harness) == [""]
+
+
+def test_draft_goes_on_without_search_words_and_says_what_it_may_have_missed():
+    harness = start(search_words=[])
+
+    proposal = ask_for_draft(harness)
+
+    assert MISSED in proposal
+    assert "Chaque facture part" in proposal
+    assert list_candidates(harness)[0] != WORK
+
+
 @pytest.mark.guard
 def test_restart_does_not_ask_for_logged_search_words_again():
     calm = start()
@@ -158,3 +176,16 @@ def test_deleted_line_of_a_french_draft_links_nothing():
     assert harness.list_links() == set()
     assert "## Plan et avancement" in read_theory_section(harness)
     assert "Nouveaux liens" not in read_theory_section(harness)
+
+
+def test_draft_whose_brief_names_no_plan_language_as_in_0_6_0_is_approved_with_its_english_headings(monkeypatch):
+    harness = start()
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(briefing, "detect_plan_language", lambda *_: None)
+        assert "**New links.**" in ask_for_draft(harness)
+
+    say(harness, "/ecos approve")
+
+    assert harness.list_links() == {(WORK, "part-of", PLAN)}
+    assert "## Plan and progress" in read_theory_section(harness)
+    assert "New links" not in read_theory_section(harness)

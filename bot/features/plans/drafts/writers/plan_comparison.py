@@ -159,6 +159,9 @@ def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: F
 def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjudged: Collection[FactId]) -> list[str]:
     say = choose_texts(brief, engine)
     paragraphs: list[str] = []
+    # Without a model, the signature says that work in other words is missed.
+    if engine is DraftAuthorKind.CREW and brief.search and brief.search.lacks_search_words:
+        paragraphs.append(say.other_language_not_searched())
     prose_count = sum(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
     if engine is DraftAuthorKind.TEMPLATE and prose_count:
         paragraphs.append(say.prose_needs_model(count=prose_count))
