@@ -20,6 +20,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
 from bot.orchestrator.say import replies
 from bot.record.draft import ModelUsage
+from bot.record.message import MistakeKind
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
 from bot.system.clock import wall_clock
@@ -93,6 +94,8 @@ def _parse_words(
     state = ledger.state
     command = parse_terminal_command(words, name_lookup.get_thread_grammar(state, get_app_or_default(state), None))
     if isinstance(command, CommandMistake):
+        if command.kind is MistakeKind.BAD_REFERENCE:  # The bot's advice has short names, which only it knows.
+            raise UserMistake(f"ecos cannot tell which issue that is: {ISSUE_ADVICE}")
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
         raise UserMistake(replies.render_reply((build_mistake_message(command, TERMINAL_LINE_ID),), audience))
     assert isinstance(command, Docs), "the first word is docs"
@@ -104,7 +107,7 @@ def _parse_words(
     if mention.owner and mention.repo:
         return command, ScanTarget(mention.owner, mention.repo, mention.number)
     if not (mention.repo and (found := name_lookup.look_up_mention(mention, None, state))):
-        raise UserMistake(f"ecos cannot tell in which repository that issue is: {ISSUE_ADVICE}")
+        raise UserMistake(f"ecos cannot tell which issue that is: {ISSUE_ADVICE}")
     name = found[0].snapshot.name
     return command, ScanTarget(name.owner, name.name, found[1].number)
 

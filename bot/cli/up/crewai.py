@@ -1,4 +1,4 @@
-"""Offers to install CrewAI when ``ecos up`` has a language model, and nothing to run it in."""
+"""Offers to install CrewAI when a command has a language model, and nothing to run it in."""
 
 from collections.abc import Mapping
 from pathlib import Path
@@ -19,11 +19,11 @@ from bot.system.private_files import write_private_file
 from bot.system.terminal import has_terminal
 
 
-def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: bool, has_agreed: bool = False) -> None:
+def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: bool, has_agreed: bool = False, remembers_no: bool = True) -> None:
     """Install CrewAI if the model needs it, and the user agrees on the terminal or with ``--yes``.
 
-    ``has_agreed`` says that the install was part of an earlier question. A no is remembered until the user names a
-    model again. The bot starts in any case, and then says what is missing.
+    ``has_agreed`` says that the install was part of an earlier question. With ``remembers_no``, the data folder keeps
+    a no until the user names a model again. The caller goes on in any case, and then says what is missing.
     """
     model = validate_model_name(read_variables_with_defaults(settings)["ECOS_LLM"])
     declined_file = get_declined_crewai_path(get_data_dir(settings))
@@ -39,7 +39,7 @@ def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: b
         if has_agreed or says_yes or click.confirm("Install it now?", default=True):
             install_with_progress(target, library)
             print_safe_text(f"{name_packages(library)} is now installed.")
-        else:
+        elif remembers_no:
             write_private_file(declined_file, model)
     except (Outage, Misconfigured) as error:
         print_safe_text(f"{error}\nUntil then, ecos works without the model.", err=True)
