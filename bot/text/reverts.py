@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.markdown.reader import parse_markdown
-from bot.text.mentions import ItemMention, find_line_mentions
+from bot.text.mentions import ItemMention, count_possible_mentions, find_line_mentions
 from bot.text.relations import GrammarSettings
 
 MAX_REVERTED_PULLS = 50
@@ -17,6 +17,7 @@ MAX_SENTENCE_CHARS = 300
 """How far before and after a mention its sentence is read."""
 
 _ANY_REVERT_WORD = compile_lazily(r"(?i)revert|reapply|annul|undo|rolls? ?back|backs? out")
+_BLANK_LINE = compile_lazily(r"\n\r?\n")
 _SENTENCE_END = compile_lazily(r"[.!;]\s|\x00")
 _OBJECT = r"""
     (?: (?:the\s)? changes\s (?:made\s|introduced\s)? (?:from|in|of|by)\s
@@ -111,6 +112,11 @@ def find_reverted_pulls(
 
 def _read_statements(source: str, grammar: GrammarSettings) -> Iterator[ItemMention]:
     """Yield the items of which a sentence of ``source`` says that they are reverted."""
+    # Parsing is slow, and many templates of pull requests have "revert" in their list of the kinds of changes.
+    paragraphs = filter(_ANY_REVERT_WORD.search, _BLANK_LINE.split(source))
+    has_link_definitions = "]:" in source
+    if not (has_link_definitions or any(map(count_possible_mentions, paragraphs))):
+        return
     for position, line in enumerate(parse_markdown(source).lines):
         if _ANY_REVERT_WORD.search(line.text):
             yield from _read_line(line, source, grammar, is_first=position == 0 and line.depth == 0)

@@ -10,8 +10,8 @@ import click
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import Language
 from bot.cli.operations import show_and_get_exit_code
-from bot.cli.output.formatting import print_safe_text
-from bot.cli.output.markdown import show_sentences
+from bot.cli.output.formatting import print_safe_text, wants_json
+from bot.cli.output.markdown import is_stdout_terminal, show_sentences
 from bot.cli.output.summary import quote_command
 from bot.cli.output.times import format_output_time
 from bot.cli.plans.drafting import CommandReply, add_model_failure
@@ -23,6 +23,7 @@ from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.standalone.choice import UnservedCommand, UnservedReason, find_unserved_command
 from bot.cli.standalone.session import WRITERS, DraftSession, StandaloneDraft
 from bot.cli.terminal import Terminal
+from bot.cli.up.crewai import offer_crewai
 from bot.config.crews import read_crew_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN_ADVICE, refuse_token_redirect
@@ -54,11 +55,15 @@ def run_docs_unless_served(environment: Mapping[str, str], words: Sequence[str])
     crew_settings = read_crew_settings(read_variables_with_defaults(saved_environment), saved_environment)
     refuse_token_redirect(settings, terminal.environment)
     client = ScanClient.from_terminal(terminal, settings)
+    missing_bot = _describe_missing_bot(unserved)
     if not client.source:
-        raise Misconfigured(f"A draft needs your token for {settings.github_host}: {SIGN_IN_ADVICE}")
+        raise Misconfigured(f"{missing_bot}, so ecos needs your token for {settings.github_host}: {SIGN_IN_ADVICE}")
+    # The question is asked on standard output.
+    if unserved.command.agent in ("", NO_AGENT) and is_stdout_terminal() and not wants_json():
+        offer_crewai(saved_environment, is_model_new=False, says_yes=False, remembers_no=False)
     profile = unserved.command.agent or settings.drafting_profile
     agent_runner = StandaloneRunner(profile, saved_environment) if profile not in ("", NO_AGENT) else None
-    print_safe_text(f"{_describe_missing_bot(unserved)}, so ecos reads GitHub itself.", err=True)
+    print_safe_text(f"{missing_bot}, so ecos reads GitHub itself.", err=True)
     try:
         with (
             TemporaryDirectory(prefix="ecos-draft-", ignore_cleanup_errors=WINDOWS) as folder,

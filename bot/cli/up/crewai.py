@@ -19,7 +19,14 @@ from bot.system.private_files import write_private_file
 from bot.system.terminal import has_terminal
 
 
-def offer_crewai(settings: Mapping[str, str], *, is_model_new: bool, says_yes: bool, has_agreed: bool = False, remembers_no: bool = True) -> None:
+def offer_crewai(
+    settings: Mapping[str, str],
+    *,
+    is_model_new: bool,
+    says_yes: bool,
+    has_agreed: bool = False,
+    remembers_no: bool = True,
+) -> None:
     """Install CrewAI if the model needs it, and the user agrees on the terminal or with ``--yes``.
 
     ``has_agreed`` says that the install was part of an earlier question. With ``remembers_no``, the data folder keeps

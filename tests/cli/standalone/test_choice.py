@@ -16,7 +16,9 @@ UNPACED = replace(LONG_TIMEOUTS, github=RateLimits(burst=100))
 
 
 def read_files(folder):
-    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    """Return what ``folder`` holds, except the files that SQLite makes for any reader."""
+    files = (path for path in folder.rglob("*") if path.is_file() and not path.name.endswith(("-shm", "-wal")))
+    return {path: path.read_bytes() for path in files}
 
 
 async def test_bot_gets_the_command_only_while_it_runs_and_serves_the_repository(run, tmp_path):

@@ -4,10 +4,13 @@ import json
 import tempfile
 from pathlib import Path
 
+import click
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.cli.standalone import reading
+from bot.cli.standalone import command, reading
+from bot.cli.up import crewai
+from bot.crews.matching import WordMatcher
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.system.private_files import write_private_file
@@ -123,6 +126,20 @@ def test_saved_model_gets_the_budget_of_a_run(run, monkeypatch):
     assert {job.allowance.calls for job in jobs} == {3}
     assert "ECOS_CREW_PYTHON" in reply["message"]
     assert "without a model" in reply["text"]
+
+
+@pytest.mark.parametrize("agrees", [True, False])
+def test_missing_crewai_is_offered_on_a_terminal(run, monkeypatch, agrees):
+    installs = []
+    monkeypatch.setattr(command, "is_stdout_terminal", lambda: True)
+    monkeypatch.setattr(command, "CrewPool", lambda _: WordMatcher())
+    monkeypatch.setattr(crewai, "has_terminal", lambda: True)
+    monkeypatch.setattr(crewai, "_needs_install", lambda _: True)
+    monkeypatch.setattr(crewai, "install_with_progress", lambda *arguments: installs.append(arguments))
+    monkeypatch.setattr(click, "confirm", lambda *_, **__: agrees)
+    output = run("docs", "--summary", "--issue", PLAN, ECOS_LLM="ollama/small")
+    assert "The model needs CrewAI" in output.out
+    assert (output.code, len(installs), [*Path().iterdir()]) == (0, int(agrees), [])
 
 
 def test_token_does_not_go_to_a_server_that_only_a_file_names(run, hub):
