@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -37,6 +38,10 @@ from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
 
 NOTHING_WRITTEN = "Nothing was written on GitHub."
+OUTSIDER_PLAN = (
+    "Your agent was not started, because it can run commands, and the plan's author is not known to have rights in "
+    "that repository. A language model may read the plan: name one in ECOS_LLM, and add `--agent none`."
+)
 
 
 def run_docs_unless_served(environment: Mapping[str, str], words: Sequence[str]) -> int | None:
@@ -115,13 +120,16 @@ async def _write_with_progress_bar(
 def _build_reply(draft: StandaloneDraft, unserved: UnservedCommand) -> CommandReply:
     report = draft.report
     paragraphs = [" ".join(_describe_sources(draft))]
-    if draft.text:
-        paragraphs.append(f"{NOTHING_WRITTEN} {_advise_on_updates(draft, unserved)}")
-    elif report.fault is CrewFault.EMPTY:
+    if report.fault is CrewFault.UNAPPROVED:  # The usual advice is a command that only a bot would read.
+        paragraphs.insert(0, OUTSIDER_PLAN)
+        report = replace(report, fault=None)
+    elif not draft.text and report.fault is CrewFault.EMPTY:
         paragraphs.insert(0, TEXTS[Language.ENGLISH].nothing_to_report(purpose=unserved.command.purpose.value))
-    else:
+    elif not draft.text:
         reason = explain_crew_fault(report.fault or CrewFault.BROKEN, report.flaws, agent=report.agent, is_split=False)
         paragraphs.insert(0, f"No draft could be made: {reason}.")
+    if draft.text:
+        paragraphs.append(f"{NOTHING_WRITTEN} {_advise_on_updates(draft, unserved)}")
     is_ok = bool(draft.text) or report.fault is CrewFault.EMPTY
     return add_model_failure(report, {"ok": is_ok, "text": draft.text, "message": "\n\n".join(paragraphs)})
 
@@ -151,8 +159,8 @@ def _describe_sources(draft: StandaloneDraft) -> Iterator[str]:
         yield f"Left out {', '.join(map(str, hidden))}, which not all readers of the plan may see."
     if draft.has_estimated_rights:
         yield (
-            "GitHub hides people's rights from this token, so besides merged pull requests, only the texts of owners, "
-            "members, collaborators and the plan's author count."
+            "GitHub hides people's rights from this token, so ecos has estimated them, "
+            "and may have missed work that is not merged (docs/reference/drafts.md#without-a-bot)."
         )
 
 

@@ -119,7 +119,9 @@ class DraftSession:
         sources = DraftSourceReader(scanner)
         plan = await sources.fetch_plan(ref)
         # The user has chosen this plan, so its links count. GitHub also hides a private membership from strangers.
-        rights.add_insider(ref.repo, plan.author)
+        # But an agent can run commands, so it must not read what just anybody wrote.
+        if self.runner is None:
+            rights.add_insider(ref.repo, plan.author)
         await sources.read_work(home, plan)
         report = await self._write_draft(scanner, ref)
         return StandaloneDraft(

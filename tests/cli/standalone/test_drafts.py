@@ -9,6 +9,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.cli.standalone import command, reading
+from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.up import crewai
 from bot.crews.matching import WordMatcher
 from bot.crews.shell import CrewPool
@@ -67,6 +68,19 @@ def test_insider_is_a_candidate_and_an_outsider_is_not(run, variables):
     reply = draft(run, **variables)
     assert ("api#21" in reply["text"], "api#22" in reply["text"]) == (True, False)
     assert ("hides people's rights" in reply["message"]) == bool(variables)
+
+
+def test_author_of_the_plan_is_an_insider_but_not_for_an_agent(run, hub, monkeypatch):
+    hub.act(acts.OpenIssue("otto", API, "Invoices", PLAN_TEXT, 25))
+    assert "api#22" in draft(run, "octo/api#25", GH_TOKEN=RITA)["text"]
+
+    async def skip_check(_):
+        """Take the profile for usable. The job would fail, since no agent is installed."""
+
+    monkeypatch.setattr(StandaloneRunner, "check_profile", skip_check)
+    reply = run.json("docs", "--link-theory", "--agent", "kilo", "--issue", "octo/api#25", GH_TOKEN=RITA)
+    assert reply["message"].startswith(command.OUTSIDER_PLAN)
+    assert "approve" not in reply["message"] + reply["text"]
 
 
 def test_limit_keeps_the_newest_items_and_the_linked_work(run, monkeypatch):

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.vocabulary import FactId, Relation
+from bot.basics.vocabulary import FactId, IssueId, Relation
 from bot.crews.brief import Brief, PlanLineKind
 from bot.crews.item_results import Found, compute_item_results
 from bot.crews.matching import add_guesses
@@ -63,15 +63,21 @@ def render_item_results(
         choose_work_link(work.item, brief.target, audience.work)
         for work in list_proposed_links(brief, item_results, finished)
     ]
+    has_bot = not (audience.state.app and audience.state.app.is_accountless_scan)
+
+    def render_command(item: IssueId) -> str:
+        return render_link_command(choose_work_link(item, brief.target, audience.work), audience) if has_bot else ""
+
     return render_comparison_section(
         brief,
         item_results,
         finished,
         audience.render_item_link,
-        lambda item: render_link_command(choose_work_link(item, brief.target, audience.work), audience),
+        render_command,
         max_chars=min(MAX_SECTION_CHARS, MAX_BODY_CODE_POINTS - RESERVED_BODY_CHARS - body_chars),
         unjudged=unjudged,
         lists_links=lists_links,
         sub_issues={link.source for link in links if link.relation is Relation.PART_OF},
         day="" if draft.auto or draft.anew else format_day(draft.at),
+        can_be_approved=has_bot,
     )

@@ -48,18 +48,22 @@ def render_comparison_section(
     lists_links: bool = True,
     sub_issues: Collection[IssueId] = (),
     day: str = "",
+    can_be_approved: bool = True,
 ) -> str:
     """Render ``item_results`` as a section. Those beyond ``max_chars`` are only counted.
 
     ``render_name`` returns an item's name as a link, and ``render_link_command`` the command that makes it work of
     the plan. ``unjudged`` has the facts that are newer than the pairs. Of the new links, ``sub_issues`` become
-    parts of the plan, and the others implement it. The title has the ``day``, if one is given.
+    parts of the plan, and the others implement it. The title has the ``day``, if one is given. Unless the section
+    ``can_be_approved``, it lists the same items as likely work.
     """
     say = choose_texts(brief, finished.engine)
     writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
     # The list of new links is rendered first, since the other rows then need no titles.
     all_link_rows = [
         writer.render_new_link(work, Relation.PART_OF if work.item in sub_issues else Relation.IMPLEMENTS, line)
+        if can_be_approved
+        else writer.render_likely_work(work, line)
         for work, line in list_proposed_links(brief, item_results, finished).items()
         if lists_links
     ]
@@ -72,7 +76,11 @@ def render_comparison_section(
 
     title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
     search_note = _describe_search(brief, say) if PlanItemStatus.MISSING in rows_by_status else ""
-    link_heading = say.offered_links() if finished.engine is DraftAuthorKind.TEMPLATE else say.new_links()
+    is_judged = finished.engine is not DraftAuthorKind.TEMPLATE
+    if can_be_approved:
+        link_heading = say.new_links() if is_judged else say.offered_links()
+    else:
+        link_heading = say.likely_work_heading(is_judged=is_judged)
     link_list = [f"{link_heading}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
     if known := [found.finding for found in item_results if found.is_known_to_readers]:

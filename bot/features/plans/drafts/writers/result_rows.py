@@ -152,6 +152,12 @@ class ResultRenderer:
         box = "[ ] " if self.engine is DraftAuthorKind.TEMPLATE else ""
         return f"- {box}{NEW_LINK_MARK} {entry}"
 
+    def render_likely_work(self, work: WorkFact, line: TheoryFact | None) -> str:
+        """Render the entry for ``work`` in a draft that nobody can approve, and that so makes no link."""
+        self.titled_ids.add(work.id)
+        passage = _trust_as_markdown(_quote_without_names(line.words, (), ())) if line else ""
+        return f"- {self.say.likely_work(work=self._render_titled_work(work), passage=passage)}"
+
     def _render_titled_work(self, work: WorkFact) -> Markdown:
         title = _trust_as_markdown(_quote_without_names(work.title, (), ()))
         return self.say.titled_work(name=_trust_as_markdown(self.name(work.item)), title=title, state=work.state.value)
