@@ -23,15 +23,16 @@ def build_call(model: ModelSettings, request: Request) -> messages.Call:
         raise ModelCallFailed(str(mistake)) from None
     except httpx2.InvalidURL as error:  # such as http://192.168.1.300
         raise ModelCallFailed(f"ECOS_LLM_BASE_URL is no address: {model.redact_secrets(str(error))}") from None
-    uses_max_completion_tokens = request.strict_parameters and route.provider == "openai"
     options: dict[str, Any] = {
         "model": route.model,
         "base_url": route.base_url,
         "api_key": model.key or "none",
         "timeout": request.timeout / 1000,
         "max_retries": 0,
-        "max_completion_tokens" if uses_max_completion_tokens else "max_tokens": request.answer_tokens,
     }
+    # The other providers' libraries translate `max_tokens`, and Anthropic's API demands it.
+    if limit_parameter := request.limit_parameter if route.is_openai_compatible else "max_tokens":
+        options[limit_parameter] = request.answer_tokens
     if request.temperature is not None:
         options["temperature"] = request.temperature
     if route.provider:

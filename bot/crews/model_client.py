@@ -1,13 +1,14 @@
 """Asks a model one question: checks the budget, retries if that may help, and records or replays the answer.
 
 Retries belong here, where the budget counts them, so the providers' own retries are off. An option that a
-server refuses is left out of the crew run's further requests, and of later runs if the server has named it.
+server refuses is left out of the crew run's further requests, and of later runs if the server has named it
+and has then answered.
 """
 
 import json
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -15,24 +16,25 @@ from bot.basics.backoff import compute_backoff
 from bot.crews.llm import errors
 from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
+from bot.crews.llm.prompt_size import is_prompt_cut
+from bot.crews.llm.providers import resolve_model_route
 from bot.crews.llm.server_habits import ChatMessage, ServerHabits
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.tape import AnswerTape, ModelAnswer
-from bot.crews.worker.messages import BYTES_PER_TOKEN, StreamingMode
+from bot.crews.worker.messages import BYTES_PER_TOKEN, StreamingMode, estimate_answer_tokens
 from bot.record.draft import ModelUsage
 
 INITIAL_BACKOFF_SECONDS = 0.5
 """The wait before the second attempt, unless the server asks for more. It doubles before each further attempt."""
 REBOOK_INTERVAL_MS = 30_000
 """The interval at which the time of a call that is still being answered is booked again."""
-MIN_CREDIBLE_PROMPT_TOKENS = 256
-"""A smaller count is no sign of a cut prompt, since gateways and mock servers report placeholders."""
-MAX_BYTES_PER_TOKEN = 10
-"""No tokenizer packs ordinary text this densely. A server that reports fewer tokens has not read the whole prompt."""
+MAX_CUTS_IN_A_ROW = 3
+"""After this many cut prompts or answers, less is not tried: the model may be repeating itself without end."""
 
 _REASONING_MODEL_NAME = re.compile(r"(?:.*/)?(?:o[0-9]|gpt-(?:[5-9]|[1-9][0-9](?!-turbo)))[^/]*", re.IGNORECASE)
 """Matches the names of models that accept neither ``temperature`` nor ``max_tokens``."""
+_CONTEXT_ADVICE = "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
 _GUARDRAIL_FAILURE = re.compile(r"Task failed guardrail validation .*? Last error: (.*)")
 """Matches the error with which CrewAI reports that an agent did not correct its answer."""
 
@@ -49,12 +51,13 @@ class ModelQuestion:
     def prompt(self) -> str:
         """The messages and tools as one JSON text, which is everything that takes room in the model's context."""
         contents = [(message["role"], message["content"], *message.get("tool_calls", ())) for message in self.messages]
-        reasoning = (message["reasoning_content"] for message in self.messages if "reasoning_content" in message)
+        keys = ("reasoning_content", "reasoning", "reasoning_details")
+        reasoning = (message[key] for message in self.messages for key in keys if key in message)
         return json.dumps([*contents, *reasoning, *self.tools])
 
-    def count_word_bytes(self) -> int:
-        """Count the bytes of the messages' texts, without the runs of blanks that take few tokens."""
-        return sum(len(" ".join(str(message["content"]).split()).encode()) for message in self.messages)
+    def count_tool_rounds(self) -> int:
+        """Count the messages in which the model has called tools."""
+        return sum(bool(message.get("tool_calls")) for message in self.messages)
 
 
 async def _always_go_on() -> bool:
@@ -70,8 +73,8 @@ class Request:
     timeout: int
     """How many milliseconds the model may be silent."""
     temperature: int | None
-    strict_parameters: bool
-    """Whether the server refuses ``max_tokens``."""
+    limit_parameter: str | None
+    """The name under which ``answer_tokens`` is sent, or None if the server takes none."""
     streaming: StreamingMode
     go_on: Callable[[], Awaitable[bool]] = _always_go_on
     """A callback to call while the answer arrives. It returns false once the budget has no more time for the call."""
@@ -108,7 +111,8 @@ class ModelClient:
     It is called before each call to the model, and again while the call lasts, with ``spent`` plus the most
     that this call can cost.
     """
-    habits: ServerHabits = field(default_factory=ServerHabits)
+    shared_habits: ServerHabits = field(default_factory=ServerHabits)
+    """What is known for certain about the server. It gets this run's guesses once the server has answered."""
     spent: ModelUsage = ModelUsage()
     """What has been spent since the last call of :meth:`take_step_cost`."""
     failure: Exception | None = None
@@ -119,15 +123,22 @@ class ModelClient:
     """Whether the model reasons before it answers. It then gets no temperature, and may use more tokens and time."""
     context: int = field(init=False)
     """The size of the model's context in tokens. It is the setting, or less once the server has refused a prompt."""
-    _reasoning_by_call: dict[str, str] = field(init=False, default_factory=dict)
+    recent_cuts: list[PromptTooLong] = field(init=False, default_factory=list)
+    """The errors for the prompts and answers that a full context has cut since the last complete answer."""
+    _habits: ServerHabits = field(init=False)
+    _has_new_habits: bool = field(init=False, default=False)
+    _most_tokens_read: int = field(init=False, default=0)
+    _tool_answers: dict[int, ModelAnswer] = field(init=False, default_factory=dict)
+    """The answers that called tools, by their position. Some servers give each round's calls the same ids."""
     _takes_schema: bool = field(init=False, default=True)
     _record: AnswerTape | None = field(init=False)
     _replay: AnswerTape | None = field(init=False)
 
     def __post_init__(self) -> None:
+        self._habits = replace(self.shared_habits)
         if _REASONING_MODEL_NAME.fullmatch(self.model.name):
-            self.habits.takes_max_tokens = False
-        self.reasons = not self.habits.takes_max_tokens
+            self._habits.is_reasoning_model = True
+        self.reasons = self._habits.is_reasoning_model
         self.context = self.model.context
         self._record = AnswerTape(Path(self.model.record)) if self.model.record else None
         self._replay = AnswerTape(Path(self.model.replay)) if self.model.replay else None
@@ -141,6 +152,10 @@ class ModelClient:
     def fits_in_context(self, text: str, extra_tokens: int = 0) -> bool:
         """Return whether a prompt of ``text`` plus ``extra_tokens`` leaves room in the context for an answer."""
         return self._has_room_for_answer(_estimate_tokens(json.dumps(text)) + extra_tokens)
+
+    def may_ask_with_less(self) -> bool:
+        """Return whether the last question has failed in a way that a shorter one may avoid."""
+        return isinstance(self.failure, PromptTooLong) and len(self.recent_cuts) < MAX_CUTS_IN_A_ROW
 
     def can_afford(self, prompts: Sequence[str], extra_tokens: int = 0) -> bool:
         """Return whether the budget covers a call for each of ``prompts``, each with ``extra_tokens`` and an answer."""
@@ -172,15 +187,18 @@ class ModelClient:
             request = self._build_request(question, prompt_tokens)
             outcome = await self._ask_once(request, question.prompt, call_model)
             if isinstance(outcome, ModelAnswer):
-                if overflow_error := self._adapt_to_full_context(request, outcome, prompt_tokens):
-                    return overflow_error
+                self._share_habits()
                 outcome = replace(outcome, text=strip_reasoning(outcome.text))
-                if not (incomplete_error := _detect_incomplete_answer(outcome, request)):
-                    self._reasoning_by_call |= {call_id: outcome.reasoning for call_id, _, _ in outcome.calls}
+                error = self._detect_cut_prompt(request, outcome) or self._detect_cut_answer(request, outcome)
+                if error is None and (outcome.text or outcome.calls):
+                    self.recent_cuts.clear()
+                    self._tool_answers[question.count_tool_rounds()] = outcome
                     return outcome
-                if self._adapt_to_incomplete_answer(request, outcome, prompt_tokens):
+                if self._adapt_to_incomplete_answer(request, outcome, error):
                     continue
-                return incomplete_error
+                if isinstance(error, PromptTooLong):
+                    self.recent_cuts.append(error)
+                return error or ModelCallFailed("the answer was empty")
             if self._adapt_to_refusal(request, outcome, prompt_tokens):
                 continue
             if attempt == self.model.attempts or not errors.is_retryable(outcome):
@@ -192,54 +210,81 @@ class ModelClient:
                 # A gateway may hide why its model failed.
                 self._takes_schema = False
                 self.streaming = StreamingMode.OFF
+        if self.recent_cuts:
+            return self.recent_cuts[-1]  # That cut is why the context counts as so small.
         return PromptTooLong(
             f"a prompt of about {prompt_tokens} tokens leaves no room for an answer in a context of {self.context}: "
-            "give the model a larger context, and set ECOS_LLM_CONTEXT to it"
+            + _CONTEXT_ADVICE
         )
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
-        messages = self.habits.adapt_messages(question.messages, self._reasoning_by_call)
+        habits = self._habits
+        messages = habits.adapt_messages(question.messages, self._tool_answers)
+        takes_temperature = "temperature" not in habits.refused_parameters and not self.reasons
         return Request(
             question=ModelQuestion(messages, question.tools, question.schema if self._takes_schema else None),
-            answer_tokens=self.model.fit_answer_tokens(self.context - prompt_tokens, reasons=self.reasons),
+            answer_tokens=self._fit_answer_tokens(prompt_tokens, reasons=self.reasons),
             timeout=self.budget.cap_time(self.model.get_max_silence_millis(reasons=self.reasons)).millis,
-            temperature=0 if self.habits.takes_temperature and not self.reasons else None,
-            strict_parameters=not self.habits.takes_max_tokens,
+            temperature=0 if takes_temperature else None,
+            limit_parameter=habits.choose_limit_parameter(resolve_model_route(self.model).provider),
             streaming=self.streaming,
         )
 
-    def _adapt_to_full_context(self, request: Request, answer: ModelAnswer, prompt_tokens: int) -> PromptTooLong | None:
-        """Lower the context if the server has cut the prompt or the answer without an error, and return that error.
+    def _fit_answer_tokens(self, prompt_tokens: int, *, reasons: bool) -> int:
+        tokens = self.model.fit_answer_tokens(self.context - prompt_tokens, reasons=reasons)
+        return min(tokens, self._habits.max_answer_tokens or tokens)
 
-        The caller may then ask again with less.
-        """
-        sent_bytes = request.question.count_word_bytes()
-        if MIN_CREDIBLE_PROMPT_TOKENS <= answer.prompt_tokens < sent_bytes // MAX_BYTES_PER_TOKEN:
-            self.context = min(self.context, answer.prompt_tokens + answer.answer_tokens)
-            problem = f"the server read only {answer.prompt_tokens} tokens of a prompt of about {prompt_tokens}"
-        elif answer.is_cut_off and answer.answer_tokens < request.answer_tokens:
-            self.context = prompt_tokens + answer.answer_tokens
-            problem = f"the server cut off the answer after {answer.answer_tokens} of {request.answer_tokens} tokens"
-        else:
+    def _share_habits(self) -> None:
+        if self._has_new_habits:
+            self._has_new_habits = False
+            for habit in fields(ServerHabits):
+                setattr(self.shared_habits, habit.name, getattr(self._habits, habit.name))
+
+    def _detect_cut_prompt(self, request: Request, answer: ModelAnswer) -> errors.PromptCutOff | None:
+        """Return an error if the server has read only a part of the prompt, and lower the context to that part."""
+        # Ollama may count only what follows the start that it still has from the last prompt.
+        self._most_tokens_read = max(self._most_tokens_read, answer.prompt_tokens)
+        texts = [str(message["content"] or "") for message in request.question.messages]
+        if not (is_prompt_cut(texts, answer.prompt_tokens) and is_prompt_cut(texts, self._most_tokens_read)):
             return None
-        return PromptTooLong(f"{problem}: give the model a larger context, and set ECOS_LLM_CONTEXT to it")
+        self.context = min(self.context, self._most_tokens_read)
+        return errors.PromptCutOff(
+            f"the server cut off the prompt, and read only {answer.prompt_tokens} tokens "
+            f"of about {_estimate_tokens(request.question.prompt)}: {_CONTEXT_ADVICE}"
+        )
 
-    def _adapt_to_incomplete_answer(self, request: Request, model_answer: ModelAnswer, prompt_tokens: int) -> bool:
-        """Adjust the parameters after an empty or truncated answer, and return whether a retry may get a
-        complete one.
-        """
-        if model_answer.answer_tokens < request.answer_tokens and request.question.schema:
+    def _detect_cut_answer(self, request: Request, answer: ModelAnswer) -> ModelCallFailed | None:
+        """Return an error if the answer was cut off. If the server's own limit did that, lower the context to it."""
+        if not answer.is_cut_off and answer.answer_tokens < request.answer_tokens:
+            return None
+        prompt_tokens = _estimate_tokens(request.question.prompt)
+        if not _has_reached_limit(answer, request):
+            self.context = min(self.context, prompt_tokens + answer.answer_tokens)
+            return errors.NoRoomForAnswer(
+                f"the server cut off the answer after {answer.answer_tokens} of {request.answer_tokens} tokens: "
+                + _CONTEXT_ADVICE
+            )
+        problem = f"the answer was cut off after {request.answer_tokens} tokens"
+        if request.answer_tokens < self.model.get_max_answer_tokens(reasons=self.reasons):
+            return errors.NoRoomForAnswer(f"{problem}, for which alone the model had room: {_CONTEXT_ADVICE}")
+        return errors.AnswerCutOff(f"{problem}: raise ECOS_LLM_ANSWER_TOKENS, or use another model")
+
+    def _adapt_to_incomplete_answer(self, request: Request, answer: ModelAnswer, cut: ModelCallFailed | None) -> bool:
+        """Adjust the parameters after an empty or a cut answer, and return whether a retry may get a complete one."""
+        if isinstance(cut, PromptTooLong):
+            return False
+        if cut is None and request.question.schema:
             self._takes_schema = False  # Some servers apply the schema to the model's reasoning.
             return True
         self.reasons = True
-        return self._build_request(request.question, prompt_tokens).answer_tokens > request.answer_tokens
+        return self._fit_answer_tokens(_estimate_tokens(request.question.prompt), reasons=True) > request.answer_tokens
 
     def _adapt_to_refusal(self, request: Request, error: Exception, prompt_tokens: int) -> bool:
         """Adjust the parameters to what the server refused, and return whether a retry of the same question
         may succeed.
         """
-        refusal = error.refusal if isinstance(error, _RecordedRefusal) else errors.detect_refused_part(error)
-        if refusal is RefusedPart.LENGTH:
+        refusals = [error.refusal] if isinstance(error, _RecordedRefusal) else errors.list_refused_parts(error)
+        if RefusedPart.LENGTH in refusals:
             requested_tokens = prompt_tokens + request.answer_tokens
             reported_context = errors.extract_context_size(error)
             self.context = (
@@ -248,24 +293,42 @@ class ModelClient:
         elif _is_streaming_refusal(request, error):
             asks_usage = request.streaming is StreamingMode.WITH_USAGE
             self.streaming = StreamingMode.WITHOUT_USAGE if asks_usage else StreamingMode.OFF
-        elif refusal is RefusedPart.REASONING and not self.habits.wants_reasoning:
-            self.habits.wants_reasoning = True
-        elif refusal is RefusedPart.SYSTEM_ROLE and self.habits.takes_system_role:
-            self.habits.takes_system_role = False
-        elif refusal is RefusedPart.PARAMETERS and not request.strict_parameters:
-            self.habits.takes_max_tokens = False
-            self.reasons = True
-        elif refusal is RefusedPart.TEMPERATURE and request.temperature is not None:
-            self.habits.takes_temperature = False
-        elif refusal is RefusedPart.TOOLS and request.question.tools:
+        elif any(self._learn_habit(request, refusal, error) for refusal in refusals):
+            self._has_new_habits = True
+        elif request.question.tools and _is_tool_refusal(request, refusals):
             self.takes_tools = False
             return False
-        elif request.question.schema and (refusal or errors.find_http_status(error) in (400, 422)):
+        elif request.question.schema and (refusals or errors.find_http_status(error) in (400, 422)):
             self._takes_schema = False
         elif request.streaming is not StreamingMode.OFF and errors.find_http_status(error) in (400, 422, 501):
             self.streaming = StreamingMode.OFF
         else:
             return False
+        return True
+
+    def _learn_habit(self, request: Request, refusal: RefusedPart, error: Exception) -> bool:
+        """Note the habit of the server that ``refusal`` shows, and return whether that changes ``request``."""
+        habits = self._habits
+        limit_parameter = request.limit_parameter
+        refuses_temperature = request.temperature is not None and errors.is_name_refused("temperature", error)
+        match refusal:
+            case RefusedPart.ANSWER_LIMIT if limit := errors.extract_answer_limit(error, request.answer_tokens):
+                habits.max_answer_tokens = limit
+            case RefusedPart.PARAMETERS if limit_parameter and errors.is_name_refused(limit_parameter, error):
+                habits.refused_parameters |= {limit_parameter}
+                if limit_parameter == "max_tokens":
+                    self.reasons = habits.is_reasoning_model = True
+            case RefusedPart.PARAMETERS if refuses_temperature:
+                self.reasons = habits.is_reasoning_model = True
+            case RefusedPart.TEMPERATURE if refuses_temperature:
+                habits.refused_parameters |= {"temperature"}
+            case RefusedPart.REASONING if request.question.count_tool_rounds() and not habits.reasoning_key:
+                is_content_named = errors.is_name_refused("reasoning_content", error)
+                habits.reasoning_key = "reasoning_content" if is_content_named else "reasoning"
+            case RefusedPart.SYSTEM_ROLE if habits.takes_system_role:
+                habits.takes_system_role = False
+            case _:
+                return False
         return True
 
     async def _wait_before_retry(self, error: Exception, attempt: int) -> Exception | None:
@@ -351,16 +414,24 @@ class ModelClient:
         try:
             reply = await call_model(request)
         except CrewAIError as error:
-            refusal = errors.detect_refused_part(error)
+            refusal = next(iter(errors.list_refused_parts(error)), None)
             refuses_tools = refusal is RefusedPart.TOOLS and not _is_streaming_refusal(request, error)
             if refusal is RefusedPart.LENGTH or (refuses_tools and request.question.tools):
                 return ModelAnswer(summarize_error(error, self.model), refused=str(refusal))
             raise
         calls = [(redact(call_id), redact(name), redact(arguments)) for call_id, name, arguments in reply.calls]
-        estimate = min(_estimate_tokens(f"{reply.text}{calls}"), request.answer_tokens - 1)
-        tokens = reply.prompt_tokens or _estimate_tokens(prompt), reply.answer_tokens or estimate
+        written = "".join((reply.reasoning, reply.text, *(name + arguments for _, name, arguments in calls)))
+        size_bytes = len(written.encode(errors="replace"))
+        estimate = estimate_answer_tokens(size_bytes, request.answer_tokens, is_cut_off=reply.is_cut_off)
         return ModelAnswer(
-            redact(reply.text), *tokens, calls=calls, reasoning=redact(reply.reasoning), is_cut_off=reply.is_cut_off
+            text=redact(reply.text),
+            prompt_tokens=reply.prompt_tokens or _estimate_tokens(prompt),
+            answer_tokens=reply.answer_tokens or estimate,
+            calls=calls,
+            reasoning=redact(reply.reasoning),
+            # A signature holds only for the text as it was.
+            signatures=reply.signatures if redact(reply.signatures) == reply.signatures else "",
+            is_cut_off=reply.is_cut_off,
         )
 
 
@@ -368,14 +439,15 @@ def _is_streaming_refusal(request: Request, error: Exception) -> bool:
     return request.streaming is not StreamingMode.OFF and errors.is_streaming_refused(error)
 
 
-def _detect_incomplete_answer(model_answer: ModelAnswer, request: Request) -> ModelCallFailed | None:
-    """Return an error if the answer was cut off or is empty, and None otherwise."""
-    if model_answer.answer_tokens >= request.answer_tokens:
-        return errors.AnswerCutOff(
-            f"the answer was cut off after {request.answer_tokens} tokens: "
-            "use another model, or raise ECOS_LLM_ANSWER_TOKENS and ECOS_LLM_CONTEXT"
-        )
-    return None if model_answer.text or model_answer.calls else ModelCallFailed("the answer was empty")
+def _is_tool_refusal(request: Request, refusals: Sequence[RefusedPart]) -> bool:
+    # The reasoning that went back with the calls was not what the server wants.
+    misses_reasoning = RefusedPart.REASONING in refusals and request.question.count_tool_rounds() > 0
+    return RefusedPart.TOOLS in refusals or misses_reasoning
+
+
+def _has_reached_limit(answer: ModelAnswer, request: Request) -> bool:
+    # Servers differ on whether the tags around reasoning count.
+    return answer.answer_tokens >= 0.95 * request.answer_tokens
 
 
 def _estimate_tokens(text: str) -> int:

@@ -29,6 +29,8 @@ class ModelAnswer:
     """The id, name and arguments of each tool that the model wants to call."""
     reasoning: str = ""
     """What the model thought before it called them, if the server sent that apart."""
+    signatures: str = ""
+    """The fields of its message that must go back unchanged with these calls, as JSON."""
     is_cut_off: bool = False
     """Whether the server ended the answer at a limit of tokens."""
     refused: str = ""

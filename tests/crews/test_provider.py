@@ -162,7 +162,7 @@ def test_model_call_is_retried_without_unsupported_parameters(
 def test_unrecognized_400_is_retried_without_the_schema_and_then_without_streaming(
     asking: CrewHarness, provider: Provider
 ) -> None:
-    words = "max_tokens is too large: this model supports at most 2048"
+    words = "The request is invalid"
     provider.behaviour = lambda _: Reply(400, json.dumps({"error": {"message": words}}).encode())
 
     assert words in str(asking.run(make_crew_job()).trouble)

@@ -28,6 +28,14 @@ class PromptTooLong(ModelCallFailed):
     """The error for a prompt that does not fit the model's context. A shorter one may fit."""
 
 
+class PromptCutOff(PromptTooLong):
+    """The error for a prompt of which the server has read only a part."""
+
+
+class NoRoomForAnswer(PromptTooLong):
+    """The error for an answer that was cut off because the context was full."""
+
+
 class AnswerCutOff(ModelCallFailed):
     """The error for an answer that has used up the tokens that it may have."""
 
@@ -43,7 +51,9 @@ class RefusedPart(StrEnum):
     TOOLS = "tools"
     SCHEMA = "schema"
     PARAMETERS = "parameters"
-    """The server refuses ``temperature`` or ``max_tokens``, as unknown."""
+    """The server refuses ``temperature`` or a name of the answer's limit, as unknown."""
+    ANSWER_LIMIT = "answer-limit"
+    """The server refuses the answer's limit, as too high."""
     TEMPERATURE = "temperature"
     """The server takes only its own temperature."""
     SYSTEM_ROLE = "system-role"
@@ -53,11 +63,16 @@ class RefusedPart(StrEnum):
 
 _REFUSAL_PATTERNS = {
     RefusedPart.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
+    RefusedPart.ANSWER_LIMIT: (
+        r"^(?=.*max_(?:\w+_)?tokens)"
+        r"(?=.*(?:too (?:large|high)|\brange\b|at most|less than|exceed|maximum|<=))"
+    ),
     RefusedPart.PARAMETERS: (
-        r"^(?=.*(?:temperature|max_tokens))(?=.*(?:(?:un|not )support|unrecogni|unknown|deprecated|permitted))"
+        r"^(?=.*(?:temperature|max_(?:completion_)?tokens))"
+        r"(?=.*(?:(?:un|not )support|unrecogni|unknown|unexpected|deprecated|permitted|not allowed))"
     ),
     RefusedPart.TEMPERATURE: r"temperature",
-    RefusedPart.REASONING: r"reasoning_content",
+    RefusedPart.REASONING: r"\breasoning(?:_content)?\b",
     RefusedPart.SYSTEM_ROLE: (
         r"\b(?:system|developer)['\"`]? (?:role|message|prompt|instruction)|role\b.{0,40}\bsystem\b"
         r"|roles must alternate|only user and assistant roles"
@@ -77,14 +92,20 @@ def find_http_status(error: BaseException) -> int | None:
     return next((cause["status"] for cause in _list_causes(error) if cause["status"] is not None), None)
 
 
-def detect_refused_part(error: BaseException) -> RefusedPart | None:
-    """Return the part of the request that the server refused according to ``error``, or None.
+def list_refused_parts(error: BaseException) -> list[RefusedPart]:
+    """Return the parts of the request that ``error`` may refuse, the likeliest first.
 
-    Several statuses count as a refusal: llama.cpp and some gateways refuse with 500, and OpenRouter with 404.
+    A server may name several, or quote the request. Several statuses count as a refusal: llama.cpp and some
+    gateways refuse with 500, and OpenRouter with 404.
     """
     if find_http_status(error) == 413:
-        return RefusedPart.LENGTH
-    return next((kind for kind, pattern in _REFUSAL_PATTERNS.items() if _is_refusal_matching(pattern, error)), None)
+        return [RefusedPart.LENGTH]
+    return [kind for kind, pattern in _REFUSAL_PATTERNS.items() if _is_refusal_matching(pattern, error)]
+
+
+def is_name_refused(name: str, error: BaseException) -> bool:
+    """Return whether ``error`` is a refusal that has the ``name`` of a parameter or a key."""
+    return _is_refusal_matching(re.escape(name), error)
 
 
 def is_streaming_refused(error: BaseException) -> bool:
@@ -105,6 +126,12 @@ def extract_context_size(error: BaseException) -> int | None:
     """Return the size of the model's context in tokens if the error's message names it, and None otherwise."""
     size_match = _CONTEXT_SIZE_PATTERN.search(str(error))
     return int(size_match[1]) if size_match else None
+
+
+def extract_answer_limit(error: BaseException, requested_tokens: int) -> int | None:
+    """Return the highest limit below ``requested_tokens`` that the error's message names, or None."""
+    numbers = map(int, re.findall(r"\b[0-9]{4,6}\b|\b512\b", str(error)))
+    return max((number for number in numbers if 512 <= number < requested_tokens), default=None)
 
 
 def is_retryable(error: BaseException) -> bool:

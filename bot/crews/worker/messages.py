@@ -31,6 +31,14 @@ Tokenizers make one token of 3 to 5 bytes of English, code or JSON. A lower numb
 """
 
 
+def estimate_answer_tokens(size_bytes: int, max_tokens: int, *, is_cut_off: bool) -> int:
+    """Estimate the tokens of an answer for which the server reports none. Only a cut one counts as ``max_tokens``."""
+    # A token has at least one byte, so a shorter answer was cut by the server. An empty one was all hidden reasoning.
+    if is_cut_off and not 0 < size_bytes < max_tokens:
+        return max_tokens
+    return min(size_bytes // BYTES_PER_TOKEN, max_tokens - 1)
+
+
 class Agent(TypedDict):
     role: str
     goal: str
@@ -110,6 +118,8 @@ class Answer(TypedDict):
     calls: list[tuple[str, str, str]]
     """The id, name and arguments of each tool that the model wants to call."""
     reasoning: str
+    signatures: NotRequired[str]
+    """The fields of the message that must go back unchanged with its tool calls, as JSON."""
     is_cut_off: bool
     prompt_tokens: int
     """The tokens that the server has read, those from its cache included."""

@@ -15,9 +15,14 @@ from crewai.utilities.agent_utils import extract_tool_call_info
 from crewai.utilities.pydantic_schema_utils import sanitize_tool_params_for_openai_strict
 
 from .messages import Answer, Call, Question
-from .streaming import StreamingClient
+from .streaming import AnswerExtras, StreamingClient
 
 _CUT_OFF_REASONS = {"length", "model_length", "max_tokens", "model_context_window_exceeded"}
+_BROKEN_OFF_REASONS = {"content_filter", "content_filtered", "error", "abort", "insufficient_system_resource"}
+
+
+class AnswerBrokenOff(Exception):
+    """Raised if the server has ended an answer early for another reason than its length."""
 
 
 class MissingLibrary(Exception):
@@ -48,28 +53,41 @@ def call_provider(question: Question, call: Call, may_go_on: Callable[[], bool])
     """Send one request, and return the text or the tool calls of its answer. Raises whatever the provider does."""
     _configure_network(call)
     llm = _build_llm(call)
-    finish_reasons = []
+    events: list[LLMCallCompletedEvent] = []
     client = None
     with ExitStack() as stack:
         stack.enter_context(crewai_event_bus.scoped_handlers())
-        crewai_event_bus.on(LLMCallCompletedEvent)(lambda _, event: finish_reasons.append(event.finish_reason))
+        crewai_event_bus.on(LLMCallCompletedEvent)(lambda _, event: events.append(event))
         if call["is_openai_compatible"]:
             client = stack.enter_context(StreamingClient(call, may_go_on, time.monotonic))
             # CrewAI's public way to change requests, an interceptor, would bypass the proxies.
             llm._client = llm._get_sync_client().with_options(http_client=client)  # noqa: SLF001
         reply = llm.call(call["messages"], list(question["tools"]) or None)
         crewai_event_bus.flush()
+    finish_reason = str(events[-1].finish_reason).lower() if events else ""
+    if finish_reason in _BROKEN_OFF_REASONS:
+        raise AnswerBrokenOff(f"the server cut off the answer, and gave the reason {finish_reason}")
+    is_cut_off = finish_reason in _CUT_OFF_REASONS
+    extras = client.extras if client else AnswerExtras()
     usage = llm.get_token_usage_summary()
-    # Some gateways count the tokens from their cache apart.
-    is_cache_apart = usage.cached_prompt_tokens > usage.prompt_tokens
+    prompt_tokens = usage.prompt_tokens
+    cached_tokens = extras.cached_tokens or usage.cached_prompt_tokens
+    if cached_tokens > prompt_tokens:  # Some gateways count the tokens from their cache apart.
+        prompt_tokens += cached_tokens
+    answer_tokens = usage.completion_tokens
+    if is_cut_off and prompt_tokens:
+        # Gemini's reasoning uses up the limit, but is counted only in the total.
+        total_tokens = (events[-1].usage or {}).get("total_tokens") or 0
+        answer_tokens = max(answer_tokens, total_tokens - prompt_tokens)
     is_text = not isinstance(reply, list)
     return Answer(
         text=str(reply or "") if is_text else "",
         calls=[] if is_text else _list_tool_calls(reply, len(question["messages"])),
-        reasoning=client.reasoning if client else "",
-        is_cut_off=not _CUT_OFF_REASONS.isdisjoint(str(reason).lower() for reason in finish_reasons),
-        prompt_tokens=usage.prompt_tokens + (usage.cached_prompt_tokens if is_cache_apart else 0),
-        answer_tokens=usage.completion_tokens,
+        reasoning=extras.reasoning,
+        signatures=extras.signatures,
+        is_cut_off=is_cut_off,
+        prompt_tokens=prompt_tokens,
+        answer_tokens=answer_tokens,
     )
 
 

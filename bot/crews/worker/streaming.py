@@ -11,7 +11,7 @@ from typing import Any
 
 import httpx
 
-from .messages import BYTES_PER_TOKEN, Call, StreamingMode
+from .messages import Call, StreamingMode, estimate_answer_tokens
 
 Json = dict[str, Any]
 
@@ -19,7 +19,20 @@ _DATA_FIELD = b"data:"
 _LAST_EVENT = b"[DONE]"
 _OTHER_FIELDS = (b":", b"event:", b"id:", b"retry:")
 _REASONING_KEYS = ("reasoning_content", "reasoning")
+_CALL_SIGNATURE_KEYS = ("extra_content", "provider_specific_fields")
+"""The keys of a tool call under which Gemini and LiteLLM's gateway send the signature of the model's reasoning."""
 _PROGRESS_INTERVAL_SECONDS = 1
+_MAX_CHARACTERS_PER_TOKEN = 20
+
+
+@dataclass(frozen=True, slots=True)
+class AnswerExtras:
+    """The parts of an answer that CrewAI drops."""
+
+    reasoning: str = ""
+    signatures: str = ""
+    cached_tokens: int = 0
+    """The tokens of the prompt that were read from a cache or written to it."""
 
 
 class StreamingClient(httpx.Client):
@@ -34,8 +47,7 @@ class StreamingClient(httpx.Client):
         self._call = call
         self._may_go_on = may_go_on
         self._clock = clock
-        self.reasoning = ""
-        """What the model has thought before its answer. CrewAI drops that."""
+        self.extras = AnswerExtras()
 
     def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
         if not request.url.path.endswith("/chat/completions"):
@@ -50,7 +62,7 @@ class StreamingClient(httpx.Client):
             body = self._read_answer(response)
         finally:
             response.close()
-        self.reasoning = _read_reasoning(body)
+        self.extras = _read_extras(body)
         is_page = "html" in response.headers.get("content-type", "")
         headers = {"content-type": "text/html" if is_page else "application/json"}
         return httpx.Response(response.status_code, headers=headers, content=body, request=request)
@@ -77,6 +89,10 @@ class StreamingClient(httpx.Client):
                 answer.add_event(line.removeprefix(_DATA_FIELD).strip())
             elif line.strip() and not line.startswith(_OTHER_FIELDS):
                 plain_lines.append(line)
+            if len(answer.text) + len(answer.reasoning) > _MAX_CHARACTERS_PER_TOKEN * self._call["answer_tokens"]:
+                # The server refuses or ignores the limit, for which alone the budget has paid.
+                answer.finish_reason = "length"
+                break
             if answer.is_closed:
                 break
             if answer.size > size_before or not is_stream:
@@ -95,11 +111,38 @@ class StreamingClient(httpx.Client):
         return json.dumps(answer.build_completion(self._call["answer_tokens"])).encode()
 
 
-def _read_reasoning(completion: bytes) -> str:
+def _read_extras(body: bytes) -> AnswerExtras:
     try:
-        return _get_reasoning(json.loads(completion)["choices"][0]["message"])
+        completion = json.loads(body)
+        message = completion["choices"][0]["message"]
+        return AnswerExtras(
+            reasoning=_get_reasoning(message),
+            signatures=_serialize_signatures(message),
+            cached_tokens=_count_cached_tokens(completion.get("usage") or {}),
+        )
     except (ValueError, LookupError, TypeError, AttributeError):
-        return ""  # The provider's library says what is wrong with such a body.
+        return AnswerExtras()  # The provider's library says what is wrong with such a body.
+
+
+def _serialize_signatures(message: Json) -> str:
+    signatures = {"tool_calls": [_get_call_signatures(call) for call in message.get("tool_calls") or ()]}
+    if details := message.get("reasoning_details"):  # OpenRouter's form
+        signatures["reasoning_details"] = details
+    return json.dumps(signatures) if signatures["tool_calls"] else ""
+
+
+def _get_call_signatures(call: Json) -> Json:
+    return {key: call[key] for key in _CALL_SIGNATURE_KEYS if call.get(key)}
+
+
+def _count_cached_tokens(usage: Json) -> int:
+    """Count the cached tokens, for which gateways use the names of OpenAI, Anthropic or DeepSeek."""
+    read_counts = (
+        (usage.get("prompt_tokens_details") or {}).get("cached_tokens"),
+        usage.get("cache_read_input_tokens"),
+        usage.get("prompt_cache_hit_tokens"),
+    )
+    return max(int(count or 0) for count in read_counts) + int(usage.get("cache_creation_input_tokens") or 0)
 
 
 def _get_reasoning(message: Json) -> str:
@@ -124,6 +167,7 @@ class _StreamedAnswer:
 
     text: str = ""
     reasoning: str = ""
+    reasoning_details: list[Json] = field(default_factory=list)
     calls: list[Json] = field(default_factory=list)
     size: int = 0
     """The number of bytes that the model has written, including its reasoning."""
@@ -158,8 +202,23 @@ class _StreamedAnswer:
         reasoning = _get_reasoning(delta)
         self._add_to_size(reasoning)
         self.reasoning += reasoning
+        for fragment in delta.get("reasoning_details") or ():
+            self._add_reasoning_detail(fragment)
+            if not reasoning:
+                self._add_to_size(fragment.get("text") or fragment.get("summary") or "")
         for fragment in delta.get("tool_calls") or ():
             self._add_tool_call_fragment(fragment)
+
+    def _add_reasoning_detail(self, fragment: Json) -> None:
+        """Append a fragment of text to the block that it continues, since one signature covers the whole block."""
+        block = self.reasoning_details[-1] if self.reasoning_details else {}
+        text_key = {"reasoning.text": "text", "reasoning.summary": "summary"}.get(fragment.get("type", ""))
+        if text_key is None or any(block.get(key) != fragment.get(key) for key in ("type", "index")):
+            self.reasoning_details.append(fragment)
+            return
+        text = (block.get(text_key) or "") + (fragment.get(text_key) or "")
+        block.update({key: value for key, value in fragment.items() if value})
+        block[text_key] = text
 
     def _add_tool_call_fragment(self, fragment: Json) -> None:
         """Append a fragment to the tool call with the same index, or begin a new call if there is none.
@@ -178,6 +237,7 @@ class _StreamedAnswer:
         arguments = function.get("arguments", "")
         if not isinstance(arguments, str):
             arguments = "" if arguments is None else json.dumps(arguments)
+        call.update(_get_call_signatures(fragment))
         call["id"] = call["id"] or call_id
         call["function"]["name"] = call["function"]["name"] or name
         call["function"]["arguments"] += arguments
@@ -198,15 +258,11 @@ class _StreamedAnswer:
             "content": self.text,
             "tool_calls": self.calls or None,
             "reasoning_content": self.reasoning,
+            "reasoning_details": self.reasoning_details,
         }
         choice = {"index": 0, "message": message, "finish_reason": self.finish_reason}
         usage = {"prompt_tokens": 0, "total_tokens": 0} | (self.usage or {})
         if not usage.get("completion_tokens"):
-            usage["completion_tokens"] = self._estimate_tokens(max_tokens)
+            is_cut_off = self.finish_reason == "length"
+            usage["completion_tokens"] = estimate_answer_tokens(self.size, max_tokens, is_cut_off=is_cut_off)
         return {"object": "chat.completion", "id": "", "choices": [choice], "usage": usage}
-
-    def _estimate_tokens(self, max_tokens: int) -> int:
-        """Estimate the answer's tokens from its size. Only an answer that was cut off counts as ``max_tokens``."""
-        if self.finish_reason == "length":
-            return max_tokens
-        return min(self.size // BYTES_PER_TOKEN, max_tokens - 1)

@@ -15,7 +15,7 @@ class MissingLibrary(Exception):
 
 
 def test_call_to_an_impossible_address_fails_and_names_the_setting():
-    request = Request(ModelQuestion([]), 100, 60_000, 0, False, StreamingMode.OFF)
+    request = Request(ModelQuestion([]), 100, 60_000, 0, "max_tokens", StreamingMode.OFF)
 
     with pytest.raises(ModelCallFailed, match=r"ECOS_LLM_BASE_URL .*192\.168\.1\.300"):
         build_call(ModelSettings("openai/x", "http://192.168.1.300:4000/v1"), request)

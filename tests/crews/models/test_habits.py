@@ -1,11 +1,15 @@
 """Real CrewAI with servers that refuse a parameter, want reasoning back, or cut a prompt or an answer in silence."""
 
 import json
+import re
 from dataclasses import replace
 
 import pytest
 
-from bot.crews.llm.errors import CrewAIError, RefusedPart, detect_refused_part
+from bot.crews.llm.errors import AnswerCutOff, CrewAIError, NoRoomForAnswer, RefusedPart, list_refused_parts
+from bot.crews.llm.prompt_size import is_prompt_cut
+from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.model_calls import build_call
 from bot.crews.model_client import ModelQuestion
 from bot.crews.run_budget import RunBudget
 from bot.crews.settings import ModelSettings
@@ -14,7 +18,9 @@ from bot.crews.worker.errors import describe_error
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.crews.client_harness import build_model_client, get_answer
 from tests.crews.provider import Reply, answer_with_word_model, make_completion_reply
-from tests.crews.roadmap import AMPLE_ALLOWANCE, make_crew_job
+from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, make_crew_job
+
+QUESTION = ModelQuestion([{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Plan it."}])
 
 
 class Refusal(Exception):
@@ -31,8 +37,11 @@ def change_reply(reply, change):
     return replace(reply, body=json.dumps(body).encode())
 
 
-def build_client():
-    return build_model_client(ModelSettings("openai/x"), RunBudget(AMPLE_ALLOWANCE, None), lambda: 0, lambda _: None)
+def build_client(name="openai/x", habits=None, **settings):
+    client = build_model_client(
+        ModelSettings(name, **settings), RunBudget(AMPLE_ALLOWANCE, None), lambda: 0, lambda _: None
+    )
+    return replace(client, shared_habits=habits or ServerHabits())
 
 
 @pytest.mark.parametrize(
@@ -45,11 +54,114 @@ def build_client():
         ("'messages[0].role' does not support 'system' with this model", RefusedPart.SYSTEM_ROLE),
         ("Conversation roles must alternate user/assistant/user/assistant", RefusedPart.SYSTEM_ROLE),
         ("Missing `reasoning_content` in the assistant's tool call message", RefusedPart.REASONING),
+        ("Range of max_tokens should be [1, 8192]", RefusedPart.ANSWER_LIMIT),
+        ("Unknown field: max_completion_tokens", RefusedPart.PARAMETERS),
         ("The system is overloaded", None),
     ],
 )
 def test_refusal_is_recognized_by_its_words(words, part):
-    assert detect_refused_part(CrewAIError(describe_error(Refusal(words)))) is part
+    assert next(iter(list_refused_parts(CrewAIError(describe_error(Refusal(words))))), None) is part
+
+
+@pytest.mark.parametrize(
+    ("name", "refused", "sent"),
+    [
+        ("hosted_vllm/x", {"max_tokens"}, {"max_completion_tokens"}),
+        ("openai/gpt-5", {"max_completion_tokens"}, {"max_tokens"}),
+        ("openai/x", {"temperature", "max_completion_tokens"}, {"max_tokens"}),
+        ("openai/x", {"max_tokens", "max_completion_tokens"}, set()),
+    ],
+)
+def test_limit_is_sent_under_a_name_that_the_server_takes(name, refused, sent):
+    client = build_client(name)
+
+    def answer(request):
+        options = build_call(client.model, request)["llm"]
+        for parameter in sorted(refused & options.keys()):
+            raise Refusal(f"Unsupported parameter: {parameter}")
+        assert {option for option in options if option.endswith("tokens")} == sent
+        return ModelAnswer("done")
+
+    assert get_answer(client, QUESTION, answer).text == "done"
+
+
+def test_limit_that_is_too_high_for_the_server_is_lowered_to_the_one_that_it_names():
+    limits = []
+
+    def answer(request):
+        limits.append(request.answer_tokens)
+        if request.answer_tokens > 8_192:
+            raise Refusal("Error code: 400 - the valid range of max_tokens is [1, 8192]")
+        return ModelAnswer("done", 10, min(request.answer_tokens, 5_000))
+
+    assert get_answer(build_client(), QUESTION, answer).answer_tokens == 5_000
+    assert limits == [4_000, 16_000, 8_192]
+
+
+def test_refusal_that_quotes_the_request_is_not_remembered_unless_the_server_then_answers():
+    habits = ServerHabits()
+
+    def answer(request):
+        raise Refusal("No such model. You sent {'temperature': 0, 'messages': [{'role': 'system'}]}")
+
+    assert get_answer(build_client(habits=habits), QUESTION, answer) is None
+    assert habits == ServerHabits()
+
+
+def test_refused_system_role_is_found_although_the_error_also_quotes_the_temperature():
+    habits = ServerHabits()
+    question = ModelQuestion([*QUESTION.messages, {"role": "user", "content": "Now."}])
+
+    def answer(request):
+        if len(request.question.messages) > 1:
+            raise Refusal("System role not supported. The plan says: measure the temperature")
+        return ModelAnswer(request.question.messages[0]["content"])
+
+    assert get_answer(build_client(habits=habits), question, answer).text == "Be brief.\n\nPlan it.\n\nNow."
+    assert not habits.takes_system_role
+
+
+@pytest.mark.parametrize(
+    ("text", "tokens", "is_cut"),
+    [
+        pytest.param("நாங்கள் திட்டமிடுகிறோம் " * 500, 2_500, False, id="Tamil"),
+        pytest.param("导出所有发票" * 1_000, 3_500, False, id="Chinese"),
+        pytest.param("导出所有发票" * 2_000, 3_000, True, id="Chinese, cut"),
+        pytest.param(f"{' ' * 40}# {'=' * 76}\n" * 300, 1_200, False, id="code"),
+        pytest.param("word " * 6_000, 4_095, True, id="exactly a usual context"),
+        pytest.param("word " * 4_000, 4_096, False, id="a usual context by chance"),
+    ],
+)
+def test_prompt_counts_as_cut_only_if_no_tokenizer_explains_the_count(text, tokens, is_cut):
+    assert is_prompt_cut([text], tokens) is is_cut
+
+
+def test_small_count_is_no_cut_if_the_server_has_read_such_a_prompt_before():
+    client = build_client()
+    question = ModelQuestion([{"role": "user", "content": "word " * 6_000}])
+
+    get_answer(client, question, lambda request: ModelAnswer("wrong", 6_000, 10))
+
+    assert get_answer(client, question, lambda request: ModelAnswer("done", 300, 10)).text == "done"
+
+
+@pytest.mark.parametrize(
+    ("reply", "context", "failure", "setting"),
+    [
+        (ModelAnswer("x" * 600, 10, 200), 128_000, NoRoomForAnswer, "ECOS_LLM_CONTEXT"),
+        (ModelAnswer("x" * 600), 128_000, NoRoomForAnswer, "ECOS_LLM_CONTEXT"),
+        (ModelAnswer("", 10, 200, calls=[("a", "search", "{}")]), 128_000, NoRoomForAnswer, "ECOS_LLM_CONTEXT"),
+        (ModelAnswer("x" * 60_000), 2_000, NoRoomForAnswer, "ECOS_LLM_CONTEXT"),
+        (ModelAnswer("x" * 60_000), 128_000, AnswerCutOff, "ECOS_LLM_ANSWER_TOKENS"),
+        (ModelAnswer("x", 10, 15_990), 128_000, AnswerCutOff, "ECOS_LLM_ANSWER_TOKENS"),
+    ],
+)
+def test_cut_answer_names_the_one_setting_that_helps(reply, context, failure, setting):
+    client = build_client(context=context)
+
+    assert get_answer(client, QUESTION, lambda request: replace(reply, is_cut_off=True)) is None
+    assert type(client.failure) is failure
+    assert re.findall(r"ECOS_\w+", str(client.failure)) == [setting]
 
 
 @pytest.mark.parametrize(("tokens", "is_used"), [(0, True), (255, True), (256, False), (2_048, False), (6_000, True)])
@@ -64,7 +176,8 @@ def test_answer_is_not_used_if_the_server_reports_far_fewer_tokens_than_were_sen
     assert is_used or f"read only {tokens} tokens" in str(client.failure)
 
 
-def test_reasoning_goes_back_with_its_tool_call_once_the_server_has_asked_for_it():
+@pytest.mark.parametrize("key", ["reasoning_content", "reasoning"])
+def test_reasoning_goes_back_with_its_tool_call_once_the_server_has_asked_for_it(key):
     client = build_client()
     tools = [{"name": "search"}]
     asked = {"role": "user", "content": "Plan it."}
@@ -72,17 +185,62 @@ def test_reasoning_goes_back_with_its_tool_call_once_the_server_has_asked_for_it
     sent = []
 
     def answer(request):
-        sent.append(request.question.messages[-1].get("reasoning_content"))
-        if sent[-1] is None:
-            raise Refusal("each earlier `reasoning_content` has to be sent again")
+        sent.append([message.get(key) for message in request.question.messages[1:]])
+        if None in sent[-1]:
+            raise Refusal(f"each earlier `{key}` has to be sent again")
         return ModelAnswer("done")
 
-    first = ModelAnswer("", calls=[("a", "search", "{}")], reasoning="I look first.")
-    get_answer(client, ModelQuestion([asked], tools), lambda request: first)
+    for earlier_calls, thought in enumerate(["I look first.", "I look again."]):
+        reply = ModelAnswer("", calls=[("a", "search", "{}")], reasoning=thought)
+        get_answer(client, ModelQuestion([asked, *[called] * earlier_calls], tools), lambda request, reply=reply: reply)
 
-    assert get_answer(client, ModelQuestion([asked, called], tools), answer).text == "done"
-    assert sent == [None, "I look first."]
+    assert get_answer(client, ModelQuestion([asked, called, called], tools), answer).text == "done"
+    assert sent == [[None, None], ["I look first.", "I look again."]]
     assert client.takes_tools
+
+
+@pytest.mark.slow
+def test_signatures_go_back_with_their_tool_call_unasked(asking, provider):
+    details = [{"type": "reasoning.encrypted", "data": "abc"}]
+    signature = {"google": {"thought_signature": "def"}}
+    call = {"id": "a", "type": "function", "function": {"name": "repositories", "arguments": "{}"}}
+    signed = {"tool_calls": [call | {"extra_content": signature}], "reasoning_details": details}
+    calling = change_reply(
+        make_completion_reply(""), lambda body: body["choices"][0]["message"].update(signed, reasoning="Hm.")
+    )
+    provider.behaviour = lambda _: calling if len(provider.asked) == 1 else Reply(401)
+
+    asking.run(replace(make_crew_job(), brief=replace(PLAN, text="Sell gift cards.")))
+
+    assert {"role": "assistant", "content": None, **signed} in provider.asked[1]
+
+
+@pytest.mark.slow
+def test_answer_whose_hidden_reasoning_used_up_the_limit_is_asked_again_with_a_higher_one(asking, provider):
+    def cut_off(body):
+        body["choices"][0]["finish_reason"] = "length"
+        body["usage"]["total_tokens"] = 1_000 + 4_000
+
+    def answer(messages):
+        reply = answer_with_word_model(messages)
+        return change_reply(reply, cut_off) if len(provider.asked) == 1 else reply
+
+    provider.behaviour = answer
+
+    assert asking.run(make_crew_job()).engine is DraftAuthorKind.CREW
+    assert [request["max_tokens"] for request in provider.settings[:2]] == [4_000, 16_000]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("reason", ["content_filter", "error"])
+def test_answer_that_the_server_broke_off_is_never_used(asking, provider, reason):
+    thought = make_completion_reply('If nothing fitted I would write {"pairs": []}, but')
+    provider.behaviour = lambda _: change_reply(thought, lambda body: body["choices"][0].update(finish_reason=reason))
+
+    finished = asking.run(make_crew_job())
+
+    assert finished.engine is DraftAuthorKind.TEMPLATE
+    assert f"cut off the answer, and gave the reason {reason}" in finished.trouble
 
 
 @pytest.mark.slow
@@ -115,8 +273,15 @@ def test_unfinished_reasoning_that_quotes_an_answer_is_never_used(asking, provid
 
 
 @pytest.mark.slow
-def test_cached_tokens_that_a_gateway_counts_apart_are_read_and_paid(asking, provider):
-    usage = {"prompt_tokens": 260, "prompt_tokens_details": {"cached_tokens": 900}}
+@pytest.mark.parametrize(
+    "cached",
+    [
+        {"prompt_tokens_details": {"cached_tokens": 900}},
+        {"cache_read_input_tokens": 200, "cache_creation_input_tokens": 700},
+    ],
+)
+def test_cached_tokens_that_a_gateway_counts_apart_are_read_and_paid(asking, provider, cached):
+    usage = {"prompt_tokens": 260, **cached}
     provider.behaviour = lambda messages: change_reply(
         answer_with_word_model(messages), lambda body: body["usage"].update(usage)
     )

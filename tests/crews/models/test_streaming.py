@@ -75,11 +75,33 @@ def test_non_streamed_response_to_a_streaming_request_is_accepted():
     assert receive([b"\n"] * 9 + [json.dumps(whole, indent=1).encode()]) == whole
 
 
-@pytest.mark.parametrize(("finish_reason", "tokens"), [("stop", 30), ("length", 100)])
-def test_stream_without_usage_estimates_tokens_from_content_and_reasoning(finish_reason, tokens):
-    answer = receive([event(reasoning="x" * 60), event(finish_reason, content="y" * 30)])
+@pytest.mark.parametrize(
+    ("finish_reason", "size", "tokens"), [("stop", 60, 30), ("length", 240, 100), ("length", 30, 20)]
+)
+def test_stream_without_usage_estimates_tokens_from_content_and_reasoning(finish_reason, size, tokens):
+    answer = receive([event(reasoning="x" * size), event(finish_reason, content="y" * 30)])
 
     assert answer["usage"]["completion_tokens"] == tokens
+
+
+def test_stream_that_runs_far_past_the_limit_is_ended_as_cut_off():
+    answer = receive([*[event(content="again " * 100)] * 50, event("stop")])
+
+    assert answer["choices"][0]["finish_reason"] == "length"
+    assert len(answer["choices"][0]["message"]["content"]) == 2_400
+
+
+def test_fragments_of_signed_reasoning_are_joined_and_signatures_are_kept():
+    block = {"type": "reasoning.text", "index": 0, "format": "claude"}
+    encrypted = {"type": "reasoning.encrypted", "index": 0, "data": "abc"}
+    fragments = [block | {"text": "I "}, block | {"text": "look."}, block | {"signature": "s"}, encrypted]
+    call = {"id": "a", "function": {"name": "search"}, "extra_content": {"google": {"thought_signature": "t"}}}
+
+    answer = receive([*(event(reasoning_details=[part]) for part in fragments), event(tool_calls=[call]), DONE])
+
+    message = answer["choices"][0]["message"]
+    assert message["reasoning_details"] == [block | {"text": "I look.", "signature": "s"}, encrypted]
+    assert message["tool_calls"][0]["extra_content"] == call["extra_content"]
 
 
 @pytest.mark.parametrize("indexes", [(0, 1), (0, 0), (None, None)])
