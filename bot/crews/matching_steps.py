@@ -65,7 +65,7 @@ async def _ask_for_search_words(brief: Brief, runner: TaskRunner) -> str:
                 agent_task = AgentTask(_AGENTS[SEARCH_WORDS_STEP], description, task["expected_output"])
                 return await runner.ask_for_answer(agent_task, form)
             except CrewAIError:
-                if not (can_shorten and isinstance(runner.client.failure, PromptTooLong)):
+                if not (can_shorten and runner.client.may_ask_with_less()):
                     raise
         brief = replace(brief, theory=brief.theory[::2])
 
@@ -82,28 +82,23 @@ class _AgentStep:
     async def get_answer(self, brief: Brief) -> str:
         """Ask the agent about ``brief``, in chunks that fit the model's context, and return the merged answer.
 
-        If the server finds a chunk too long after all, that chunk is divided again.
+        If the server finds a chunk too long after all, it gets fewer candidates, or that chunk is divided again.
         """
-        previous_answer = self.before.answer if self.before else None
-        # Selecting and dividing render many prompts, which would hold up webhooks.
-        brief = await asyncio.to_thread(select_candidates, brief, self.stage.part, previous_answer, self._fits_context)
+        brief = await self._select_candidates(brief)
         answers = list[tuple[Brief, str]]()
         pending_chunks = await self._divide_into_chunks(brief)
         while pending_chunks:
-            calls_left = self.runner.client.budget.remaining.calls
-            if len(pending_chunks) > max(1, calls_left):
-                self.runner.client.failure = None
-                raise BudgetExhausted(
-                    f"the plan fits the model's context only in {len(pending_chunks)} parts, "
-                    f"and the budget has {calls_left} calls "
-                    "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
-                )
+            self._require_calls(len(pending_chunks), brief)
             chunk = pending_chunks.pop(0)
             try:
                 answers.append((chunk, await self._run_agent(chunk)))
             except CrewAIError:
-                if not isinstance(self.runner.client.failure, PromptTooLong):
+                if not self.runner.client.may_ask_with_less():
                     raise
+                if not answers and (shorter_brief := await self._select_candidates(brief)) != brief:
+                    brief = shorter_brief
+                    pending_chunks = await self._divide_into_chunks(brief)
+                    continue
                 smaller_chunks = await self._divide_into_chunks(chunk, too_long=chunk)
                 if smaller_chunks == [chunk]:
                     raise
@@ -112,13 +107,39 @@ class _AgentStep:
                 pending_chunks = smaller_chunks
         return merge_answers(self.stage.part, answers, brief)
 
+    async def _select_candidates(self, brief: Brief) -> Brief:
+        previous_answer = self.before.answer if self.before else None
+        # Selecting and dividing render many prompts, which would hold up webhooks.
+        return await asyncio.to_thread(select_candidates, brief, self.stage.part, previous_answer, self._fits_context)
+
+    def _require_calls(self, chunk_count: int, brief: Brief) -> None:
+        """Raise :class:`BudgetExhausted` unless the budget has a call for each of the chunks of ``brief``."""
+        client = self.runner.client
+        calls_left = client.budget.remaining.calls
+        if chunk_count <= max(1, calls_left):
+            return
+        problem = (
+            f"the plan fits the model's context only in {chunk_count} parts, and the budget has {calls_left} calls "
+            "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
+        )
+        # The draft must not say that the budget is used up if a small context is the cause.
+        if client.recent_cuts:
+            client.failure = client.recent_cuts[-1]
+        elif calls_left and not self._fits_context(brief):
+            client.failure = PromptTooLong(problem)
+        else:
+            client.failure = None
+        raise BudgetExhausted(problem)
+
     async def _divide_into_chunks(self, brief: Brief, too_long: Brief | None = None) -> list[Brief]:
         """Divide ``brief`` into chunks that fit the model's context. ``too_long`` is a chunk that is known
         not to fit.
         """
+        # If the instructions alone are too long, dividing would render every line with every piece of work, in vain.
+        can_fit = self._fits_context(replace(brief, theory=(), work=()))
 
         def fits_context(chunk: Brief) -> bool:
-            return chunk != too_long and self._fits_context(chunk)
+            return not can_fit or (chunk != too_long and self._fits_context(chunk))
 
         previous_answer = self.before.answer if self.before else None
         answer_tokens = self.runner.client.model.answer_tokens

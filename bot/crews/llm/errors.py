@@ -151,8 +151,10 @@ def classify_model_error(error: BaseException) -> CrewFault:
     status = find_http_status(error)
     names = {cause["type"] for cause in _list_causes(error)}
     applies_by_fault = {
+        CrewFault.PROMPT_CUT: isinstance(error, PromptCutOff),
+        CrewFault.ANSWER_CUT: isinstance(error, NoRoomForAnswer),
         CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
-        CrewFault.HUGE_ANSWER: isinstance(error, AnswerCutOff),
+        CrewFault.ANSWER_LIMIT: isinstance(error, AnswerCutOff),
         CrewFault.DENIED: status in (401, 403),
         CrewFault.NOT_FOUND: status in (404, 405),
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},

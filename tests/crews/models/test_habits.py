@@ -268,7 +268,7 @@ def test_unfinished_reasoning_that_quotes_an_answer_is_never_used(asking, provid
 
     finished = asking.run(make_crew_job())
 
-    assert (finished.engine, finished.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.TOO_LONG)
+    assert (finished.engine, finished.fault) == (DraftAuthorKind.TEMPLATE, CrewFault.ANSWER_CUT)
     assert "ECOS_LLM_CONTEXT" in finished.trouble
 
 

@@ -92,7 +92,7 @@ def test_known_context_size_chunks_the_plan_and_checks_the_call_budget_up_front(
 
     poor = home.run(replace(make_crew_job(allowance=replace(AMPLE_ALLOWANCE, calls=3)), brief=LARGE))
 
-    assert (poor.fault, provider.asked) == (CrewFault.UNPAID, [])
+    assert (poor.fault, provider.asked) == (CrewFault.TOO_LONG, [])
     assert re.search(r"only in \d+ parts, and the budget has 3 calls", str(poor.trouble))
     assert len(home.run(replace(make_crew_job(), brief=LARGE)).pairs) == 40
 

@@ -109,7 +109,7 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
     assert finished.proposal is not None
 
 
-@pytest.mark.parametrize(("answer_tokens", "fault"), [(10, CrewFault.INVALID_ANSWER), (20_000, CrewFault.HUGE_ANSWER)])
+@pytest.mark.parametrize(("answer_tokens", "fault"), [(10, CrewFault.INVALID_ANSWER), (20_000, CrewFault.ANSWER_LIMIT)])
 def test_planner_whose_answer_is_prose_or_cut_off_fails_with_that_reason(
     asking: CrewHarness, provider: Provider, answer_tokens: int, fault: CrewFault
 ) -> None:
