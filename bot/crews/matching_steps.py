@@ -118,14 +118,16 @@ class _AgentStep:
         calls_left = client.budget.remaining.calls
         if chunk_count <= max(1, calls_left):
             return
+        fits_context = self._fits_context(brief)
+        room, setting = ("answers", "ECOS_LLM_ANSWER_TOKENS") if fits_context else ("context", "ECOS_LLM_CONTEXT")
         problem = (
-            f"the plan fits the model's context only in {chunk_count} parts, and the budget has {calls_left} calls "
-            "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
+            f"the plan fits the model's {room} only in {chunk_count} parts, and the budget has {calls_left} calls "
+            f"left: raise {setting} or ECOS_LLM_RUN_BUDGET"
         )
         # The draft must not say that the budget is used up if a small context is the cause.
         if client.recent_cuts:
             client.failure = client.recent_cuts[-1]
-        elif calls_left and not self._fits_context(brief):
+        elif calls_left and not fits_context:
             client.failure = PromptTooLong(problem)
         else:
             client.failure = None

@@ -89,6 +89,19 @@ def test_run_ends_soon_with_the_cut_as_its_reason_if_less_does_not_help(asking, 
     assert len(provider.asked) == calls
 
 
+@pytest.mark.slow
+def test_plan_with_too_many_parts_for_short_answers_names_their_limit(asking, provider, monkeypatch):
+    settings = asking.crew_settings
+    monkeypatch.setattr(
+        asking.crew_pool, "_settings", replace(settings, model=replace(settings.model, answer_tokens=40))
+    )
+
+    finished = asking.run(replace(make_crew_job(), brief=LONG_PLAN))
+
+    assert re.findall(r"ECOS_\w+", finished.trouble) == ["ECOS_LLM_ANSWER_TOKENS", "ECOS_LLM_RUN_BUDGET"]
+    assert provider.asked == []
+
+
 @pytest.mark.parametrize(
     ("fault", "setting"),
     [

@@ -42,7 +42,8 @@ COMMANDS = (
     "split",
 )
 FAILED = re.compile(
-    "because the (model gave no usable answer|model.{1,6}s answer was|budget for models is used up|plan does not fit)"
+    "because the (model gave no usable answer|model.{1,6}s (answer was|server cut)"
+    "|budget for models is used up|plan does not fit)"
 )
 NAMED = "the model `openai/smollm2`"
 """A text says either why the model's answer was not used, or that it was."""
