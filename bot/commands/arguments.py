@@ -70,6 +70,7 @@ SLOTS_BY_KEYWORD = {
 
 _FLAG_SLOTS = (ArgumentSlot.PURPOSE, ArgumentSlot.AUTO, ArgumentSlot.STOP, ArgumentSlot.TICK, ArgumentSlot.TOGETHER)
 _REPEATABLE_SLOTS = (ArgumentSlot.LABEL, ArgumentSlot.WITHOUT_LABEL)
+_PURPOSES_WITHOUT_MODEL = (DraftPurpose.FINDINGS, DraftPurpose.BIBLIOGRAPHY)
 
 MAX_RELATION_WORDS = 5
 """The maximum number of words in the name of a relation, as in ``is based on top of``."""
@@ -187,7 +188,15 @@ class ArgumentParser:
                 self._parse_positional_argument(word)
         if self.filled.tick:
             self.filled.purpose = DraftPurpose.LINES
+        self._refuse_needless_agent()
         return self.filled
+
+    def _refuse_needless_agent(self) -> None:
+        """Refuse ``--agent`` beside an option for which no model writes anything."""
+        filled = self.filled
+        if filled.agent and (filled.tick or filled.stop or filled.purpose in _PURPOSES_WITHOUT_MODEL):
+            keyword = next(word for word in self.words if word.text.lower() == "agent")
+            raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
 
     def build_error(self, kind: MistakeKind, word: CommandWord, suggestion: str | None = None) -> CommandSyntaxError:
         return CommandSyntaxError(CommandMistake(kind, word.start, word.end, self.command, suggestion))

@@ -194,3 +194,51 @@ async def test_runner_takes_no_draft_of_a_person_for_whom_it_does_not_work(tmp_p
 
         assert "does not work for everybody behind this request" in await drafter.read_reply()
         assert not any("/ecos run" in comment for comment in drafter.lab.comments(PLAN))
+
+
+def open_french_plan(drafter):
+    drafter.lab.open("api", "Les bons cadeaux", "- [ ] Garder le solde des bons cadeaux dans une table\n")
+    drafter.lab.open("api", "Keep the balance of the vouchers")
+    for _ in range(10):
+        drafter.lab.open("api", "Tidy the shelf of the shop")
+
+
+async def test_agent_writes_search_words_for_a_plan_in_another_language(tmp_path):
+    async with open_planner(tmp_path, "") as drafter:
+        open_french_plan(drafter)
+        drafter.script(json.dumps({"phrases": ["Keep the balance of vouchers"]}), MATCHING, REVIEW)
+
+        draft = await write_draft(drafter)
+
+        searching, matching, _ = drafter.prompts
+        assert '"language":"English"' in searching
+        assert '"id":"W1","ref":"api#2"' in matching
+        assert "l'agent `scripted`" in draft
+
+
+async def test_agent_that_fails_at_its_search_words_is_not_started_again(tmp_path):
+    async with open_planner(tmp_path, "") as drafter:
+        open_french_plan(drafter)
+        drafter.script(then="exit 3")
+
+        draft = await write_draft(drafter)
+
+        assert "the agent failed" in draft
+        assert not any("You are the Matcher" in prompt for prompt in drafter.prompts)
+
+
+async def test_command_runs_the_agent_itself_beside_a_bot_without_a_runner(drafter, tmp_path):
+    drafter.script(MATCHING, REVIEW)
+    home = tmp_path / "home"
+    (home / ".config/ecos").mkdir(parents=True)
+    profiles = {PROFILE: {"command": drafter.machine.parts.profile.command}}
+    (home / ".config/ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
+    variables = {"HOME": str(home), "XDG_CONFIG_HOME": str(home / ".config"), "XDG_STATE_HOME": str(home / "state")}
+    await drafter.lab.stage.rest()
+
+    words = ("docs", "--link-theory", "--issue", PLAN, "--agent", PROFILE)
+    async with drafter.lab.command(*words, variables=variables) as run:
+        code, output = await run
+
+    assert (code, BY_AGENT in output) == (0, True), output
+    assert drafter.account.today.attempts == 1
