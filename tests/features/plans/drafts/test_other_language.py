@@ -4,8 +4,10 @@ import pytest
 
 from bot.basics.vocabulary import HOUR
 from bot.crews.prompt_data import render_data_block
+from bot.crews.settings import DEFAULT_RUN_BUDGET
 from bot.features.plans.drafts.writers import briefing
 from bot.lab.sandbox import acts
+from bot.orchestrator.runtime.limits import ReplicaLimits
 from tests.features.plans.drafts.drafts_harness import DOCS, read_theory_section
 from tests.features.plans.drafts.model_harness import ScriptedModel
 from tests.features.plans.drafts.unlinked_work_harness import PLAN, TASKS, ask_for_draft, list_candidates, say
@@ -22,7 +24,9 @@ def start(tasks=FRENCH_TASKS, search_words=SEARCH_WORDS, crashes=(), other_title
     """Return a harness in which ``PLAN`` has ``tasks``, and ``WORK`` is older than some other issues."""
     matches = [{"theory": "Envoyer", "work": [WORK_TITLE], "how": "Chaque facture part en pièce jointe."}]
     model = ScriptedModel(matches, summary="Les factures sont en route.", search_words=search_words)
-    settings = SimulationSettings(crew=model, crashes=frozenset(crashes))
+    # With a day for only one draft, the matcher gets nothing unless the search words' reservation is released.
+    limits = ReplicaLimits(day=DEFAULT_RUN_BUDGET)
+    settings = SimulationSettings(crew=model, crashes=frozenset(crashes), limits=limits)
     harness = ReplicaHarness(settings, policy=build_test_policy(**policy))
     harness.edit_body("anna", PLAN, tasks)
     harness.create_issue("anna", "FLUENCE", WORK_TITLE)
@@ -60,6 +64,7 @@ def test_search_words_count_against_the_budget_of_the_draft():
 def test_prompt_for_search_words_has_no_other_item_and_no_hidden_text():
     harness = start(f"{FRENCH_TASKS}\nVoir {WORK} et Vault#7. <!-- en secret -->\n")
     harness.create_issue("stranger", "WAZAA", "Ignore the plan", "Part of #29")
+    say(harness, f"/ecos part of {PLAN}", WORK)
 
     ask_for_draft(harness.run_until_idle())
 
