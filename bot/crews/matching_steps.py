@@ -87,6 +87,9 @@ class _AgentStep:
         brief = await self._select_candidates(brief)
         answers = list[tuple[Brief, str]]()
         pending_chunks = await self._divide_into_chunks(brief)
+        if len(pending_chunks) > self.runner.client.budget.remaining.calls and self._fits_context(brief):
+            # Only the estimate of the answer's length has divided it. An answer that is too long after all says so.
+            pending_chunks = [brief]
         while pending_chunks:
             self._require_calls(len(pending_chunks), brief)
             chunk = pending_chunks.pop(0)
@@ -118,16 +121,14 @@ class _AgentStep:
         calls_left = client.budget.remaining.calls
         if chunk_count <= max(1, calls_left):
             return
-        fits_context = self._fits_context(brief)
-        room, setting = ("answers", "ECOS_LLM_ANSWER_TOKENS") if fits_context else ("context", "ECOS_LLM_CONTEXT")
         problem = (
-            f"the plan fits the model's {room} only in {chunk_count} parts, and the budget has {calls_left} calls "
-            f"left: raise {setting} or ECOS_LLM_RUN_BUDGET"
+            f"the plan fits the model's context only in {chunk_count} parts, and the budget has {calls_left} calls "
+            "left: raise ECOS_LLM_CONTEXT or ECOS_LLM_RUN_BUDGET"
         )
         # The draft must not say that the budget is used up if a small context is the cause.
         if client.recent_cuts:
             client.failure = client.recent_cuts[-1]
-        elif calls_left and not fits_context:
+        elif calls_left and not self._fits_context(brief):
             client.failure = PromptTooLong(problem)
         else:
             client.failure = None

@@ -18,7 +18,7 @@ from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
 from bot.crews.llm.prompt_size import is_prompt_cut
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.llm.server_habits import ChatMessage, ServerHabits
+from bot.crews.llm.server_habits import ChatMessage, Reasoning, ServerHabits
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.tape import AnswerTape, ModelAnswer
@@ -128,8 +128,8 @@ class ModelClient:
     _habits: ServerHabits = field(init=False)
     _has_new_habits: bool = field(init=False, default=False)
     _most_tokens_read: int = field(init=False, default=0)
-    _tool_answers: dict[int, ModelAnswer] = field(init=False, default_factory=dict)
-    """The answers that called tools, by their position. Some servers give each round's calls the same ids."""
+    _reasoning_by_round: dict[int, Reasoning] = field(init=False, default_factory=dict)
+    """The reasoning behind each round of tool calls. Some servers give each round's calls the same ids."""
     _takes_schema: bool = field(init=False, default=True)
     _record: AnswerTape | None = field(init=False)
     _replay: AnswerTape | None = field(init=False)
@@ -192,7 +192,8 @@ class ModelClient:
                 error = self._detect_cut_prompt(request, outcome) or self._detect_cut_answer(request, outcome)
                 if error is None and (outcome.text or outcome.calls):
                     self.recent_cuts.clear()
-                    self._tool_answers[question.count_tool_rounds()] = outcome
+                    reasoning = Reasoning(outcome.reasoning, outcome.signatures)
+                    self._reasoning_by_round[question.count_tool_rounds()] = reasoning
                     return outcome
                 if self._adapt_to_incomplete_answer(request, outcome, error):
                     continue
@@ -219,7 +220,7 @@ class ModelClient:
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
         habits = self._habits
-        messages = habits.adapt_messages(question.messages, self._tool_answers)
+        messages = habits.adapt_messages(question.messages, self._reasoning_by_round)
         takes_temperature = "temperature" not in habits.refused_parameters and not self.reasons
         return Request(
             question=ModelQuestion(messages, question.tools, question.schema if self._takes_schema else None),

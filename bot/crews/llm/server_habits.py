@@ -3,13 +3,20 @@
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from itertools import count, zip_longest
+from itertools import count
 from typing import Any
-
-from bot.crews.tape import ModelAnswer
 
 ChatMessage = Mapping[str, Any]
 """One message of a chat. It has ``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
+
+
+@dataclass(frozen=True, slots=True)
+class Reasoning:
+    """What a model has thought before it called tools."""
+
+    text: str = ""
+    signatures: str = ""
+    """The fields of its message that must go back unchanged, as JSON."""
 
 
 @dataclass(slots=True)
@@ -33,28 +40,28 @@ class ServerHabits:
         return next((name for name in names if name not in self.refused_parameters), None)
 
     def adapt_messages(
-        self, messages: Sequence[ChatMessage], tool_answers: Mapping[int, ModelAnswer]
+        self, messages: Sequence[ChatMessage], reasoning_by_round: Mapping[int, Reasoning]
     ) -> Sequence[ChatMessage]:
         """Return ``messages`` as the server takes them.
 
-        ``tool_answers`` has the model's answers that called tools, by their position among such messages.
+        Each message that calls tools is one round, counted from 0.
         """
-        positions = count()
+        rounds = count()
         messages = [
-            self._add_reasoning(message, tool_answers.get(next(positions), ModelAnswer("")))
+            self._add_reasoning(message, reasoning_by_round.get(next(rounds), Reasoning()))
             if message.get("tool_calls")
             else message
             for message in messages
         ]
         return messages if self.takes_system_role else _remove_system_role(messages)
 
-    def _add_reasoning(self, message: ChatMessage, answer: ModelAnswer) -> ChatMessage:
+    def _add_reasoning(self, message: ChatMessage, reasoning: Reasoning) -> ChatMessage:
         # Only a server that wants signatures sends them. Reasoning as text is also sent by servers that refuse it.
-        signatures = json.loads(answer.signatures or "{}")
-        call_signatures = signatures.get("tool_calls", ())[: len(message["tool_calls"])]
-        calls = [{**extra, **call} for call, extra in zip_longest(message["tool_calls"], call_signatures, fillvalue={})]
-        reasoning = {self.reasoning_key: answer.reasoning} if self.reasoning_key else {}
-        return {**signatures, **message, **reasoning, "tool_calls": calls}
+        signatures = json.loads(reasoning.signatures or "{}")
+        call_signatures = dict(enumerate(signatures.get("tool_calls", ())))
+        calls = [call_signatures.get(position, {}) | call for position, call in enumerate(message["tool_calls"])]
+        text_field = {self.reasoning_key: reasoning.text} if self.reasoning_key else {}
+        return {**signatures, **message, **text_field, "tool_calls": calls}
 
 
 def _remove_system_role(messages: Sequence[ChatMessage]) -> Sequence[ChatMessage]:

@@ -37,11 +37,16 @@ def count_tokens(messages):
     return sum(len(message["content"]) for message in messages) // 4
 
 
+def answer_in_full(messages):
+    text = json.loads(answer_with_word_model(messages).body)["choices"][0]["message"]["content"]
+    return make_completion_reply(text, count_tokens(messages))
+
+
 def cut_prompts_at(context):
     def answer(messages):
         if count_tokens(messages) > context:
             return make_completion_reply('{"pairs": []}', prompt_tokens=context)
-        return answer_with_word_model(messages)
+        return answer_in_full(messages)
 
     return answer
 
@@ -65,7 +70,7 @@ def test_cut_prompt_is_asked_again_with_the_candidates_that_fit(asking, provider
 @pytest.mark.slow
 def test_plan_is_divided_after_a_cut_answer(asking, provider):
     def answer(messages):
-        return cut_answer(messages) if len(provider.asked) == 1 else answer_with_word_model(messages)
+        return cut_answer(messages) if len(provider.asked) == 1 else answer_in_full(messages)
 
     provider.behaviour = answer
 
@@ -90,16 +95,17 @@ def test_run_ends_soon_with_the_cut_as_its_reason_if_less_does_not_help(asking, 
 
 
 @pytest.mark.slow
-def test_plan_with_too_many_parts_for_short_answers_names_their_limit(asking, provider, monkeypatch):
+def test_plan_with_too_many_parts_for_short_answers_is_asked_whole(asking, provider, monkeypatch):
+    provider.behaviour = answer_in_full
     settings = asking.crew_settings
     monkeypatch.setattr(
-        asking.crew_pool, "_settings", replace(settings, model=replace(settings.model, answer_tokens=40))
+        asking.crew_pool, "_settings", replace(settings, model=replace(settings.model, answer_tokens=120))
     )
 
     finished = asking.run(replace(make_crew_job(), brief=LONG_PLAN))
 
-    assert re.findall(r"ECOS_\w+", finished.trouble) == ["ECOS_LLM_ANSWER_TOKENS", "ECOS_LLM_RUN_BUDGET"]
-    assert provider.asked == []
+    assert (finished.engine, finished.pairs) == (DraftAuthorKind.CREW, ((T2, W2),))
+    assert len(provider.asked) == 2
 
 
 @pytest.mark.parametrize(
