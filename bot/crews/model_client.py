@@ -55,7 +55,7 @@ class ModelQuestion:
         reasoning = (message[key] for message in self.messages for key in keys if key in message)
         return json.dumps([*contents, *reasoning, *self.tools])
 
-    def count_tool_rounds(self) -> int:
+    def count_tool_iterations(self) -> int:
         """Count the messages in which the model has called tools."""
         return sum(bool(message.get("tool_calls")) for message in self.messages)
 
@@ -128,8 +128,8 @@ class ModelClient:
     _habits: ServerHabits = field(init=False)
     _has_new_habits: bool = field(init=False, default=False)
     _most_tokens_read: int = field(init=False, default=0)
-    _reasoning_by_round: dict[int, Reasoning] = field(init=False, default_factory=dict)
-    """The reasoning behind each round of tool calls. Some servers give each round's calls the same ids."""
+    _reasoning_by_iteration: dict[int, Reasoning] = field(init=False, default_factory=dict)
+    """The reasoning behind the tool calls of each iteration. Some servers repeat the ids of calls."""
     _takes_schema: bool = field(init=False, default=True)
     _record: AnswerTape | None = field(init=False)
     _replay: AnswerTape | None = field(init=False)
@@ -193,7 +193,7 @@ class ModelClient:
                 if error is None and (outcome.text or outcome.calls):
                     self.recent_cuts.clear()
                     reasoning = Reasoning(outcome.reasoning, outcome.signatures)
-                    self._reasoning_by_round[question.count_tool_rounds()] = reasoning
+                    self._reasoning_by_iteration[question.count_tool_iterations()] = reasoning
                     return outcome
                 if self._adapt_to_incomplete_answer(request, outcome, error):
                     continue
@@ -220,7 +220,7 @@ class ModelClient:
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
         habits = self._habits
-        messages = habits.adapt_messages(question.messages, self._reasoning_by_round)
+        messages = habits.adapt_messages(question.messages, self._reasoning_by_iteration)
         takes_temperature = "temperature" not in habits.refused_parameters and not self.reasons
         return Request(
             question=ModelQuestion(messages, question.tools, question.schema if self._takes_schema else None),
@@ -323,7 +323,7 @@ class ModelClient:
                 self.reasons = habits.is_reasoning_model = True
             case RefusedPart.TEMPERATURE if refuses_temperature:
                 habits.refused_parameters |= {"temperature"}
-            case RefusedPart.REASONING if request.question.count_tool_rounds() and not habits.reasoning_key:
+            case RefusedPart.REASONING if request.question.count_tool_iterations() and not habits.reasoning_key:
                 is_content_named = errors.is_name_refused("reasoning_content", error)
                 habits.reasoning_key = "reasoning_content" if is_content_named else "reasoning"
             case RefusedPart.SYSTEM_ROLE if habits.takes_system_role:
@@ -442,7 +442,7 @@ def _is_streaming_refusal(request: Request, error: Exception) -> bool:
 
 def _is_tool_refusal(request: Request, refusals: Sequence[RefusedPart]) -> bool:
     # The reasoning that went back with the calls was not what the server wants.
-    misses_reasoning = RefusedPart.REASONING in refusals and request.question.count_tool_rounds() > 0
+    misses_reasoning = RefusedPart.REASONING in refusals and request.question.count_tool_iterations() > 0
     return RefusedPart.TOOLS in refusals or misses_reasoning
 
 

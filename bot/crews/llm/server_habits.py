@@ -40,15 +40,15 @@ class ServerHabits:
         return next((name for name in names if name not in self.refused_parameters), None)
 
     def adapt_messages(
-        self, messages: Sequence[ChatMessage], reasoning_by_round: Mapping[int, Reasoning]
+        self, messages: Sequence[ChatMessage], reasoning_by_iteration: Mapping[int, Reasoning]
     ) -> Sequence[ChatMessage]:
         """Return ``messages`` as the server takes them.
 
-        Each message that calls tools is one round, counted from 0.
+        Each message that calls tools is one iteration, counted from 0.
         """
-        rounds = count()
+        iterations = count()
         messages = [
-            self._add_reasoning(message, reasoning_by_round.get(next(rounds), Reasoning()))
+            self._add_reasoning(message, reasoning_by_iteration.get(next(iterations), Reasoning()))
             if message.get("tool_calls")
             else message
             for message in messages
