@@ -31,7 +31,7 @@ from bot.cli.plans.plan_summary import PlanSummary
 from bot.cli.plans.proposal_summary import read_open_proposals
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
-from bot.cli.standalone.command import run_docs_unless_served
+from bot.cli.plans.standalone_command import run_docs_unless_served
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.arguments import SLOTS_BY_KEYWORD, ArgumentSlot
 from bot.commands.catalogue import list_command_specs

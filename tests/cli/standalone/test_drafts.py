@@ -8,7 +8,8 @@ import click
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.cli.standalone import command, reading
+from bot.cli.plans import standalone_command
+from bot.cli.standalone import reading
 from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.up import crewai
 from bot.crews.matching import WordMatcher
@@ -79,7 +80,7 @@ def test_author_of_the_plan_is_an_insider_but_not_for_an_agent(run, hub, monkeyp
 
     monkeypatch.setattr(StandaloneRunner, "check_profile", skip_check)
     reply = run.json("docs", "--link-theory", "--agent", "kilo", "--issue", "octo/api#25", GH_TOKEN=RITA)
-    assert reply["message"].startswith(command.OUTSIDER_PLAN)
+    assert reply["message"].startswith(standalone_command.OUTSIDER_PLAN)
     assert "approve" not in reply["message"] + reply["text"]
 
 
@@ -145,8 +146,8 @@ def test_saved_model_gets_the_budget_of_a_run(run, monkeypatch):
 @pytest.mark.parametrize("agrees", [True, False])
 def test_missing_crewai_is_offered_on_a_terminal(run, monkeypatch, agrees):
     installs = []
-    monkeypatch.setattr(command, "is_stdout_terminal", lambda: True)
-    monkeypatch.setattr(command, "CrewPool", lambda _: WordMatcher())
+    monkeypatch.setattr(standalone_command, "is_stdout_terminal", lambda: True)
+    monkeypatch.setattr(standalone_command, "CrewPool", lambda _: WordMatcher())
     monkeypatch.setattr(crewai, "has_terminal", lambda: True)
     monkeypatch.setattr(crewai, "_needs_install", lambda _: True)
     monkeypatch.setattr(crewai, "install_with_progress", lambda *arguments: installs.append(arguments))
