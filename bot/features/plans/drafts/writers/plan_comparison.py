@@ -76,11 +76,12 @@ def render_comparison_section(
 
     title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
     search_note = _describe_search(brief, say) if PlanItemStatus.MISSING in rows_by_status else ""
-    is_judged = finished.engine is not DraftAuthorKind.TEMPLATE
-    if can_be_approved:
-        link_heading = say.new_links() if is_judged else say.offered_links()
+    if not can_be_approved:
+        link_heading = say.likely_work_heading()
+    elif finished.engine is DraftAuthorKind.TEMPLATE:
+        link_heading = say.offered_links()
     else:
-        link_heading = say.likely_work_heading(is_judged=is_judged)
+        link_heading = say.new_links()
     link_list = [f"{link_heading}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
     if known := [found.finding for found in item_results if found.is_known_to_readers]:
