@@ -59,13 +59,17 @@ def render_comparison_section(
     """
     say = choose_texts(brief, finished.engine)
     writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
+    links = list_proposed_links(brief, item_results, finished) if lists_links else {}
+    if not can_be_approved:
+        # A guess has its own row, and here there is no box to tick for it.
+        guesses = {found.guess for found in item_results}
+        links = {work: line for work, line in links.items() if work not in guesses}
     # The list of new links is rendered first, since the other rows then need no titles.
     all_link_rows = [
         writer.render_new_link(work, Relation.PART_OF if work.item in sub_issues else Relation.IMPLEMENTS, line)
         if can_be_approved
         else writer.render_likely_work(work, line)
-        for work, line in list_proposed_links(brief, item_results, finished).items()
-        if lists_links
+        for work, line in links.items()
     ]
     news = [found for found in item_results if not found.is_known_to_readers]
     all_rows: dict[PlanItemStatus, list[ResultRow]] = {}
