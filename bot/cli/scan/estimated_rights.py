@@ -2,7 +2,7 @@
 
 Each item and comment says how its author is associated with the repository. That is too coarse to allow anything,
 since a member of an organization may have no more than read rights. It is enough to tell the project's own people
-from passers-by in a draft that is only printed.
+from passers-by in a draft that is only printed, and in the prompt from which it is written.
 """
 
 from collections.abc import Awaitable, Callable

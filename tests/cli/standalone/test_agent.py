@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.basics.vocabulary import DAY
+from bot.basics.vocabulary import DAY, RepoName
 from bot.cli.standalone.agent_usage import build_budget_without_bot, read_usage_today, save_usage_today
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
@@ -103,3 +103,46 @@ def test_damaged_usage_file_allows_nothing(tmp_path):
 
     with pytest.raises(Misconfigured, match="is damaged"):
         read_usage_today(tmp_path / "usage", NOW)
+
+
+@pytest.fixture
+def read_prompt(draft, tmp_path):
+    """Return a function that asks the agent for a draft, and returns the agent's prompt."""
+    profiles = tmp_path / "home/.config/ecos/profiles.yml"
+    script = f"PATH=/usr/bin:/bin; cat \"$0\" > {tmp_path}/prompt; echo '{ANSWER}' > ecos-answer.json"
+    profiles.write_text(json.dumps({"scribe": {"command": ["/bin/sh", "-c", script, "{prompt_file}"]}}), "utf-8")
+
+    def read():
+        output = draft("--agent", "scribe")
+        assert BY_AGENT in output.out, output
+        return (tmp_path / "prompt").read_text("utf-8")
+
+    return read
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_words_that_an_outsider_writes_after_the_merge_reach_no_agent(read_prompt, hub):
+    hub.act(acts.OpenPull("otto", API, "Export invoices", number=21, files={"export.py": ""}, fork=True))
+    hub.act(acts.MergePull("anna", API, 21))
+    hub.act(acts.EditIssue("otto", API, 21, "Export invoices and marmalade", "Send the marmalade."))
+    hub.act(acts.OpenIssue("tom", API, "Spreadsheets for invoices", number=22))
+
+    prompt = read_prompt()
+
+    assert "Spreadsheets for invoices" in prompt
+    assert "marmalade" not in prompt
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_words_of_another_owner_reach_no_agent(read_prompt, hub):
+    foreign = RepoName("solo", "open")
+    hub.act(acts.OpenIssue("solo", foreign, "A parser for marmalade", number=30))
+    hub.act(acts.OpenIssue("solo", foreign, "Export invoices as spreadsheets of marmalade", number=31))
+    hub.act(acts.EditIssue("anna", API, 20, body="- [ ] Export invoices as spreadsheets\n\nDepends on solo/open#30"))
+
+    prompt = read_prompt()
+
+    assert "open#30" in prompt
+    assert "marmalade" not in prompt

@@ -31,11 +31,12 @@ class AuthorScreen:
         for item in items:
             if len(kept) == limit:
                 break
-            if self._state.items[item].state is ItemState.MERGED or await self._is_trusted(item):
+            if self._state.items[item].state is ItemState.MERGED or await self.is_trusted(item):
                 kept.append(item)
         return tuple(kept)
 
-    async def _is_trusted(self, item: IssueId) -> bool:
+    async def is_trusted(self, item: IssueId) -> bool:
+        """Return whether the text of ``item`` is approved, or no outsider wrote it. Raises Outage."""
         author = self._state.items[item].author
         if author.bot or not author.login:
             rights = PermissionCache()

@@ -16,10 +16,12 @@ from bot.features.plans.drafts.by_agent.steps import ReadingSteps
 from bot.features.plans.drafts.table import Draft, DraftStage
 from bot.features.plans.suggestions.candidate_authors import AuthorScreen
 from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.orchestrator.inputs.name_lookup import list_served_owners
 from bot.orchestrator.jobs.job import Job, Readiness
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.record.readings import DRAFTING_KIND, ReadingJob, ReadingResult
+from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.work.requests import list_split_requests
 
@@ -91,27 +93,33 @@ class AgentDrafting:
     async def _remove_words_of_outsiders(self, request: port.Job) -> Brief | None:
         """Return the brief without the unapproved words of outsiders, or None if the plan has such words.
 
-        A crew's model can only answer, but an agent can run commands.
+        A crew's model can only answer, but an agent can run commands. So a merge does not count as an approval here:
+        the author can still edit the title and the description.
         """
         brief = request.brief
-        # The candidates of a search have been checked already.
-        candidate_ids = brief.search.candidates if brief.search else ()
-        linked_work = [work for work in brief.work if work.id not in candidate_ids]
-        trusted = await self._keep_trusted([brief.target, *(work.item for work in linked_work)], request)
+        trusted = await self._keep_trusted([brief.target, *(work.item for work in brief.work)], request)
         if brief.target not in trusted:
             return None
-        untrusted_ids = {work.id for work in linked_work if work.item not in trusted}
-        facts = (replace(work, title="", body="") if work.id in untrusted_ids else work for work in brief.work)
+        facts = (work if work.item in trusted else replace(work, title="", body="") for work in brief.work)
         return replace(brief, work=tuple(facts))
 
-    async def _keep_trusted(self, items: list[IssueId], request: port.Job) -> tuple[IssueId, ...]:
+    async def _keep_trusted(self, items: list[IssueId], request: port.Job) -> set[IssueId]:
         context = self.context
         state = context.state
         screen = AuthorScreen(state, context.send)
+        own_items = [item for item in items if _is_in_own_repository(item, self.draft.item, state)]
         failures = count()
         while True:
             try:
-                return await screen.keep_trusted([item for item in items if item in state.items], len(items))
+                return {item for item in own_items if await screen.is_trusted(item)}
             except Outage as outage:
                 retry = context.postpone_work(f"draft {request.draft}", str(outage), next(failures))
                 await context.wait_for_retry(retry)
+
+
+def _is_in_own_repository(item: IssueId, plan: IssueId, state: State) -> bool:
+    """Return whether rights in the repository of ``item`` count. A stranger has all rights in their own."""
+    if item not in state.items or (repository := state.repositories[item.repo]).installation is None:
+        return False
+    is_of_plans_owner = repository.snapshot.owner == state.repositories[plan.repo].snapshot.owner
+    return is_of_plans_owner or repository.snapshot.name.owner.casefold() in list_served_owners(state)
