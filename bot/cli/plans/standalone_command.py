@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -23,13 +24,14 @@ from bot.cli.standalone import reading
 from bot.cli.standalone.agent import StandaloneRunner
 from bot.cli.standalone.choice import UnservedCommand, UnservedReason, find_unserved_command
 from bot.cli.standalone.session import WRITERS, DraftSession, StandaloneDraft
+from bot.cli.standalone.usage import count_model_usage
 from bot.cli.terminal import Terminal
 from bot.cli.up.crewai import offer_crewai
 from bot.config.crews import read_crew_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN_ADVICE, refuse_token_redirect
 from bot.config.variables import NO_AGENT, read_variables_with_defaults
-from bot.crews.settings import CrewSettings
+from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.shell import CrewPool
 from bot.features.plans.drafts.commands import Docs
 from bot.features.plans.drafts.texts import TEXTS, explain_crew_fault
@@ -74,7 +76,11 @@ def run_docs_unless_served(environment: Mapping[str, str], words: Sequence[str])
             TemporaryDirectory(prefix="ecos-draft-", ignore_cleanup_errors=WINDOWS) as folder,
             asyncio.Runner(loop_factory=new_event_loop) as runner,
         ):
-            draft = runner.run(_write_with_progress_bar(unserved, client, crew_settings, agent_runner, Path(folder)))
+            draft = runner.run(
+                _write_with_progress_bar(
+                    unserved, client, crew_settings, agent_runner, Path(folder), environment=saved_environment
+                )
+            )
     except KeyboardInterrupt:
         print_safe_text(f"Stopped. {NOTHING_WRITTEN}", err=True)
         raise click.Abort from None
@@ -97,7 +103,10 @@ async def _write_with_progress_bar(
     crew_settings: CrewSettings,
     agent_runner: StandaloneRunner | None,
     folder: Path,
+    *,
+    environment: Mapping[str, str],
 ) -> StandaloneDraft:
+    may_ask_model = crew_settings.model.name != EXTRACTIVE and unserved.command.agent in ("", NO_AGENT)
     async with client.connect() as github:
         session = DraftSession(
             command=unserved.command,
@@ -108,6 +117,7 @@ async def _write_with_progress_bar(
             runner=agent_runner,
             run_budget=crew_settings.run,
             day_budget=crew_settings.day.subtract(unserved.spent_today),
+            count_usage=partial(count_model_usage, environment) if may_ask_model else None,
         )
         with show_progress_bar() as (bar, task):
 

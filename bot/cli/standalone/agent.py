@@ -13,7 +13,7 @@ from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.output.formatting import print_safe_text
-from bot.cli.standalone.agent_usage import build_budget_without_bot, read_usage_today, save_usage_today
+from bot.cli.standalone.usage import build_budget_without_bot, read_usage_today, save_usage_today
 from bot.features.agents.runs.jobs.booking import JobCharged, allot_use
 from bot.features.agents.runs.reviews.rules import build_review_charge
 from bot.features.agents.runs.service.units import compute_remaining, convert_dollars_to_cost
@@ -87,7 +87,7 @@ class StandaloneRunner:
         ):
             usage_file = parts.folder.get_standalone_usage_file(self.name)
             now = wall_clock()
-            used_before = read_usage_today(usage_file, now)
+            used_before = read_usage_today(usage_file, Usage, now)
             with open_ledger_view_or_empty(self._settings) as ledger:
                 budget = build_budget_without_bot(parts.profile, ledger.state, used_before, now)
             if obstacle := budget.find_job_obstacle():

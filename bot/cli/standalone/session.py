@@ -6,6 +6,7 @@ client refuses every request other than GET, so the proposal is never posted.
 
 import asyncio
 from collections.abc import Callable
+from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -29,6 +30,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import describe_activity
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.theory_runner import TheoryRunner
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import DraftPurpose, ModelUsage
 from bot.record.inbound import TerminalCommandSubmitted
@@ -72,7 +74,9 @@ class DraftSession:
     """What runs the agent that may write the draft in place of ``crews``."""
     run_budget: ModelUsage
     day_budget: ModelUsage
-    """What is left of the day's budget for models."""
+    """What the user's bot has left of the day's budget for models."""
+    count_usage: Callable[[WorkerContext], AbstractAsyncContextManager[Callable[[], None]]] | None
+    """Counts what the model uses, as :func:`bot.cli.standalone.usage.count_model_usage` does. None without a model."""
 
     async def run(self, folder: Path, on_progress: Callable[[str], None]) -> StandaloneDraft:
         """Read GitHub into a new ledger in ``folder``, and write the draft. Raises UserMistake or Outage."""
@@ -123,7 +127,8 @@ class DraftSession:
         if self.runner is None:
             rights.add_insider(ref.repo, plan.author)
         await sources.read_work(home, plan)
-        report = await self._write_draft(scanner, ref)
+        async with self.count_usage(scanner.context) if self.count_usage else nullcontext(lambda: None) as save_usage:
+            report = await self._write_draft(scanner, ref, save_usage)
         return StandaloneDraft(
             plan=ref,
             report=report,
@@ -133,7 +138,7 @@ class DraftSession:
             is_read_only=home.read_only,
         )
 
-    async def _write_draft(self, scanner: Scanner, ref: IssueRef) -> CrewReported:
+    async def _write_draft(self, scanner: Scanner, ref: IssueRef, on_change: Callable[[], None]) -> CrewReported:
         """Give the command as the operator, have a bot's worker write the draft, and return the worker's report."""
         context = scanner.context
         command = replace(self.command, issue=ItemMention(ref.repo.owner, ref.repo.name, ref.number, 0, 0))
@@ -147,6 +152,7 @@ class DraftSession:
         context.scheduler.start(writer.run(), persistent=writer.persistent)
         while writer.busy:
             await drafts_changed.wait()
+            on_change()  # Each call is booked on the draft, and stays spent if this process is killed.
         received = read_cause_events(make_report_cause(name), context.history)[0].payload
         assert isinstance(received, Received), "a cause begins with its inbound"
         assert isinstance(received.inbound, CrewReported), "these writers report nothing else"

@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import DAY, RepoName
-from bot.cli.standalone.agent_usage import build_budget_without_bot, read_usage_today, save_usage_today
+from bot.cli.standalone.usage import build_budget_without_bot, read_usage_today, save_usage_today
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -95,14 +95,14 @@ def test_budget_counts_the_bot_and_the_commands_beside_it(limits, account, used,
 def test_usage_ends_with_its_day_and_not_when_the_clock_goes_back(tmp_path, days_later, attempts):
     save_usage_today(tmp_path / "usage", Usage(attempts=3), NOW)
 
-    assert read_usage_today(tmp_path / "usage", NOW + days_later * DAY).attempts == attempts
+    assert read_usage_today(tmp_path / "usage", Usage, NOW + days_later * DAY).attempts == attempts
 
 
 def test_damaged_usage_file_allows_nothing(tmp_path):
     (tmp_path / "usage").write_text("{", "utf-8")
 
     with pytest.raises(Misconfigured, match="is damaged"):
-        read_usage_today(tmp_path / "usage", NOW)
+        read_usage_today(tmp_path / "usage", Usage, NOW)
 
 
 @pytest.fixture

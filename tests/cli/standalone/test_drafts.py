@@ -15,6 +15,7 @@ from bot.cli.up import crewai
 from bot.crews.matching import WordMatcher
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
+from bot.record.draft import ModelUsage
 from bot.system.private_files import write_private_file
 from tests.cli.scan.conftest import expect_error_line
 from tests.cli.scan.hub import API, LIB, RATE_LIMIT_EXCEEDED, RITA, WEB, override_urls_containing
@@ -125,7 +126,36 @@ def test_saved_policy_of_another_owner_does_not_hide_the_work(run):
     assert "api#21" in draft(run, ECOS_ECOSYSTEM="ecosystem.yml")["text"]
 
 
-def test_saved_model_gets_the_budget_of_a_run(run, monkeypatch):
+@pytest.fixture
+def home(run, tmp_path):
+    run.variables |= {"XDG_STATE_HOME": str(tmp_path / "state")}
+    return tmp_path / "state"
+
+
+@pytest.mark.guard
+def test_calls_to_a_model_count_against_the_day_of_later_commands(run, home, monkeypatch):
+    allowed_calls = []
+
+    async def spend_two_calls(_, job, stepped):
+        allowed_calls.append(job.allowance.calls)
+        await job.book(ModelUsage(calls=2))
+        return await WordMatcher().run(job, stepped)
+
+    monkeypatch.setattr(CrewPool, "run", spend_two_calls)
+    for _ in range(3):
+        draft(run, ECOS_LLM="ollama/small", ECOS_LLM_DAY_BUDGET="calls=3")
+    assert allowed_calls == [3, 1, 0]
+
+
+def test_model_is_not_asked_if_its_use_cannot_be_counted(run, home, monkeypatch):
+    monkeypatch.setattr(standalone_command, "CrewPool", lambda _: WordMatcher())
+    home.write_text("no folder")
+    output = run("docs", "--summary", "--issue", PLAN, ECOS_LLM="ollama/small")
+    assert (output.code, output.out) == (2, "")
+    assert "XDG_STATE_HOME" in output.err
+
+
+def test_saved_model_gets_the_budget_of_a_run(run, home, monkeypatch):
     jobs = []
     run_crew = CrewPool.run
 
@@ -144,7 +174,7 @@ def test_saved_model_gets_the_budget_of_a_run(run, monkeypatch):
 
 
 @pytest.mark.parametrize("agrees", [True, False])
-def test_missing_crewai_is_offered_on_a_terminal(run, monkeypatch, agrees):
+def test_missing_crewai_is_offered_on_a_terminal(run, home, monkeypatch, agrees):
     installs = []
     monkeypatch.setattr(standalone_command, "is_stdout_terminal", lambda: True)
     monkeypatch.setattr(standalone_command, "CrewPool", lambda _: WordMatcher())
