@@ -3,6 +3,7 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
+from itertools import pairwise
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.client.checkout import find_github_host
@@ -90,7 +91,7 @@ def _parse_words(
     environment: Mapping[str, str], words: Sequence[str], ledger: LedgerView, *, may_use_default: bool
 ) -> tuple[Docs, ScanTarget]:
     """Return the command in ``words`` and its issue. A short name means what it does in ``ledger``."""
-    words = [_shorten_address(word, environment) for word in words]
+    words = [_shorten_address(word, previous, environment) for previous, word in pairwise(("", *words))]
     state = ledger.state
     command = parse_terminal_command(words, name_lookup.get_thread_grammar(state, get_app_or_default(state), None))
     if isinstance(command, CommandMistake):
@@ -112,11 +113,11 @@ def _parse_words(
     return command, ScanTarget(name.owner, name.name, found[1].number)
 
 
-def _shorten_address(word: str, environment: Mapping[str, str]) -> str:
+def _shorten_address(word: str, previous_word: str, environment: Mapping[str, str]) -> str:
     """Return an issue's address as ``OWNER/REPO#12``, which the parser knows without a ledger. Other words stay."""
-    if "/" not in word:
-        return word
     option, address = word.split("=", 1) if word.startswith("--") and "=" in word else ("", word)
+    if "/" not in address or (option or previous_word) in ("--since", "--agent"):
+        return word
     target = parse_target(address, find_github_host(environment))
     if target.number is None:
         raise UserMistake(f"{target} is no issue: {ISSUE_ADVICE}")

@@ -204,6 +204,8 @@ def test_token_does_not_go_to_a_server_that_only_a_file_names(run, hub):
         ("--summary --issue https://git.example/octo/api/issues/1", "not on github.com"),
         ("--summary --issue api#1", "OWNER/REPO#12"),
         ("--summary", "Name the plan with --issue"),
+        ("--changelog --since 2026/01/01 --issue octo/api#1", "YYYY-MM-DD"),
+        ("--changelog --since=1/2 --issue octo/api#1", "YYYY-MM-DD"),
         ("--sumary --issue octo/api#1", "--summary"),
         ("--link-theory --auto-update --issue octo/api#1", "--auto-update needs a running bot"),
         ("--lines --issue octo/api#1", "--lines needs a running bot"),
