@@ -60,6 +60,10 @@ def test_draft_offers_nothing_that_needs_a_bot(run):
     assert [word for word in ("approv", "Tick", "[ ]", "/ecos") if word in text] == []
 
 
+def test_guess_is_not_listed_again_as_likely_work(run):
+    assert draft(run)["text"].count("api#21") == 1
+
+
 def test_named_repository_is_searched_and_no_other(run):
     text = draft(run)["text"]
     assert ("web#23" in text, "lib#24" in text) == (True, False)
