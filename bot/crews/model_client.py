@@ -118,6 +118,8 @@ class ModelClient:
     failure: Exception | None = None
     """The reason why the last question had no answer. CrewAI's own errors are less clear."""
     takes_tools: bool = True
+    takes_earlier_tool_calls: bool = True
+    """Whether a conversation can go on in which the model has called tools."""
     streaming: StreamingMode = StreamingMode.WITH_USAGE
     reasons: bool = field(init=False)
     """Whether the model reasons before it answers. It then gets no temperature, and may use more tokens and time."""
@@ -266,6 +268,8 @@ class ModelClient:
                 + _CONTEXT_ADVICE
             )
         problem = f"the answer was cut off after {request.answer_tokens} tokens"
+        if request.answer_tokens == self._habits.max_answer_tokens:
+            return errors.AnswerCutAtServerLimit(f"{problem}, the most that the server allows: use another model")
         if request.answer_tokens < self.model.get_max_answer_tokens(reasons=self.reasons):
             return errors.NoRoomForAnswer(f"{problem}, for which alone the model had room: {_CONTEXT_ADVICE}")
         return errors.AnswerCutOff(f"{problem}: raise ECOS_LLM_ANSWER_TOKENS, or use another model")
@@ -298,6 +302,7 @@ class ModelClient:
             self._has_new_habits = True
         elif request.question.tools and _is_tool_refusal(request, refusals):
             self.takes_tools = False
+            self.takes_earlier_tool_calls = not request.question.count_tool_iterations()
             return False
         elif request.question.schema and (refusals or errors.find_http_status(error) in (400, 422)):
             self._takes_schema = False
@@ -312,6 +317,7 @@ class ModelClient:
         habits = self._habits
         limit_parameter = request.limit_parameter
         refuses_temperature = request.temperature is not None and errors.is_name_refused("temperature", error)
+        has_tool_calls = request.question.count_tool_iterations() > 0
         match refusal:
             case RefusedPart.ANSWER_LIMIT if limit := errors.extract_answer_limit(error, request.answer_tokens):
                 habits.max_answer_tokens = limit
@@ -323,9 +329,10 @@ class ModelClient:
                 self.reasons = habits.is_reasoning_model = True
             case RefusedPart.TEMPERATURE if refuses_temperature:
                 habits.refused_parameters |= {"temperature"}
-            case RefusedPart.REASONING if request.question.count_tool_iterations() and not habits.reasoning_key:
-                is_content_named = errors.is_name_refused("reasoning_content", error)
-                habits.reasoning_key = "reasoning_content" if is_content_named else "reasoning"
+            case RefusedPart.REASONING if has_tool_calls and habits.reasoning_key != "reasoning_content":
+                # The word "reasoning" may be the key, or only prose.
+                wants_content = habits.reasoning_key or errors.is_name_refused("reasoning_content", error)
+                habits.reasoning_key = "reasoning_content" if wants_content else "reasoning"
             case RefusedPart.SYSTEM_ROLE if habits.takes_system_role:
                 habits.takes_system_role = False
             case _:

@@ -12,8 +12,8 @@ from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from bot.crews.strict_json import MalformedJson, parse_dataclass
 
-_REASONING_START = re.compile(r"\s*(?:<think(?:ing)?>|\[THINK\])")
-_REASONING_END = re.compile(r"</think(?:ing)?>|\[/THINK\]")
+_REASONING_START = re.compile(r"\s*(?:<(?:think|thinking|thought|reasoning)>|\[THINK\])")
+_REASONING_END = re.compile(r"</(?:think|thinking|thought|reasoning)>|\[/THINK\]")
 _OBJECT_START = re.compile(r'\{\s*"')
 _MAX_PARSE_ATTEMPTS = 200
 """How many possible starts of an object are tried in one text. Each attempt may read all the rest of the text."""

@@ -40,6 +40,10 @@ class AnswerCutOff(ModelCallFailed):
     """The error for an answer that has used up the tokens that it may have."""
 
 
+class AnswerCutAtServerLimit(AnswerCutOff, PromptTooLong):
+    """The error for an answer that is longer than the server allows. A shorter question may have a shorter one."""
+
+
 class ProviderBusy(ModelCallFailed):
     """The error for a server that asks for a longer wait than the budget allows."""
 
@@ -62,24 +66,35 @@ class RefusedPart(StrEnum):
 
 
 _REFUSAL_PATTERNS = {
-    RefusedPart.LENGTH: r"context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count",
+    RefusedPart.LENGTH: (
+        # Groq explains its limit for answers as "less than the `context_window`".
+        r"(?<!less than the `)context[ _](?:length|size|window|limit)|(?:prompt|input) is too long|input token count"
+    ),
     RefusedPart.ANSWER_LIMIT: (
         r"^(?=.*max_(?:\w+_)?tokens)"
         r"(?=.*(?:too (?:large|high)|\brange\b|at most|less than|exceed|maximum|<=))"
     ),
     RefusedPart.PARAMETERS: (
         r"^(?=.*(?:temperature|max_(?:completion_)?tokens))"
-        r"(?=.*(?:(?:un|not )support|unrecogni|unknown|unexpected|deprecated|permitted|not allowed))"
+        r"(?=.*(?:(?:un|not |n\W+t |no longer )(?:support|accept|allow|recogni)|unknown|unexpected|deprecated|permitted"
+        r"|forbidden|instead|(?:invalid|not a valid) (?:parameter|argument|field)\W+max_))"
     ),
     RefusedPart.TEMPERATURE: r"temperature",
-    RefusedPart.REASONING: r"\breasoning(?:_content)?\b",
+    # After a hyphen, these words are part of a model's name.
+    RefusedPart.REASONING: r"(?<!-)\b(?:reasoning|thinking)(?:_content|_blocks)?\b",
     RefusedPart.SYSTEM_ROLE: (
         r"\b(?:system|developer)['\"`]? (?:role|message|prompt|instruction)|role\b.{0,40}\bsystem\b"
-        r"|roles must alternate|only user and assistant roles"
+        r"|roles must alternate|\buser\W+(?:and\W+|or\W+)?assistant\b|['\"`]system\\?['\"`:]|\bsystem: "
+        r"|(?:parameter|argument|field)\W+system\b"
     ),
     RefusedPart.TOOLS: r"\btools\b|tool[ _-](?:call|choice|use)|function[ _]?call",
     RefusedPart.SCHEMA: r"response_format|schema|grammar|structured output",
 }
+_REFUSAL_STATUSES = (200, 400, 404, 422, 500, 501)
+"""llama.cpp and some gateways refuse with 500, OpenRouter with 404, and a server that has begun a stream with 200."""
+_GATEWAY_STATUSES = (403, 502)
+"""With these a gateway may pass a refusal on. Its own errors often speak of streams, tools or a schema."""
+_PARTS_THAT_GATEWAYS_REFUSE = (RefusedPart.PARAMETERS, RefusedPart.TEMPERATURE, RefusedPart.SYSTEM_ROLE)
 _UNREADABLE_RESPONSE_ERRORS = {"AttributeError", "JSONDecodeError"}
 """The names of the exceptions that the providers' clients raise for a web page, or for invalid JSON."""
 _CONTEXT_SIZE_PATTERN = re.compile(
@@ -95,29 +110,31 @@ def find_http_status(error: BaseException) -> int | None:
 def list_refused_parts(error: BaseException) -> list[RefusedPart]:
     """Return the parts of the request that ``error`` may refuse, the likeliest first.
 
-    A server may name several, or quote the request. Several statuses count as a refusal: llama.cpp and some
-    gateways refuse with 500, and OpenRouter with 404.
+    A server may name several, or quote the request.
     """
-    if find_http_status(error) == 413:
+    status = find_http_status(error)
+    if status == 413:
         return [RefusedPart.LENGTH]
-    return [kind for kind, pattern in _REFUSAL_PATTERNS.items() if _is_refusal_matching(pattern, error)]
+    if status in _GATEWAY_STATUSES:
+        return [part for part in _PARTS_THAT_GATEWAYS_REFUSE if _is_matching(_REFUSAL_PATTERNS[part], error)]
+    if status in _REFUSAL_STATUSES:
+        return [part for part, pattern in _REFUSAL_PATTERNS.items() if _is_matching(pattern, error)]
+    return []
 
 
 def is_name_refused(name: str, error: BaseException) -> bool:
-    """Return whether ``error`` is a refusal that has the ``name`` of a parameter or a key."""
-    return _is_refusal_matching(re.escape(name), error)
+    """Return whether the refusal ``error`` has the ``name`` of a parameter or a key."""
+    return _is_matching(re.escape(name), error)
 
 
 def is_streaming_refused(error: BaseException) -> bool:
     """Return whether ``error`` is a refusal that names streaming or its options, perhaps beside tools or
     something else.
     """
-    return _is_refusal_matching(r"\bstream|include_usage", error)
+    return find_http_status(error) in _REFUSAL_STATUSES and _is_matching(r"\bstream|include_usage", error)
 
 
-def _is_refusal_matching(pattern: str, error: BaseException) -> bool:
-    if find_http_status(error) not in (400, 404, 422, 500, 501):
-        return False
+def _is_matching(pattern: str, error: BaseException) -> bool:
     text = " ".join(cause["message"] for cause in _list_causes(error))[:4_000]
     return bool(re.search(pattern, text, re.IGNORECASE | re.DOTALL))
 
@@ -153,8 +170,8 @@ def classify_model_error(error: BaseException) -> CrewFault:
     applies_by_fault = {
         CrewFault.PROMPT_CUT: isinstance(error, PromptCutOff),
         CrewFault.ANSWER_CUT: isinstance(error, NoRoomForAnswer),
-        CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
         CrewFault.ANSWER_LIMIT: isinstance(error, AnswerCutOff),
+        CrewFault.TOO_LONG: isinstance(error, PromptTooLong),
         CrewFault.DENIED: status in (401, 403),
         CrewFault.NOT_FOUND: status in (404, 405),
         CrewFault.TIMEOUT: status in (408, 504) or names & {"APITimeoutError", "TimeoutError"},

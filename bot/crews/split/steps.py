@@ -195,7 +195,7 @@ class _SplitRun:
         )
 
     def _must_stop_tool_calls(self) -> bool:
-        return bool(self.exchanges) and not self._has_room()
+        return not self.client.takes_earlier_tool_calls or (bool(self.exchanges) and not self._has_room())
 
     def _render_task_with_lookups(self, role: SplitRole, instruction: str, task_data: dict[str, Any]) -> str:
         """Return the description of a task that includes the results of the planner's lookups.

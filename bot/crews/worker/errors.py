@@ -1,5 +1,6 @@
 """Describes an exception as data, by which ecos decides what to do about it."""
 
+import re
 import ssl
 from collections.abc import Iterator
 
@@ -22,14 +23,22 @@ def describe_error(error: BaseException) -> Error:
 
 
 def _describe_cause(cause: BaseException) -> Cause:
-    status = getattr(cause, "status_code", None)
     return Cause(
         type=type(cause).__name__,
         module=type(cause).__module__,
         message=str(cause)[:_MAX_MESSAGE_LENGTH],
-        status=status if isinstance(status, int) else None,
+        status=_read_status(cause),
         certificate_code=getattr(cause, "verify_code", 0) if isinstance(cause, ssl.SSLCertVerificationError) else None,
     )
+
+
+def _read_status(error: BaseException) -> int | None:
+    """Return the HTTP status of ``error``. A gateway that has already sent 200 names the real one in the body."""
+    status = getattr(error, "status_code", None)
+    body = getattr(error, "body", None)
+    if status == 200 and isinstance(body, dict) and re.fullmatch("[45][0-9]{2}", str(body.get("code"))):
+        return int(body["code"])
+    return status if isinstance(status, int) else None
 
 
 def _walk_cause_chain(error: BaseException | None) -> Iterator[BaseException]:

@@ -3,6 +3,7 @@
 import importlib
 import json
 import os
+import re
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
@@ -17,8 +18,12 @@ from crewai.utilities.pydantic_schema_utils import sanitize_tool_params_for_open
 from .messages import Answer, Call, Question
 from .streaming import AnswerExtras, StreamingClient
 
-_CUT_OFF_REASONS = {"length", "model_length", "max_tokens", "model_context_window_exceeded"}
-_BROKEN_OFF_REASONS = {"content_filter", "content_filtered", "error", "abort", "insufficient_system_resource"}
+# Each server has its own words for why an answer has ended, also for a complete one, such as "eos_token".
+_CUT_OFF_REASON = re.compile(r"length|limit|max_|context|truncat")
+_BROKEN_OFF_REASON = re.compile(
+    r"error|abort|cancel|time|insufficient|incomplete"
+    r"|filter|refusal|safety|sensitive|recitation|guardrail|blocklist|prohibited|spii"
+)
 
 
 class AnswerBrokenOff(Exception):
@@ -65,9 +70,9 @@ def call_provider(question: Question, call: Call, may_go_on: Callable[[], bool])
         reply = llm.call(call["messages"], list(question["tools"]) or None)
         crewai_event_bus.flush()
     finish_reason = str(events[-1].finish_reason).lower() if events else ""
-    if finish_reason in _BROKEN_OFF_REASONS:
+    if _BROKEN_OFF_REASON.search(finish_reason):
         raise AnswerBrokenOff(f"the server cut off the answer, and gave the reason {finish_reason}")
-    is_cut_off = finish_reason in _CUT_OFF_REASONS
+    is_cut_off = bool(_CUT_OFF_REASON.search(finish_reason))
     extras = client.extras if client else AnswerExtras()
     usage = llm.get_token_usage_summary()
     prompt_tokens = usage.prompt_tokens
@@ -79,6 +84,8 @@ def call_provider(question: Question, call: Call, may_go_on: Callable[[], bool])
         # Gemini's reasoning uses up the limit, but is counted only in the total.
         total_tokens = (events[-1].usage or {}).get("total_tokens") or 0
         answer_tokens = max(answer_tokens, total_tokens - prompt_tokens)
+    if _is_content_in_parts(reply):
+        reply = "".join(part.get("text", "") for part in reply)
     is_text = not isinstance(reply, list)
     return Answer(
         text=str(reply or "") if is_text else "",
@@ -113,6 +120,13 @@ def _build_llm(call: Call) -> Any:
         if not isinstance(error.__cause__, ImportError | None):
             raise  # CrewAI wraps every error of a provider's constructor in an ImportError.
         raise MissingLibrary(str(error)) from None
+
+
+def _is_content_in_parts(reply: object) -> bool:
+    """Return whether ``reply`` is Mistral's list of reasoning and text, which CrewAI returns as it does tool calls."""
+    return isinstance(reply, list) and all(
+        isinstance(part, dict) and part.get("type") in ("thinking", "text") for part in reply
+    )
 
 
 def _list_tool_calls(reply: list[Any], message_count: int) -> list[tuple[str, str, str]]:

@@ -6,7 +6,14 @@ from dataclasses import replace
 
 import pytest
 
-from bot.crews.llm.errors import AnswerCutOff, CrewAIError, NoRoomForAnswer, RefusedPart, list_refused_parts
+from bot.crews.llm.errors import (
+    AnswerCutOff,
+    CrewAIError,
+    NoRoomForAnswer,
+    RefusedPart,
+    classify_model_error,
+    list_refused_parts,
+)
 from bot.crews.llm.prompt_size import is_prompt_cut
 from bot.crews.llm.server_habits import ServerHabits
 from bot.crews.model_calls import build_call
@@ -19,6 +26,7 @@ from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.crews.client_harness import build_model_client, get_answer
 from tests.crews.provider import Reply, answer_with_word_model, make_completion_reply
 from tests.crews.roadmap import AMPLE_ALLOWANCE, PLAN, make_crew_job
+from tests.crews.split.script import build_planner_answer, build_proposed_issue
 
 QUESTION = ModelQuestion([{"role": "system", "content": "Be brief."}, {"role": "user", "content": "Plan it."}])
 
@@ -56,6 +64,8 @@ def build_client(name="openai/x", habits=None, **settings):
         ("Missing `reasoning_content` in the assistant's tool call message", RefusedPart.REASONING),
         ("Range of max_tokens should be [1, 8192]", RefusedPart.ANSWER_LIMIT),
         ("Unknown field: max_completion_tokens", RefusedPart.PARAMETERS),
+        ("`max_tokens` must be at most 8192, which is less than the `context_window`", RefusedPart.ANSWER_LIMIT),
+        ("phi4-reasoning does not support tools", RefusedPart.TOOLS),
         ("The system is overloaded", None),
     ],
 )
@@ -232,7 +242,7 @@ def test_answer_whose_hidden_reasoning_used_up_the_limit_is_asked_again_with_a_h
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("reason", ["content_filter", "error"])
+@pytest.mark.parametrize("reason", ["content_filter", "error", "refusal", "time_limit"])
 def test_answer_that_the_server_broke_off_is_never_used(asking, provider, reason):
     thought = make_completion_reply('If nothing fitted I would write {"pairs": []}, but')
     provider.behaviour = lambda _: change_reply(thought, lambda body: body["choices"][0].update(finish_reason=reason))
@@ -261,9 +271,10 @@ def test_refused_temperature_and_system_role_are_left_out_of_later_runs_too(aski
 
 
 @pytest.mark.slow
-def test_unfinished_reasoning_that_quotes_an_answer_is_never_used(asking, provider):
+@pytest.mark.parametrize("reason", ["length", "token_limit", "max_output_tokens"])
+def test_unfinished_reasoning_that_quotes_an_answer_is_never_used(asking, provider, reason):
     thought = make_completion_reply('If nothing fitted I would write {"pairs": []}, but')
-    cut_off = change_reply(thought, lambda body: body["choices"][0].update(finish_reason="length"))
+    cut_off = change_reply(thought, lambda body: body["choices"][0].update(finish_reason=reason))
     provider.behaviour = lambda _: cut_off
 
     finished = asking.run(make_crew_job())
@@ -288,3 +299,99 @@ def test_cached_tokens_that_a_gateway_counts_apart_are_read_and_paid(asking, pro
 
     assert asking.run(make_crew_job()).engine is DraftAuthorKind.CREW
     assert asking.steps[0].spent.tokens == 260 + 900 + 100
+
+
+@pytest.mark.parametrize("status", [200, 400, 403, 502])
+@pytest.mark.parametrize(
+    ("refused", "words"),
+    [
+        ("temperature", "temperature must be 1"),
+        ("max_tokens", "This model doesn't accept max_tokens"),
+        ("max_tokens", "Invalid parameter: max_tokens"),
+        ("system", "messages.0.role: Input should be 'user' or 'assistant'"),
+        ("system", "'system' is not one of the known values"),
+        ("system", "system: Extra inputs are not permitted"),
+    ],
+)
+def test_named_parameter_or_role_is_left_out_whatever_the_words_and_the_status(status, refused, words):
+    client = build_client(attempts=1)
+
+    def answer(request):
+        call = build_call(client.model, request)
+        if refused in (*call["llm"], call["messages"][0]["role"]):
+            refusal = Refusal(words)
+            refusal.status_code = status
+            raise refusal
+        return ModelAnswer("done")
+
+    assert get_answer(client, QUESTION, answer).text == "done"
+
+
+@pytest.mark.parametrize("code", [429, "502"])
+def test_error_in_the_body_of_a_successful_response_has_the_status_that_it_names(code):
+    error = Refusal("the upstream stream ended before the tool call")
+    error.status_code, error.body = 200, {"code": code}
+
+    described = CrewAIError(describe_error(error))
+
+    assert (classify_model_error(described), list_refused_parts(described)) == (CrewFault.BUSY, [])
+
+
+def test_answer_that_is_cut_at_the_limit_that_the_server_named_does_not_blame_the_context():
+    client = build_client()
+
+    def answer(request):
+        if request.answer_tokens > 2_048:
+            raise Refusal("max_tokens must be at most 2048")
+        return ModelAnswer("x", 10, 2_048, is_cut_off=True)
+
+    assert get_answer(client, QUESTION, answer) is None
+    assert classify_model_error(client.failure) is CrewFault.ANSWER_LIMIT
+    assert "the most that the server allows" in str(client.failure)
+    assert client.may_ask_with_less()
+
+
+@pytest.mark.parametrize("tag", ["thought", "reasoning"])
+def test_reasoning_whose_tag_is_never_closed_is_no_answer(tag):
+    reply = ModelAnswer(f'<{tag}>If nothing fitted I would write {{"pairs": []}}, but')
+
+    assert get_answer(build_client(), QUESTION, lambda request: reply) is None
+
+
+@pytest.mark.slow
+def test_answer_in_parts_is_read_without_streaming_too(asking, provider):
+    def divide(body):
+        message = body["choices"][0]["message"]
+        message["content"] = [{"type": "thinking", "thinking": []}, {"type": "text", "text": message["content"]}]
+
+    provider.behaviour = lambda messages: change_reply(answer_with_word_model(messages), divide)
+
+    assert asking.run(make_crew_job()).engine is DraftAuthorKind.CREW
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("wanted_key", "keeps_tools"), [("reasoning_content", True), ("thinking_blocks", False)])
+def test_split_is_proposed_although_the_server_does_not_say_how_it_wants_reasoning_back(
+    asking, provider, wanted_key, keeps_tools
+):
+    call = {"id": "a", "type": "function", "function": {"name": "repositories", "arguments": "{}"}}
+    calling = change_reply(
+        make_completion_reply(""), lambda body: body["choices"][0]["message"].update(tool_calls=[call], reasoning="Hm.")
+    )
+    proposal = build_planner_answer(build_proposed_issue("a", "Sell cards"))
+    answered_with_tools = []
+
+    def answer(messages):
+        if len(provider.asked) == 1:
+            return calling
+        if any("tool_calls" in message and wanted_key not in message for message in messages):
+            return refuse("In thinking mode, the thoughts must be passed back")
+        answered_with_tools.append("tools" in provider.settings[-1])
+        return make_completion_reply(json.dumps(proposal | {"problems": []}))
+
+    provider.behaviour = answer
+
+    finished = asking.run(replace(make_crew_job(), brief=replace(PLAN, text="Sell gift cards.")))
+
+    assert finished.proposal, finished.trouble
+    assert answered_with_tools[0] is keeps_tools
