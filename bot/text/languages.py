@@ -11,7 +11,8 @@ MIN_SHARE_OF_COMMON_WORDS = 0.08
 MIN_SHARE_OF_NON_ASCII_WORDS = 0.15
 """The share from which a text without enough common words is in an unknown language, and not just terse."""
 
-# A word that is common in two of these languages is listed for both, or for neither.
+# A word that is common in two of these languages is listed for both, or for neither. But the French "du", "et", "au"
+# and "ne" are not listed again: a short French text would be a tie, and the others have enough words of their own.
 _COMMON_WORDS = {
     "English": "the of to and for with from that this is are be not when it by should must into add remove update",
     "French": "le la les un une des de du et pour dans avec sur par est sont qui que pas ne au aux en à il ce cette se",
@@ -20,6 +21,10 @@ _COMMON_WORDS = {
     "Portuguese": "o da dos das um uma de e para com por em que é se ao não na como este esta",
     "Italian": "il la le gli un una di del della dei e con che è non sono nel alla da",
     "Dutch": "de het een en van voor met niet zijn op te dat wordt naar bij als",
+    "Romanian": "de la un o și si în cu pentru care este sunt nu se să pe din",
+    "Swedish": "de en ett och att som till för med av är inte ska har på det",
+    "Danish": "de en og som til med af er ikke skal har på det",
+    "Indonesian": "yang dan untuk dengan dari ini itu tidak pada ke akan",
     "Russian": "и в на не с для что по как это из при или",
     "Ukrainian": "і в на не з для що по як це із при або та",
     "Chinese": "的 了 和 是 在 为 与 将 这",
@@ -32,6 +37,8 @@ _LANGUAGES_BY_WORD = {
 }
 _WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\s\u3040-\u30ff\u3400-\u9fff]+")
 """Matches what stands between spaces, so that a path is one word. In Chinese and Japanese, each character is one."""
+_ELISION = re.compile(r"\b(d|qu)['\u2019](?=\w)")
+"""Matches the short forms of the French "de" and "que"."""
 _PUNCTUATION = "\"'“”«»()[],.;:!?*"
 
 
@@ -40,7 +47,7 @@ def detect_language(text: str, *, min_common_words: int = 1) -> str | None:
 
     It shows in ``min_common_words`` different common words, or in letters outside of ASCII.
     """
-    stripped_words = (word.strip(_PUNCTUATION) for word in _WORD.findall(text))
+    stripped_words = (word.strip(_PUNCTUATION) for word in _WORD.findall(_ELISION.sub(r"\1e ", text)))
     # Capitals are an abbreviation, such as "MIT" or "DES".
     words = [word.lower() for word in stripped_words if word.isalpha() and not word.isupper()]
     if not words:

@@ -16,6 +16,10 @@ ENGLISH, FRENCH, TERSE = "Send the invoices by mail", "Envoyer les factures par 
         ("fix: corriger le retry du webhook dans `add_to_queue`", "French"),
         ("Rechnungen für den Kunden mit der Post senden", "German"),
         ("Enviar las facturas por correo y guardar el saldo", "Spanish"),
+        ("Trimite un e-mail de confirmare la client, care se poate anula pentru fiecare comanda", "Romanian"),
+        ("Send et brev til de kunder, som har en konto, og gem det", "Danish"),
+        ("Skicka en faktura till de kunder som har konto och spara den", "Swedish"),
+        ("Kirim faktur dan simpan kartu untuk pelanggan yang baru", "Indonesian"),
         ("Отправлять счета по почте и хранить карты", "Russian"),
         ("請求書をメールで送る", "Japanese"),
         ("Wysyłać faktury pocztą, to również zapisywać karty i drukować logo dla klientów sklepu", UNKNOWN_LANGUAGE),
@@ -28,6 +32,11 @@ ENGLISH, FRENCH, TERSE = "Send the invoices by mail", "Envoyer les factures par 
 )
 def test_language_is_told_by_common_words(text, language):
     assert detect_language(text) == language
+
+
+@pytest.mark.parametrize("text", ["Historique d'achat du client", "Codes d\u2019accès et rôles"])
+def test_short_form_of_a_french_word_counts(text):
+    assert detect_language(text, min_common_words=2) == "French"
 
 
 def test_one_common_word_does_not_decide_if_two_are_asked_for():
