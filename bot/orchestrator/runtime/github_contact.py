@@ -5,9 +5,9 @@ webhooks, each worker warns and retries by itself.
 """
 
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 
-from bot.basics.vocabulary import Instant, RepoId
+from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call
 from bot.orchestrator.runtime.scheduler import WakeSignal
 
@@ -35,6 +35,8 @@ class GitHubContact:
         """Makes the poller ask GitHub soon. The poller sets this callback."""
         self.request_poll: Callable[[RepoId], None] = lambda _: None
         """Makes the poller read a repository at once. The poller sets this callback."""
+        self.read_item: Callable[[IssueId], Awaitable[None]] | None = None
+        """Makes the poller read an item at once, and waits for that. The poller sets it, unless webhooks come."""
         self.on_write: Callable[[Call], None] = lambda _: None
         """Tells the poller of a write that GitHub has accepted. The poller sets this callback."""
         self.is_paused: Callable[[], bool] = lambda: False

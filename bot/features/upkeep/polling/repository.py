@@ -116,8 +116,8 @@ class RepositoryPoll:
     def compute_next_poll_time(self, turns: PollSchedule) -> Instant:
         return turns.compute_next_items_poll(self._item_list.polled_at)
 
-    async def poll(self, turns: PollSchedule) -> None:
-        """Read the lists that are due, and log their changes as webhooks.
+    async def poll(self, turns: PollSchedule, item_numbers: Iterable[int] = ()) -> None:
+        """Read the lists that are due and the items with ``item_numbers``, and log their changes as webhooks.
 
         Raises Outage, which is a NotOffered if GitHub does not show the issues.
         """
@@ -131,6 +131,8 @@ class RepositoryPoll:
         events = await self._read_list_if_due(repo_import, self._event_list, due_lists)
         runs = await self._read_list_if_due(repo_import, self._workflow_run_list, due_lists)
         changed_threads = ChangedThreads(repo_import, items.new)
+        for number in item_numbers:
+            await changed_threads.add_item_if_changed(number)
         await changed_threads.add_comments(CommentKind.COMMENT, comments.new)
         await changed_threads.add_comments(CommentKind.REVIEW_COMMENT, line_comments.new)
         await changed_threads.add_events(events.new)

@@ -29,6 +29,14 @@ class ChangedThreads:
         self._import = repo_import
         self.by_number = {item.read.number: _create_thread(item) for item in items}
 
+    async def add_item_if_changed(self, number: int) -> None:
+        """Fetch an item, and add it if its text or state differs from the stored one. GitHub's lists may lag."""
+        if item := await _fetch_item(self._import, self._import.build_issue_ref(number)):
+            thread = _create_thread(item)
+            differences = _compare_item_with_state(self._import, thread)
+            if differences.body or differences.other:
+                self.by_number[number] = thread
+
     async def add_comments(self, kind: CommentKind, comments: list[ListEntry[ChangedComment]]) -> None:
         for comment in comments:
             number = reader.parse_item_number(comment.read.issue_url or comment.read.pull_request_url)

@@ -14,7 +14,7 @@ from hashlib import sha256
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass, field
-from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
+from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, RepoId
 from bot.features.upkeep.polling import comparing, schedule
 from bot.features.upkeep.polling.ci_results import CiResultPoll
 from bot.features.upkeep.polling.own_changes import find_repository_of_item_change, list_own_changes
@@ -58,6 +58,8 @@ MAX_COUNTED_REQUESTS_PER_HOUR = 1_500
 """Polling slows down once this many requests within an hour have counted against the rate limit."""
 DELETION_CHECK_REQUESTS_PER_HOUR = 150
 """The requests per hour that the daily search for deletions may use."""
+MAX_WAIT_FOR_ITEM = Duration(20_000)
+"""How long work waits for the poll that reads its item. After that, it goes on with what is stored."""
 
 
 @dataclass(slots=True)
@@ -74,6 +76,8 @@ class _PolledRepository:
     """When to retry after a failure."""
     is_outdated: bool = False
     """Whether ecos knows of a change that came after the repository's last poll began."""
+    awaited_items: dict[WakeSignal, int] = field(default_factory=dict)
+    """The numbers of the items that the next poll fetches, by the signal of the work that waits for each."""
     pages: comparing.PageCache = field(default_factory=dict)
     compared: dict[str, Instant] = field(default_factory=dict)
     """When each kind of comparison was last made."""
@@ -164,6 +168,7 @@ class Poller(FeatureWorker):
         if not pace.is_beside_webhooks:
             context.contact.is_paused = lambda: not self._may_send_requests()
             context.contact.request_poll = self._request_poll
+            context.contact.read_item = self._read_item
             context.contact.on_write = self._activate_written_repository
             context.watch_state(lambda _: context.active_since, self._relist_signal)
             context.scheduler.start(self._run_ci_poll_loop())
@@ -381,7 +386,10 @@ class Poller(FeatureWorker):
                 changed_before = served.poll.changed_at
                 started_at = self._context.now
                 served.is_outdated = False
-                await served.poll.poll(served.turns)
+                awaited_items = dict(served.awaited_items)
+                await served.poll.poll(served.turns, sorted({*awaited_items.values()}))
+                for signal in awaited_items:
+                    signal.set()
                 if served.poll.changed_at > changed_before and served.turns.items != self._pace.active:
                     self._reschedule_polls()
                 if not self._pace.is_beside_webhooks:
@@ -473,6 +481,23 @@ class Poller(FeatureWorker):
         if served := self._repositories.get(repo):
             served.is_outdated = True
             served.wake.set()
+
+    async def _read_item(self, item: IssueId) -> None:
+        """Have ``item`` and its repository read at once, and wait until their changes are in the state."""
+        context = self._context
+        served = self._repositories.get(item.repo)
+        if served is None:
+            return
+        signal = WakeSignal(context.scheduler)
+        served.awaited_items[signal] = item.number
+        self._request_poll(item.repo)
+        try:
+            await signal.wait(Instant(context.now + MAX_WAIT_FOR_ITEM))
+        finally:
+            del served.awaited_items[signal]
+        for cause, waiting in [*context.state.waiting_causes.items()]:
+            if waiting.repo == item.repo and cause.startswith(POLL_CAUSE_PREFIX):
+                await context.wait_for_decision(cause)
 
     async def _run_ci_poll_loop(self) -> None:
         """Read the CI results of one commit in each active interval, which takes at most 12 requests a minute."""

@@ -85,12 +85,20 @@ class DraftWriter(FeatureWorker):
         An exception ends only this draft and not the replica, since the next leader would raise it too.
         """
         try:
+            await self._read_issue_if_polling(name)
             await self._write_draft(name)
         except NoDraft as no_draft:
             await self._end_draft_with_fault(name, no_draft)
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
             await self._end_draft_with_fault(name, NoDraft(CrewFault.BROKEN))
+
+    async def _read_issue_if_polling(self, name: DraftId) -> None:
+        """Read the issue of a new draft from GitHub, since people ask for one right after they write the plan."""
+        draft = self._get_unwritten_draft(name)
+        read_item = self._context.contact.read_item
+        if read_item and draft and not (draft.steps or draft.anew or draft.unasked):
+            await read_item(draft.item)
 
     async def _write_draft(self, name: DraftId) -> None:
         """Make the draft's text and report it to the log, or raise ``NoDraft``."""
