@@ -43,6 +43,8 @@ EXIT_INTERNAL_ERROR = 70
 EXIT_INTERRUPTED = 130
 HELP_WIDTH = 100
 _QUOTED_ITEM = re.compile(r"'([\w./-]*#[0-9]+)'")
+_ITEM_ARGUMENTS = ("item", "subject", "issue", "plan")
+_ITEM_OPTIONS = ("--issue", "--workflows", "--end", "--despite-checks-of")
 _COMMANDS_WITHOUT_LOGS = ("status", "brief")
 _MODULES_WITHOUT_LOGS = (AGENT_TOOLS_MODULE, ABOUT_MODULE)
 """The commands, and the modules of further ones, for which logging is not set up.
@@ -258,7 +260,9 @@ def _format_usage_error(error: click.UsageError) -> str:
     hint = f" (`{error.ctx.command_path} --help` tells how)" if error.ctx else ""
     missing_parameter = error.param if isinstance(error, click.MissingParameter) else None
     message = error.format_message() + hint
-    if missing_parameter is not None and missing_parameter.name in ("item", "subject"):
+    lacks_item_argument = missing_parameter is not None and missing_parameter.name in _ITEM_ARGUMENTS
+    lacks_item_value = isinstance(error, click.BadOptionUsage) and error.option_name in _ITEM_OPTIONS
+    if lacks_item_argument or lacks_item_value:
         return f"{message}\n{UNQUOTED_ITEM_HINT}"
     return message
 

@@ -131,9 +131,9 @@ def test_help_examples_quote_shell_special_characters(ecos: Ecos) -> None:
     assert [line for line in typed if set(re.sub("'.*?'", "", line)) & set("#*<>")] == []
 
 
-@pytest.mark.parametrize("word", ["why", "erase"])
-def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(ecos: Ecos, word: str) -> None:
-    told = ecos(word)
+@pytest.mark.parametrize("line", ["why", "erase", "research --issue", "approve --workflows", "orders --end", "drop"])
+def test_missing_item_argument_hints_that_shell_treats_hash_as_comment(ecos: Ecos, line: str) -> None:
+    told = ecos(*line.split())
 
     assert told.code == 2
     assert "If you typed #12: a shell takes that for a comment." in told.err

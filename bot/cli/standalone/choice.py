@@ -98,7 +98,8 @@ def _parse_words(
         if command.kind is MistakeKind.BAD_REFERENCE:  # The bot's advice has short names, which only it knows.
             raise UserMistake(f"ecos cannot tell which issue that is: {ISSUE_ADVICE}")
         audience = replace(ledger.build_audience(), words=add_terminal_line(words, ledger.history.get_text))
-        raise UserMistake(replies.render_reply((build_mistake_message(command, TERMINAL_LINE_ID),), audience))
+        message = replies.render_reply((build_mistake_message(command, TERMINAL_LINE_ID),), audience)
+        raise UserMistake(f"{message}\n{UNQUOTED_ITEM_HINT}" if words[-1] == "--issue" else message)
     assert isinstance(command, Docs), "the first word is docs"
     mention = command.issue
     if mention is None:
