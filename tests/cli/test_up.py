@@ -5,7 +5,12 @@ import subprocess
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.cli.up import browser
+from bot.basics.vocabulary import IssueRef, RepoName
+from bot.cli.init.command import InitOutcome
+from bot.cli.init.files import InitAnswers
+from bot.cli.init.options import Options
+from bot.cli.terminal import Terminal
+from bot.cli.up import browser, preparation
 from bot.cli.up.data_folder import choose_data_folder
 from bot.cli.up.first_run import prepare_reviewer
 from bot.cli.up.model import decide_code_access, parse_model_choice
@@ -15,6 +20,7 @@ from bot.config.crews import collect_model_secrets, read_crew_settings
 from bot.config.installation import get_default_data_folder
 from bot.config.variables import read_variables_with_defaults
 from bot.lab.sandbox import acts
+from bot.record.policy import RepositorySelection
 from bot.runner.agents.profiles import load_profile
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, start_polling
 from tests.features.oversight.awareness.needs_harness import view
@@ -163,3 +169,16 @@ def test_agent_reviews_its_work_only_if_a_person_picks_it_and_is_told(
     chosen = load_profile("kilo", None, settings).reviewer_profile
     assert (chosen and chosen.name) == reviewer
     assert ("ECOS_REVIEWER=none turns that off" in capsys.readouterr().out) == (reviewer == "kilo")
+
+
+@pytest.mark.parametrize("has_plan", [True, False])
+def test_setup_speaks_of_a_future_plan_only_if_none_was_chosen(tmp_path, monkeypatch, capsys, has_plan):
+    masters = (IssueRef(RepoName("octo", "api"), 1),) if has_plan else ()
+    outcome = InitOutcome(InitAnswers(("octo",), RepositorySelection(), masters), tmp_path / "ecosystem.yml", [], {})
+    monkeypatch.setattr(preparation, "set_up_installation", lambda *_: outcome)
+
+    preparation._run_init_steps(Terminal({"ECOS_DATA_DIR": str(tmp_path)}), Options(file=outcome.file))
+
+    output = capsys.readouterr().out
+    assert "dashboard offers to keep" in output
+    assert ("Once you have a plan" in output) != has_plan

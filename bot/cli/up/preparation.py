@@ -133,7 +133,11 @@ def _run_init_steps(terminal: Terminal, options: Options) -> None:
         print_safe_text(UPDATES_HINT)
     for warning in outcome.warnings:
         print_safe_text(f"Now {warning}.")
-    if not outcome.answers.adopted:
+    if outcome.answers.adopted:
+        return
+    if outcome.answers.masters:
+        print_safe_text("The dashboard offers to keep your plan's progress up to date on GitHub.")
+    else:
         print_safe_text("Once you have a plan, the dashboard offers to keep its progress up to date on GitHub.")
 
 
