@@ -69,7 +69,7 @@ _EXIT_DESCRIPTIONS: dict[ExitKind, str] = {
     "exited": "finished",
     "crashed": "reported an error",
     "limit": "stopped at a limit of its own",
-    "sign-in": "is not signed in",
+    "sign-in": "is not signed in, or its key was refused",
     "quota": "has used up its quota",
 }
 """The words that describe each ending that an agent can report, to follow the program's name in a sentence."""

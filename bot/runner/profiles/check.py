@@ -28,7 +28,7 @@ A person waits for the check, and some agents retry a wrong address for ever wit
 """
 _MAX_SHOWN_OUTPUT_LINES = 10
 _REMEDIES = {
-    "sign-in": "Sign it in, or list the variable with its key under `variables` in the profile.",
+    "sign-in": "Sign it in, or check its key, whose variable must be under `variables` in the profile.",
     "quota": "Wait, or raise the quota with your provider.",
 }
 _DEFAULT_REMEDY = "Check the model's address, name and key in the agent's own settings."

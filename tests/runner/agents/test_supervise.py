@@ -39,7 +39,7 @@ def sh(script: str) -> list[str]:
     [
         ("echo 'quota exceeded' >&2", "exited", "the agent finished"),
         ("echo 'quota exceeded'; exit 3", "crashed", "the agent exited with code 3"),
-        ("echo 'Error: not logged in' >&2; exit 1", "sign-in", "the agent is not signed in"),
+        ("echo 'Error: not logged in' >&2; exit 1", "sign-in", "the agent is not signed in, or its key was refused"),
         ("kill -9 0", "crashed", "the agent exited with code 137"),
     ],
 )
