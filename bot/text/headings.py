@@ -43,6 +43,10 @@ def _compile_whole_word_alternatives(patterns: str) -> re.Pattern[str]:
     return compile_lazily(rf"\b(?:{'|'.join(pattern.strip() for pattern in patterns.split(','))})\b")
 
 
+_OUT_OF_SCOPE_WORDS = r"""out of scope, non goals?, not (in scope|planned|included), wont (do|fix),
+    hors (du )?perimetre, non objectifs?, hors scope, ^\W*(out|excluded|exclus)\W*$"""
+_OUT_OF_SCOPE = _compile_whole_word_alternatives(_OUT_OF_SCOPE_WORDS)
+
 _TOPIC_PATTERNS = (
     (HeadingTopic.STUCK, _compile_whole_word_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
     (HeadingTopic.DIARY, _compile_whole_word_alternatives(r"proof of life, preuves? de vie, journal de bord")),
@@ -67,10 +71,9 @@ _TOPIC_PATTERNS = (
     (
         HeadingTopic.EXCLUDED,
         _compile_whole_word_alternatives(
-            r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
-            ^\W*(requires|needs|(un)?blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
-            not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
-            bloquee? par, hors (du )?perimetre, non objectifs?, hors scope, ^\W*(out|excluded|exclus)\W*$,
+            rf"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
+            ^\W*(requires|needs|(un)?blocks|parent|part of)\W*$, prerequisites?, {_OUT_OF_SCOPE_WORDS},
+            ^\W*dependances?\W*$, prerequis, prealables?, bloquee? par,
             ^\W*(related|similar)( issues| prs| work)?\W*$, see also, voir aussi, connexes?"""
         ),
     ),
@@ -144,6 +147,13 @@ def classify_heading(words: str) -> HeadingTopic:
             if pattern.search(text):
                 return topic
     return HeadingTopic.OTHER
+
+
+def is_out_of_scope_title(words: str) -> bool:
+    """Return whether a title rules out all that is under it. "Goals and non-goals" rules out only a part."""
+    title = _LEADING_NUMBER.sub("", words[:MAX_LABEL_CHARS]).replace("'", "").replace("’", "")
+    parts = re.split(r"[:()—–]| - ", title)
+    return any(_OUT_OF_SCOPE.match(normalize_words(part).strip()) for part in parts)
 
 
 def introduces_list_of_cited_items(line: str) -> bool:

@@ -1,10 +1,10 @@
-"""Recognizes the parts of a plan that only look like work: rules, schedules and tables of progress."""
+"""Recognizes the parts of a plan that only look like work: rules, schedules, and what is out of scope."""
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
-from bot.text.headings import MAX_LABEL_CHARS
+from bot.text.headings import MAX_LABEL_CHARS, is_out_of_scope_title
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan.changes import CHANGE
 from bot.text.plan.line_hierarchy import LineWithAncestors
@@ -37,6 +37,25 @@ _SCHEDULE_TITLE = compile_lazily(
 _PERIOD = compile_lazily(
     r"\W*(?:sprint|week|day|date|month|semaine|jour|mois|p[ée]riode?)s?(?: ?[0-9]|\W*$)", re.IGNORECASE
 )
+_FOLD_TAG = compile_lazily(
+    r"^ {0,3}<details\b[^<>]*>(?:\s*<summary\b[^<>]*>(?P<summary>.{0,200}?)</summary>)?|(?P<end></details>)[ \t\r]*$",
+    re.IGNORECASE | re.MULTILINE | re.DOTALL,
+)
+_HTML_TAG = compile_lazily(r"<[^<>]*>")
+_TRACKING_VERB = (
+    r"(?:tracks|links|lists|holds|collects|groups|gathers|records|coordinates"
+    r"|suit|relie|regroupe|recense|rassemble|contient|coordonne)\b"
+)
+_SELF_DESCRIPTION = compile_lazily(
+    r"\W*(?:(?:tracking|umbrella|meta|coordination)(?:[ -]issue)?[ -]only"
+    r"|(?:suivi|coordination) (?:uniquement|seulement))"
+    r"\s*(?:[.,;:(—–-]|$)"
+    r"|\W*(?:this|cette|cet|ce) (?:tracking |master |umbrella )?(?:issue|epic|ticket) "
+    rf"(?:only |just |merely )?(?:{_TRACKING_VERB}|is (?:only |just )?for tracking|(?:ne )?sert (?:qu['’])?au suivi)",
+    re.IGNORECASE,
+)
+"""Matches an entry which says that the issue itself only tracks work."""
+_FURTHER_SELF_DESCRIPTION = compile_lazily(rf"\W*(?:(?:it|il|elle) )?{_TRACKING_VERB}", re.IGNORECASE)
 
 
 def is_rules_title(words: str) -> bool:
@@ -85,6 +104,40 @@ def find_schedules(places: Sequence[LineWithAncestors]) -> set[LineWithAncestors
             if has_period or not place.has_box:
                 lines.add(place)
     return lines
+
+
+def find_out_of_scope(places: Sequence[LineWithAncestors], source: str) -> set[LineWithAncestors]:
+    """Find the lines in a section or fold such as "Out of scope", even under a further heading such as "Phase 2"."""
+    headings = (title for title in _list_section_titles(places) if title.is_heading)
+    titles = {title for title in headings if is_out_of_scope_title(title.line.text)}
+    folds = [*_find_out_of_scope_folds(source)]
+    return {
+        place
+        for place in places
+        if not titles.isdisjoint(place.above) or any(place.line.start in fold for fold in folds)
+    }
+
+
+def _find_out_of_scope_folds(source: str) -> Iterator[range]:
+    """Yield the offsets of each ``<details>`` whose summary says that it is out of scope."""
+    open_tags: list[re.Match[str]] = []
+    for tag in _FOLD_TAG.finditer(source):
+        if not tag["end"]:
+            open_tags.append(tag)
+        elif open_tags:
+            opening = open_tags.pop()
+            if is_out_of_scope_title(_HTML_TAG.sub(" ", opening["summary"] or "")):
+                yield range(opening.end(), tag.start())
+
+
+def find_self_descriptions(places: Sequence[LineWithAncestors]) -> set[LineWithAncestors]:
+    """Find the entries that describe the issue itself: "Tracking only", and beside that, "Holds the decisions"."""
+    entries = [place for place in places if place.is_list_entry and not place.has_box]
+    descriptions = {place for place in entries if _SELF_DESCRIPTION.match(place.line.text)}
+    lists = {place.above for place in descriptions}
+    return descriptions | {
+        place for place in entries if place.above in lists and _FURTHER_SELF_DESCRIPTION.match(place.line.text)
+    }
 
 
 def _list_section_titles(places: Sequence[LineWithAncestors]) -> list[LineWithAncestors]:

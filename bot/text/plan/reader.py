@@ -36,6 +36,7 @@ from bot.text.plan.nesting import (
     nest_by_task_numbers,
     propagate_dependencies,
 )
+from bot.text.plan.no_work import find_out_of_scope, find_self_descriptions
 from bot.text.plan.numbering import TASK_ID, find_numbers_of_issue_numbered_headings
 from bot.text.plan.steps import (
     DONE_STATUS,
@@ -139,7 +140,9 @@ class OutlineReader:
         are added as entries at once.
         """
         places = build_line_hierarchy(self.lines, self.source)
-        self.steps = find_steps(places)
+        passed_over = find_out_of_scope(places, self.source) | find_self_descriptions(places)
+        self.steps = find_steps([place for place in places if place not in passed_over])
+        self.steps.no_work.update(place.line.start for place in passed_over)
         front_matter = read_front_matter(self.source)
         if tasks := read_front_matter_tasks(self.source):
             self.steps.work.clear()
@@ -238,10 +241,12 @@ class OutlineReader:
         elif self._is_phase_dependency_line(line):
             self._add_continuation_line_to_entry(len(self.entries) - 1, line, mention_roles, nested=False)
         else:
-            self.topics.close_headings(LABEL_LEVEL)
+            # The second line of a wrapped entry is still under the label of its list, such as "Out:".
+            label_level = LABEL_LEVEL + line.depth + 1 if line.depth and line_prefix else LABEL_LEVEL
+            self.topics.close_headings(label_level)
             self._add_entry(OutlineEntryKind.REFERENCE, [line], mention_roles)
             if not mention_roles and is_list_introduction(line, self.source):
-                self.topics.open_heading(LABEL_LEVEL, line)
+                self.topics.open_heading(min(label_level, LABEL_LEVEL + line.depth), line)
 
     def _starts_new_sentence(self, line: VisibleLine) -> bool:
         return line.text[:1].isupper() or starts_with_relation_phrase(line, self.source, self.grammar)
